@@ -16,7 +16,7 @@ internal static partial class Log
     [LoggerMessage(4002, LogLevel.Warning, "{Key}: the configured queries were lost: {Reason}")]
     public static partial void QueriesLost(ILogger logger, InstanceKey key, string reason);
 
-    [LoggerMessage(4003, LogLevel.Warning, "{Key}: asked to become read-only; not confirmed in time, the request waits for the server to wake")]
+    [LoggerMessage(4003, LogLevel.Warning, "{Key}: the read_only request timed out and is still pending")]
     public static partial void FencePending(ILogger logger, InstanceKey key);
 
     [LoggerMessage(4004, LogLevel.Warning, "{Key}: became read-only as asked, {Milliseconds} ms after the request; {Killed} client connections ended")]

@@ -6,7 +6,7 @@ namespace Ham4Db.Engines.PostgreSql;
 /// <summary>Log messages of the engine, event ids 4100 to 4199. None carries credentials.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(4101, LogLevel.Warning, "{Key}: asked to become read-only; not confirmed in time, the request waits for the server to wake")]
+    [LoggerMessage(4101, LogLevel.Warning, "{Key}: the read_only request timed out and is still pending")]
     public static partial void FencePending(ILogger logger, InstanceKey key);
 
     [LoggerMessage(4102, LogLevel.Warning, "{Key}: became read-only as asked, {Milliseconds} ms after the request; {Killed} client connections ended")]

@@ -18,6 +18,13 @@ internal static class CommandLine
     /// <returns>One of <see cref="ExitCodes"/>.</returns>
     public static async Task<int> RunAsync(IReadOnlyList<string> args, CliEnvironment environment, CancellationToken cancellationToken = default)
     {
+        if (args.Count == 0)
+        {
+            var code = await RunAsync([StatusCommand.Name], environment, cancellationToken);
+            await (code == ExitCodes.Ok ? environment.Output : environment.Error).WriteLineAsync("\nAll commands: ham4db --help");
+            return code;
+        }
+
         if (OldOptions.AreMeant(args)) return await GuardedAsync(() => OldCommandLine.RunAsync(args, environment, cancellationToken), environment);
         var root = Create(environment);
         var parsed = root.Parse(args);
@@ -73,6 +80,8 @@ internal static class CommandLine
             With -c, commands and options are those of orchestrator-client: 'ham4db -c topology -i db1:3306'; '-c help' lists them.
             """)
         {
+            StatusCommand.Create(environment),
+            RunbookCommand.Create(environment),
             UpCommand.Create(environment),
             DemoCommand.Create(environment),
             DiscoverCommand.Create(environment),

@@ -4,12 +4,14 @@ using System.CommandLine.Invocation;
 
 namespace Ham4Db.Cli;
 
-/// <summary>The usual help, with the exit codes below it.</summary>
+/// <summary>Help, with the exit codes below it.</summary>
 internal sealed class HelpWithExitCodes(HelpAction usual) : SynchronousCommandLineAction
 {
     public override int Invoke(ParseResult parseResult)
     {
-        var code = usual.Invoke(parseResult);
+        var code = ExitCodes.Ok;
+        if (parseResult.CommandResult.Command is RootCommand root) CommandGroups.WriteHelp(root, parseResult.InvocationConfiguration.Output);
+        else code = usual.Invoke(parseResult);
         parseResult.InvocationConfiguration.Output.WriteLine(ExitCodes.Help);
         return code;
     }

@@ -148,7 +148,7 @@ public sealed class RenderingTests
 
         var run = await CliRun.AskAsync(api.Address, "plan", "shop", "--failed", "db1");
 
-        Assert.StartsWith("Failover of db1:3306 to db2:3306\nLoss: Nothing known would be lost.\nBlocked (lag): It lags.\n", run.Output, StringComparison.Ordinal);
+        Assert.StartsWith("Failover of db1:3306 to db2:3306\nLoss: No known data loss.\nBlocked (lag): It lags.\n", run.Output, StringComparison.Ordinal);
         Assert.Matches(@"1 +db2:3306 +Promote db2\.\n", run.Output);
         Assert.Matches(@"db2:3306 +chosen +It has everything\.\n", run.Output);
         Assert.Matches(@"db3:3306 +not possible +It must not be promoted\.\n", run.Output);

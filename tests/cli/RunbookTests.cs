@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Ham4Db.Cli.Tests.Support;
 using Ham4Db.Core.Analysis;
 
 namespace Ham4Db.Cli.Tests;
@@ -22,6 +23,23 @@ public sealed partial class RunbookTests
     [Fact]
     public void Every_weakness_stands_there_by_the_name_that_is_printed() =>
         Assert.Equal([], Enum.GetValues<StructureWarning>().Select(FailureAnalysis.LegacyName).Where(printed => !Page.Contains($"`{printed}`", StringComparison.Ordinal)));
+
+    [Fact]
+    public async Task The_command_prints_the_section_of_each_name()
+    {
+        foreach (var code in Enum.GetValues<AnalysisCode>())
+            Assert.StartsWith($"{code}\n", (await CliRun.OfAsync(["runbook", FailureAnalysis.LegacyName(code)])).Output, StringComparison.Ordinal);
+        foreach (var warning in Enum.GetValues<StructureWarning>().Select(FailureAnalysis.LegacyName))
+            Assert.Contains(warning, (await CliRun.OfAsync(["runbook", warning])).Output, StringComparison.Ordinal);
+        Assert.Equal(ExitCodes.Usage, (await CliRun.OfAsync(["runbook", "Nonsense"])).ExitCode);
+    }
+
+    [Theory]
+    [InlineData("", "", "")]
+    [InlineData("https://ha.example:3000/", "", "https://ha.example:3000/ui/runbook#deadprimary")]
+    [InlineData("http://ann:secret@ha.example", "/db", "http://ha.example/db/ui/runbook#deadprimary")]
+    public void Its_address_is_below_the_advertised_one(string advertised, string prefix, string expected) =>
+        Assert.Equal(expected, Functions.Alerts.Runbook.Url(AnalysisCode.DeadPrimary, new() { HTTPAdvertise = advertised, URLPrefix = prefix }));
 
     [GeneratedRegex(@"^### (?<code>.+)\n(?<text>(?:(?!#).*\n)*)", RegexOptions.Multiline | RegexOptions.CultureInvariant, 10_000)]
     private static partial Regex Section();

@@ -97,7 +97,7 @@ public sealed class TwoManagersTests
 
         await rig.RestartManagerAsync();
         await rig.UntilAsync("it noticed", async () =>
-            (await rig.Store.GetStepsAsync(state.ActiveRecovery!.Uid, CancellationToken.None)).Any(s => s.Error.Contains("is not in charge", StringComparison.Ordinal)));
+            (await rig.Store.GetStepsAsync(state.ActiveRecovery!.Uid, CancellationToken.None)).Any(s => s.Error.Contains("superseded", StringComparison.Ordinal)));
         rig.Manager.Recover(await rig.TakeoverAsync());
         await rig.UntilAsync("it gave up, since it answers the next request", () => Task.FromResult(rig.Manager.Outcome is not null));
         Assert.Contains("Recovery newer of", Assert.Single(rig.Manager.Outcome!.Errors));

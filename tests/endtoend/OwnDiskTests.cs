@@ -23,7 +23,7 @@ public sealed class OwnDiskTests
         await fleet.AssertNoRecoveryAsync(LongEnough);
         Assert.Contains("is full", await api.ErrorAsync(Downtime(api, "lost")), StringComparison.Ordinal);
         fleet.Topology.Primary.Kill();
-        await fleet.WaitForAsync("it is said", () => Task.FromResult(fleet.Log.All.Any(line => line.Contains($"DeadPrimary on {fleet.Key(0)} is not answered: The disk of {disk.Folder}", StringComparison.Ordinal))));
+        await fleet.WaitForAsync("it is said", () => Task.FromResult(fleet.Log.All.Any(line => line.Contains($"DeadPrimary on {fleet.Key(0)}: The disk of {disk.Folder}", StringComparison.Ordinal))));
         await fleet.AssertNoRecoveryAsync(LongEnough);
 
         disk.Free();

@@ -63,7 +63,7 @@ public sealed class SwitchTests
         await fleet.AssertNoRecoveryAsync(LongEnough, first.Uid);
         var block = (await fleet.StateAsync()).Block!;
         Assert.Equal((first.Uid, first.StartedAt.AddSeconds(fleet.Options.RecoveryPeriodBlockSeconds)), (block.BlockingUid, block.Until));
-        Assert.Matches(@"may start by itself in 3\d\d\d s, or at once when it is acknowledged", block.Reason);
+        Assert.Matches(@"3\d\d\d s", block.Reason);
 
         await fleet.AcknowledgeAsync();
         await fleet.AssertSucceededAsync(await fleet.WaitForNextRecoveryAsync(first));

@@ -21,7 +21,7 @@ public sealed class NightTests(Chromium chromium)
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync("");
         await Assertions.Expect(Row(visit, "billing")).ToContainTextAsync("The primary is dead");
-        await Assertions.Expect(Row(visit, "billing")).ToContainTextAsync("Nothing is done by itself: No filter in RecoverMasterClusterFilters fits this cluster.");
+        await Assertions.Expect(Row(visit, "billing")).ToContainTextAsync("Nothing is done by itself: Automatic recovery is not enabled here: add the cluster to RecoverMasterClusterFilters.");
         await Assertions.Expect(Row(visit, "shop")).ToContainTextAsync("A recovery begins by itself.");
         await visit.PictureAsync("night-clusters");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));

@@ -50,7 +50,7 @@ public sealed class OpenGaussLiveTests(Chromium chromium)
         var before = await standby.QueryAsync<DateTime>("SELECT pg_postmaster_start_time()", TestContext.Current.CancellationToken);
         await visit.OpenAsync($"clusters/{fleet.ClusterId}?instance={Uri.EscapeDataString(fleet.Key(2).ToString())}");
         await visit.Button("Restart the server …").ClickAsync();
-        await Assertions.Expect(visit.Text($"Stop {fleet.Key(2)} in order, and start it again as")).ToBeVisibleAsync(Patiently);
+        await Assertions.Expect(visit.Text($"Shut {fleet.Key(2)} down cleanly, and start it again as")).ToBeVisibleAsync(Patiently);
         await visit.PictureAsync("live-opengauss-restart");
         Assert.Equal(before, await standby.QueryAsync<DateTime>("SELECT pg_postmaster_start_time()", TestContext.Current.CancellationToken));
         await visit.Button("Do it").ClickAsync();

@@ -16,7 +16,7 @@ public interface IOperationRule
     bool TakesTarget => NeedsTarget;
 
     /// <summary>One sentence for people: what the second instance is to the first.</summary>
-    string TargetSummary => "The instance that it is to be below.";
+    string TargetSummary => "The new source.";
 
     /// <summary>Whether a pattern may choose among several instances.</summary>
     bool TakesPattern => false;

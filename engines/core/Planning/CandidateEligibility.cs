@@ -46,8 +46,8 @@ static class CandidateEligibility
         null => null,
         { IsCascade: true } => "It is a cascade standby: only standbys are promoted.",
         { State: ServerState.Normal or ServerState.Disconnected } => null,
-        { State: ServerState.Unknown } => $"What it says of itself is not understood: {condition.Words}.",
-        _ => $"It says of itself: {condition.Words}.",
+        { State: ServerState.Unknown } => $"Its reported state is not understood: {condition.Words}.",
+        _ => $"Its state is: {condition.Words}.",
     };
 
     static string Because(string error) => error.Length > 0 ? $": {error.TrimEnd('.')}" : "";

@@ -21,7 +21,7 @@ static class CandidateOrder
     static readonly IReadOnlyList<CandidateCriterion> Preferences =
     [
         new(c => c.IsOtherCoPrimary ? 0 : 1, (_, _) => "it is the other co-primary"),
-        new(c => c.Member.Snapshot is { Condition: not null, SemiSync.ReplicaEnabled: false } ? 1 : 0, (_, _) => "it is one of those that commits wait for"),
+        new(c => c.Member.Snapshot is { Condition: not null, SemiSync.ReplicaEnabled: false } ? 1 : 0, (_, _) => "it is a synchronous replica"),
         new(c => c.IsDirect ? 0 : 1, (_, worse) => $"it replicates directly from {worse.Context.Old.Key}; deeper tiers are the last resort"),
         new(c => c.Incompatible.Count, (_, worse) => $"more replicas can follow it ({worse.Incompatible[0]} could not follow this one)"),
         new(c => c.Member.Downtime is null ? 0 : 1, (_, _) => "it is not downtimed"),
@@ -31,7 +31,7 @@ static class CandidateOrder
         // By GTID it costs nothing to fetch; by Pseudo-GTID two logs have to be compared first.
         new(c => c.Donor is null ? 0 : 1, (_, _) => "it has read further in the old primary's binary log"),
         new(c => c.Distance, (better, _) => $"it is in the old primary's {Place(better.Distance)}"),
-        new(c => c.Behind, (_, worse) => worse.Route is null ? "it has read further in the old primary's binary log" : $"it has more (this one is behind by {worse.Route.Reached.Amount(worse.Behind)})"),
+        new(c => c.Behind, (_, worse) => worse.Route is null ? "it has read further in the old primary's binary log" : $"it is more up to date (this one is behind by {worse.Route.Reached.Amount(worse.Behind)})"),
         new(c => c.Backlog, (_, _) => "it has less left to apply"),
         new(c => VersionRank(c), (_, _) => "its version is lower, so that more instances can follow it"),
         new(c => ReplicationCompatibility.FormatSize(c.Member.Snapshot), (_, _) => "its binary log format is simpler, so that more instances can follow it"),

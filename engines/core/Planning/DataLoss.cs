@@ -14,8 +14,11 @@ public sealed record DataLoss(DurabilityClass Durability, string MissingGtidSet,
     /// <summary>How many events <see cref="MissingLog"/> holds; null where nobody can count them.</summary>
     public long? MissingEvents { get; init; }
 
+    /// <summary>The description as one word; null where no primary is replaced, and in plans stored by earlier releases.</summary>
+    public LossVerdict? Verdict { get; init; }
+
     /// <summary>Nothing is lost.</summary>
-    public static DataLoss Nothing { get; } = new(DurabilityClass.Asynchronous, "", "Nothing known would be lost.");
+    public static DataLoss Nothing { get; } = new(DurabilityClass.Asynchronous, "", "No known data loss.");
 
     /// <summary>Whether something known would be lost.</summary>
     public bool IsKnown => MissingGtidSet.Length > 0 || MissingLog is not null;

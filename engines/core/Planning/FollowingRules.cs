@@ -24,7 +24,7 @@ static class FollowingRules
         if (ReplicationCompatibility.CanReplicateFrom(replica, candidate.Member, context.Policy) is (false, var reason)) return reason;
         if (candidate.UsesPositions) return LogPositions.WayOf(context, replica, candidate.Reaching) is (null, var unplaced) ? unplaced : null;
         if (candidate.Route?.Reached is not { } offered) return null;
-        if (replica.Snapshot.Replication?.UsesGtid != true) return "it does not position itself by GTID";
+        if (replica.Snapshot.Replication?.UsesGtid != true) return "it does not use GTID";
         var transactions = context.TransactionsOf(replica);
         if (transactions is not { Held: { } held, Executed: { } executed, Sound: { } sound } || held.Kind != offered.Kind) return "its GTID set cannot be read";
         if (!offered.Contains(sound)) return $"it has transactions that {candidate.Key} lacks ({sound.Subtract(offered)})";

@@ -12,7 +12,7 @@ static class LogPositions
     /// <summary>How a replica finds its place in the log of a candidate, or in words why it cannot.</summary>
     public static (Positioning? Way, string Reason) WayOf(Succession context, ClusterMember replica, ClusterMember candidate)
     {
-        if (replica.Snapshot.Replication?.UsesGtid == true) return (null, $"it positions itself by GTID and {candidate.Key} does not");
+        if (replica.Snapshot.Replication?.UsesGtid == true) return (null, $"it uses GTID and {candidate.Key} does not");
         // Writes have stopped by then, and both wait for the last of them.
         if (context.Kind == RecoveryKind.PlannedTakeover) return (Positioning.SamePlace, "");
         if (IsAhead(context, replica, candidate))

@@ -13,17 +13,19 @@ static class LossEstimate
         var context = candidate.Context;
         var durability = ClusterTopology.DurabilityOf(context.Old.Snapshot);
         if (context.Kind == RecoveryKind.PlannedTakeover)
-            return new DataLoss(durability, "", $"Nothing: {context.Old.Key} stops writes and {candidate.Key} applies all of them before it is promoted.");
+            return new DataLoss(durability, "", $"Nothing: {context.Old.Key} stops writes and {candidate.Key} applies all of them before it is promoted.") { Verdict = LossVerdict.None };
 
         var missing = candidate.MissingFromReachable?.Union(candidate.MissingFromLost!).ToString() ?? "";
-        return new DataLoss(durability, missing, $"{Filtered(candidate)}{Known(candidate, missing)} {Unknown(candidate, durability)}") { MissingLog = MissingLog(candidate) };
+        var (unknown, isSafe) = Unknown(candidate, durability);
+        var loss = new DataLoss(durability, missing, $"{Filtered(candidate)}{Known(candidate, missing)} {unknown}") { MissingLog = MissingLog(candidate) };
+        return loss with { Verdict = loss.IsKnown ? LossVerdict.Known : isSafe && candidate.FilteredBy is null ? LossVerdict.None : LossVerdict.Possible };
     }
 
     static string Filtered(CandidateAssessment candidate) => candidate.FilteredBy switch
     {
         null => "",
         var by when by == candidate.Key => $"{by} has replication filters: rows of the tables that they leave out are missing there. ",
-        var by => $"{by} has replication filters, and some transactions are to be had from it alone: their rows in tables that it leaves out would be lost. ",
+        var by => $"{by} has replication filters and is the only source of some transactions: their rows in filtered tables are lost. ",
     };
 
     /// <summary>Without GTIDs, the part of the old primary's log that is known and missing; null for none.</summary>
@@ -32,10 +34,10 @@ static class LossEstimate
     static string Known(CandidateAssessment candidate, string missing)
     {
         if (candidate.MissingFromReachable is null || (candidate.UsesPositions && missing.Length == 0)) return KnownByPosition(candidate);
-        if (missing.Length == 0) return "Nothing that is known would be lost.";
+        if (missing.Length == 0) return "No known data loss.";
         return candidate.MissingFromReachable.IsEmpty
-            ? $"{candidate.MissingFromReachable.Amount(candidate.Residue)} were last seen on instances that cannot be reached and would be lost: {missing}."
-            : $"{candidate.MissingFromReachable.Amount(candidate.Residue)} that are known would be lost: {missing}.";
+            ? $"Data loss: {candidate.MissingFromReachable.Amount(candidate.Residue)}, last seen on instances that cannot be reached: {missing}."
+            : $"Data loss: {candidate.MissingFromReachable.Amount(candidate.Residue)}: {missing}.";
     }
 
     static string KnownByPosition(CandidateAssessment candidate)
@@ -45,12 +47,12 @@ static class LossEstimate
         {
             var size = missing.From.File == missing.To.File ? $" ({missing.To.Position - missing.From.Position} bytes)" : "";
             var holder = missing.Holder == context.Old.Key ? $"{missing.Holder} had written its binary log" : $"{missing.Holder} has received the binary log of {context.Old.Key}";
-            return $"{holder} up to {missing.To}; {candidate.Key} has it up to {missing.From}, and what is between would be lost{size}.";
+            return $"{holder} up to {missing.To}; {candidate.Key} has it up to {missing.From}, and the difference is lost{size}.";
         }
 
         return LogPositions.Received(context, member) is { } received
             ? $"Nobody is known to have more of the binary log of {context.Old.Key} than {candidate.Key}, which has it up to {received}."
-            : $"{candidate.Key} does not replicate directly from {context.Old.Key}: without GTIDs it cannot be told what it has.";
+            : $"{candidate.Key} does not replicate directly from {context.Old.Key}: without GTIDs its position is unknown.";
     }
 
     /// <summary>
@@ -65,20 +67,20 @@ static class LossEstimate
         var silent = context.Tree
             .Where(m => context.IsDirect(m) && !m.IsLastCheckValid && m.Snapshot.SemiSync.ReplicaEnabled && m.Snapshot.SeenAt + OneLook >= old.Snapshot.SeenAt)
             .Select(m => m.Key).ToList();
-        return silent.Count >= waited ? $"{old.Key} waited for {waited} of its replicas, and {string.Join(", ", silent)}, which may have answered alone, cannot be reached" : null;
+        return silent.Count >= waited ? $"{old.Key} waited for {waited} of its replicas, and {string.Join(", ", silent)}, which may hold the only copy, cannot be reached" : null;
     }
 
     /// <summary>Zero loss is claimed only where a commit waits and somebody whom it waited for can still be asked.</summary>
-    static string Unknown(CandidateAssessment candidate, DurabilityClass durability)
+    static (string Text, bool IsSafe) Unknown(CandidateAssessment candidate, DurabilityClass durability)
     {
         var (old, context) = (candidate.Context.Old, candidate.Context);
-        if (old.IsUnseen) return $"{old.Key} has never answered here: what it acknowledged and no replica received cannot be known and would be lost.";
-        if (durability == DurabilityClass.Synchronous && old.Snapshot.GroupName.Length > 0) return $"{old.Key} was a member of a group that keeps what it acknowledged.";
+        if (old.IsUnseen) return ($"{old.Key} has never answered here: commits that reached no replica are lost, and their number cannot be known.", false);
+        if (durability == DurabilityClass.Synchronous && old.Snapshot.GroupName.Length > 0) return ($"{old.Key} was a member of a group that keeps what it acknowledged.", true);
         if (durability == DurabilityClass.Asynchronous)
-            return $"{old.Key} acknowledged commits without waiting for replicas: what no replica received after {old.Snapshot.SeenAt:u} cannot be known and would be lost.";
-        if (WhyUncertain(context) is { } why) return $"{why}: acknowledged transactions may be lost.";
+            return ($"{old.Key} replicated asynchronously: commits after {old.Snapshot.SeenAt:u} that reached no replica are lost, and their number cannot be known.", false);
+        if (WhyUncertain(context) is { } why) return ($"{why}: acknowledged transactions may be lost.", false);
         return candidate.MissingFromReachable?.IsEmpty ?? (candidate.Residue == 0 && LogPositions.Received(context, candidate.Member) is not null)
-            ? $"{old.Key} waited for replicas at its last check ({old.Snapshot.SeenAt:u}): no transaction that it acknowledged while that lasted would be lost."
-            : $"{old.Key} waited for replicas at its last check ({old.Snapshot.SeenAt:u}), but not for {candidate.Key} alone: acknowledged transactions may be lost.";
+            ? ($"{old.Key} waited for replicas at its last check ({old.Snapshot.SeenAt:u}): no transaction acknowledged in that mode is lost.", true)
+            : ($"{old.Key} waited for replicas at its last check ({old.Snapshot.SeenAt:u}), but not for {candidate.Key} alone: acknowledged transactions may be lost.", false);
     }
 }

@@ -30,7 +30,7 @@ static class PlanSteps
         }
 
         steps.Add(new(stage++, PlanStepKind.WaitForApply, key, null, $"Wait until {key} has applied everything that it received.") { GtidSet = $"{candidate.Route?.Reached}" });
-        steps.Add(new(stage++, PlanStepKind.Promote, key, null, $"Let {key} forget its source and accept writes."));
+        steps.Add(new(stage++, PlanStepKind.Promote, key, null, $"Promote {key}."));
         steps.AddRange(Repoints(candidate, stage));
         var last = steps[^1].Stage;
         if (context.Policy.DetachLostReplicas)
@@ -55,7 +55,7 @@ static class PlanSteps
         if (candidate.Context.Topology.SourceOf(old) is { } upstream && upstream.Key != key)
             steps.Add(new(stage++, PlanStepKind.WaitForApply, old, upstream.IsLastCheckValid ? upstream.Key : null, $"Wait until {old} has applied everything that it receives from {upstream.Key}."));
         steps.Add(new(stage++, PlanStepKind.WaitForApply, key, old, $"Wait until {key} has applied everything that {old} has executed."));
-        steps.Add(new(stage++, PlanStepKind.Promote, key, null, $"Let {key} forget its source and accept writes."));
+        steps.Add(new(stage++, PlanStepKind.Promote, key, null, $"Promote {key}."));
         steps.AddRange(Repoints(candidate, stage));
         if (ReplicationCompatibility.CanReplicateFrom(candidate.Context.Old, candidate.Member, candidate.Context.Policy).Can)
             steps.Add(new(Math.Max(stage, steps[^1].Stage), PlanStepKind.RejoinOldPrimary, old, key, Rejoin(old, key)) { Positioning = candidate.UsesPositions ? Positioning.SamePlace : Positioning.Gtid });

@@ -68,7 +68,7 @@ static class PolicyObjections
         }
         else
         {
-            var missing = candidate.MissingFromReachable?.Union(candidate.MissingFromLost!).ToString() ?? LossEstimate.MissingLog(candidate)?.ToString() ?? "it cannot be told what it has";
+            var missing = candidate.MissingFromReachable?.Union(candidate.MissingFromLost!).ToString() ?? LossEstimate.MissingLog(candidate)?.ToString() ?? "its position is unknown";
             yield return new(BlockerCode.DataLoss, $"{candidate.Key} lacks known transactions ({missing}) and the policy allows no known loss.");
         }
 
@@ -82,7 +82,7 @@ static class PolicyObjections
         var (context, old) = (candidate.Context, candidate.Context.Old);
         if (context.Policy is not { DataLoss: DataLossPolicy.Require, IsForced: false }) yield break;
         if (old.IsUnseen)
-            yield return new(BlockerCode.DataLoss, $"{old.Key} has never answered here, so that nobody knows what it acknowledged, and the policy allows no loss. Force the failover to put up with that.");
+            yield return new(BlockerCode.DataLoss, $"{old.Key} has never answered here, so its last commits are unknown, and the policy allows no loss. Force the failover to accept that.");
         else if (LossEstimate.WhyUncertain(context) is { } why)
             yield return new(BlockerCode.UnreachableSibling, $"{why}: the policy allows no loss. Bring one of them back, or force the failover.");
         if (candidate.FilteredBy is { } filtered)

@@ -40,7 +40,7 @@ public static partial class RecoveryPlanner
         {
             Candidate = candidate,
             Verdicts = [.. topology.Members.Values.Where(m => m.Key != failed).Select(m => SourceVerdict(loss, placement, m, candidate, requested))],
-            Blockers = candidate is null ? [new(BlockerCode.NoCandidate, $"No replica of {failed} can get another source: the reasons are with the instances.")] : [],
+            Blockers = candidate is null ? [new(BlockerCode.NoCandidate, $"No replica of {failed} can get another source: see the reason for each instance.")] : [],
             Steps = ReplacementSteps(loss, placement),
             LostReplicas = placement.Left,
         };

@@ -31,7 +31,7 @@ public static partial class RecoveryPlanner
         {
             Candidate = primary,
             Verdicts = [.. topology.Members.Keys.Where(k => k != primary).Select(k => new CandidateVerdict(k, false, false, $"{primary} stays the primary."))],
-            Steps = [new(1, PlanStepKind.MakeWritable, primary, null, $"Let {primary} accept writes.")],
+            Steps = [new(1, PlanStepKind.MakeWritable, primary, null, $"Make {primary} writable.")],
         };
     }
 }

@@ -41,7 +41,7 @@ public static partial class RecoveryPlanner
             Verdicts = [.. reasons.Select(r => new CandidateVerdict(r.Key, false, r.Value is null, r.Value ?? SemiSyncVerdict(r.Key, wanted, unwanted)))],
             Blockers = wanted.Count + unwanted.Count > 0
                 ? []
-                : [new(BlockerCode.NoSemiSyncChange, $"{primary} waits for {wait} semi-synchronous replicas and has {member.Snapshot.SemiSync.ConnectedReplicas}: no replica can be switched so that this fits. The reasons are with the instances.")],
+                : [new(BlockerCode.NoSemiSyncChange, $"{primary} waits for {wait} semi-synchronous replicas and has {member.Snapshot.SemiSync.ConnectedReplicas}: no replica can be switched to match. See the reason for each instance.")],
         };
     }
 
@@ -58,8 +58,8 @@ public static partial class RecoveryPlanner
     }
 
     static string SemiSyncVerdict(InstanceKey key, List<ClusterMember> wanted, List<ClusterMember> unwanted) =>
-        wanted.Any(r => r.Key == key) ? "It is to acknowledge commits."
-        : unwanted.Any(r => r.Key == key) ? "It is one more than is waited for: it is to acknowledge no commits."
+        wanted.Any(r => r.Key == key) ? "Semi-sync will be enabled on it."
+        : unwanted.Any(r => r.Key == key) ? "It is a surplus semi-sync replica: semi-sync will be disabled on it."
         : "It stays as it is.";
 
     /// <summary>More acknowledgements come before fewer, so that no commit waits in between.</summary>
@@ -69,9 +69,9 @@ public static partial class RecoveryPlanner
         return
         [
             .. replicas.Where(r => r is { IsLastCheckValid: true, Snapshot.SemiSync.SourceEnabled: true }).OrderBy(r => r.Key)
-                .Select(r => new PlanStep(1, PlanStepKind.DisableSemiSyncSource, r.Key, null, $"Let {r.Key} wait for no replicas of its own.")),
-            .. wanted.OrderBy(r => r.Key).Select(r => new PlanStep(2, PlanStepKind.EnableSemiSyncReplica, r.Key, null, $"Let {r.Key} acknowledge commits.")),
-            .. unwanted.OrderBy(r => r.Key).Select(r => new PlanStep(3, PlanStepKind.DisableSemiSyncReplica, r.Key, null, $"Let {r.Key} acknowledge no commits any more.")),
+                .Select(r => new PlanStep(1, PlanStepKind.DisableSemiSyncSource, r.Key, null, $"Disable the semi-sync source role on {r.Key}.")),
+            .. wanted.OrderBy(r => r.Key).Select(r => new PlanStep(2, PlanStepKind.EnableSemiSyncReplica, r.Key, null, $"Enable the semi-sync replica role on {r.Key}.")),
+            .. unwanted.OrderBy(r => r.Key).Select(r => new PlanStep(3, PlanStepKind.DisableSemiSyncReplica, r.Key, null, $"Disable the semi-sync replica role on {r.Key}.")),
         ];
     }
 }

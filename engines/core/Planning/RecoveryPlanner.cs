@@ -80,7 +80,7 @@ public static partial class RecoveryPlanner
         var why = chosen.Key == requested ? "It was asked for"
             : order.Count == 1 ? "It is the only one that can be promoted"
             : $"It is better than the next best, {order[1].Key}: {CandidateOrder.Advantage(chosen, order[1], policy.DataLoss)}";
-        var errant = chosen.Transactions.HasErrant ? $" Nobody is without transactions of their own; it has {chosen.Transactions.Errant}, which its replicas get from it." : "";
+        var errant = chosen.Transactions.HasErrant ? $" Every candidate has errant transactions; it has {chosen.Transactions.Errant}, which its replicas will receive." : "";
         return chosen.Route?.Stops is [_, ..] stops
             ? $"{why}. It first fetches what it lacks from {string.Join(" and ", stops.Select(s => s.Source))}.{errant}"
             : $"{why}.{errant}";
@@ -101,7 +101,7 @@ public static partial class RecoveryPlanner
         {
             yield return new(BlockerCode.NoCandidate, plan.Verdicts.Count == 0
                 ? $"{context.Old.Key} has no replicas."
-                : $"No instance can be promoted in place of {context.Old.Key}: the reasons are with the instances.");
+                : $"No instance can be promoted in place of {context.Old.Key}: see the reason for each instance.");
             yield break;
         }
 

@@ -27,7 +27,7 @@ public static class ReplicationCompatibility
     /// <returns>In words why it cannot; null when it can.</returns>
     internal static string? WhyNotByGtid(GtidSet executed, InstanceKey source, GtidSet offered, GtidSet? purged)
     {
-        if (executed.DivergesFrom(offered)) return $"it has gone another way than {source} ({executed.Subtract(offered)})";
+        if (executed.DivergesFrom(offered)) return $"it has diverged from {source} ({executed.Subtract(offered)})";
         // MySQL only skips what the replica has; the others look its position up in the source's log and stop when it is not there.
         if (executed.Kind != GtidKind.Oracle && !offered.Contains(executed)) return $"it has transactions that {source} lacks ({executed.Subtract(offered)})";
         // A position of MariaDB's is looked up in the logs, by each domain; what they began with is the oldest that is found.

@@ -37,7 +37,7 @@ sealed class SourceLoss
         { InMaintenance: true } => "It is under maintenance.",
         { Snapshot.OtherChannels.Count: > 0 } => "It replicates from several sources.",
         { Snapshot: { Replication.UsesGtid: false, UsesPseudoGtid: false } } =>
-            "It does not position itself by GTID, and there are no Pseudo-GTID entries: move it by hand, set AutoPseudoGTID, or switch its replication to GTID.",
+            "It does not use GTID, and there are no Pseudo-GTID entries: move it by hand, set AutoPseudoGTID, or switch its replication to GTID.",
         _ => null,
     };
 

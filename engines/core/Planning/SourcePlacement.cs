@@ -96,6 +96,6 @@ sealed record SourcePlacement(IReadOnlyList<(ClusterMember Replica, ClusterMembe
 
     static string WhyLeft(SourceLoss loss, ClusterMember orphan, List<ClusterMember> sources, InstanceKey? requested) =>
         sources.Count == 0
-            ? requested is { } key ? $"{key} cannot be its source." : $"Nobody can take over from {loss.Failed.Key}: the reasons are with the instances."
+            ? requested is { } key ? $"{key} cannot be its source." : $"Nobody can take over from {loss.Failed.Key}: see the reason for each instance."
             : string.Join(' ', sources.Select(s => loss.WhyNotFollow(orphan, s)));
 }

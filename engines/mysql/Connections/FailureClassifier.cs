@@ -77,7 +77,7 @@ internal static class FailureClassifier
         1040 or 1203 or 1226 => new(ProbeFailureKind.TooManyConnections, $"{key} has no connection left for us (error {error.Number})"),
         1129 => new(ProbeFailureKind.AccessDenied, $"{key} blocks our host after too many broken connections; FLUSH HOSTS there lifts it, from MySQL 8.3 on TRUNCATE TABLE performance_schema.host_cache (error 1129)"),
         1130 => new(ProbeFailureKind.AccessDenied, $"{key} does not allow connections from our host (error 1130)"),
-        1044 or 1045 or 1251 or 1524 or 1698 or 1820 or 1862 or 3118 or 3159 or 3955 or 4150 or 4151 => new(ProbeFailureKind.AccessDenied, $"{key} refuses the account of the manager (error {error.Number})"),
+        1044 or 1045 or 1251 or 1524 or 1698 or 1820 or 1862 or 3118 or 3159 or 3955 or 4150 or 4151 => new(ProbeFailureKind.AccessDenied, $"{key} rejected the login (error {error.Number}): check MySQLTopologyUser, MySQLTopologyPassword and the account's grants"),
         // Numbers of 2000 and 9000 are those of client libraries and proxies: they speak of somebody else.
         _ => new(ProbeFailureKind.Error, $"{key} answered with error {error.Number}: {Clean(error.Message)}", IsPartial: error.Number is (> 0 and < 2000) or (>= 3000 and < 9000)),
     };

@@ -28,7 +28,7 @@ internal static class FailureClassifier
             new(ProbeFailureKind.Error, $"{key}: no TLS connection as PostgreSQLTopologySSLMode asks for: the certificate is not trusted or does not name the host"),
         NpgsqlException { InnerException: IOException } or IOException => new(ProbeFailureKind.Disconnected, $"{key} closed the connection"),
         NpgsqlException plain when plain.Message.Contains("SSL", StringComparison.Ordinal) => new(ProbeFailureKind.Error, $"{key} offers no TLS, which PostgreSQLTopologySSLMode asks for"),
-        NpgsqlException plain when plain.Message.Contains("password", StringComparison.OrdinalIgnoreCase) => new(ProbeFailureKind.AccessDenied, $"{key} asks for a password and none is configured"),
+        NpgsqlException plain when plain.Message.Contains("password", StringComparison.OrdinalIgnoreCase) => new(ProbeFailureKind.AccessDenied, $"{key} asks for a password and none is configured: set PostgreSQLTopologyPassword"),
         NpgsqlException or ObjectDisposedException or InvalidOperationException => new(ProbeFailureKind.Disconnected, $"{key}: the connection broke"),
         _ => new(ProbeFailureKind.Error, $"{key}: {exception.GetType().Name} while talking to the server"),
     };
@@ -60,7 +60,7 @@ internal static class FailureClassifier
         var state when EndsConnection(state) => new(ProbeFailureKind.Disconnected, $"{key} ended the connection: {Clean(error.MessageText)}"),
         PostgresErrorCodes.TooManyConnections => new(ProbeFailureKind.TooManyConnections, $"{key} has no connection left for us ({error.SqlState})"),
         ['2', '8', ..] or PostgresErrorCodes.InvalidCatalogName or PostgresErrorCodes.InsufficientPrivilege =>
-            new(ProbeFailureKind.AccessDenied, $"{key} refuses the account of the manager ({error.SqlState}): {Clean(error.MessageText)}"),
+            new(ProbeFailureKind.AccessDenied, $"{key} rejected the login ({error.SqlState}): {Clean(error.MessageText)}; check PostgreSQLTopologyUser, PostgreSQLTopologyPassword and pg_hba.conf"),
         _ => new(ProbeFailureKind.Error, $"{key} answered with error {error.SqlState}: {Clean(error.MessageText)}"),
     };
 

@@ -14,7 +14,7 @@ public sealed class AskBeforeOperation(HookAsker asker, HookEvents hooks, FleetS
         var cancellationToken = context.CancellationToken;
         var state = await store.GetStateAsync(input.Ticket.ClusterId, cancellationToken);
         if (state.ActiveOperation is not { } operation || operation.Uid != input.Ticket.Uid)
-            return new HookVerdict($"Operation {input.Ticket.Uid} is not in charge of the cluster any more; nothing was changed.");
+            return new HookVerdict($"Operation {input.Ticket.Uid} was superseded by a newer recovery or operation; nothing was changed.");
         var hook = await hooks.OfAsync(HookPoint.PreTakePrimary, operation with { Plan = input.Plan }, state, cancellationToken);
         return await asker.AskAsync(hook, input.Ticket, cancellationToken);
     }

@@ -14,7 +14,7 @@ public sealed class AskBeforeRecovery(HookAsker asker, HookEvents hooks, FleetSt
         var cancellationToken = context.CancellationToken;
         var state = await store.GetStateAsync(input.Ticket.ClusterId, cancellationToken);
         if (state.ActiveRecovery is not { } recovery || recovery.Uid != input.Ticket.Uid)
-            return new HookVerdict($"Recovery {input.Ticket.Uid} is not in charge of the cluster any more; nothing was changed.");
+            return new HookVerdict($"Recovery {input.Ticket.Uid} was superseded by a newer recovery; nothing was changed.");
         return await asker.AskAsync(await hooks.BeforeAsync(recovery, input.Plan, state, cancellationToken), input.Ticket, cancellationToken);
     }
 }

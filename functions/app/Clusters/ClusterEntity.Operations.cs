@@ -80,7 +80,7 @@ public sealed partial class ClusterEntity
         }
 
         if (decided.ActiveRecovery?.Uid == cancel.Uid)
-            return "It is a recovery that has begun. Between its steps the cluster may be without a primary that takes writes, and so it is brought to its end; it undoes by itself what fails.";
+            return "A running recovery cannot be cancelled: that could leave the cluster without a writable primary. It rolls back by itself if it fails.";
         if (await store.FindAcceptedAsync(cancel.Uid, CancellationToken.None) is not { OpenedAt: null, RefusedAt: null }) return "It has ended.";
         await RefuseAcceptedAsync(cancel.Uid, $"It was cancelled by {cancel.Cancel.By} before it began.");
         return "";

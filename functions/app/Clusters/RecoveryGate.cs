@@ -47,27 +47,28 @@ public static class RecoveryGate
     /// <param name="now">The time (UTC).</param>
     public static BlockedRecovery? Refuse(ClusterState state, RecoveryRequest request, GlobalSwitch global, TimeSpan blockPeriod, DateTimeOffset now)
     {
-        BlockedRecovery Block(string reason, string uid = "", DateTimeOffset? until = null) =>
-            new(request.Primary, request.Code, reason, uid, now, until);
+        BlockedRecovery Block(HoldCause cause, string reason, string uid = "", DateTimeOffset? until = null) =>
+            new(request.Primary, request.Code, reason, uid, now, until) { Cause = cause };
 
         if (state.ActiveRecovery is { } active)
-            return Block($"Recovery {active.Uid} of {active.Failed} runs since {active.StartedAt:u}; one at a time per cluster.", active.Uid);
+            return Block(HoldCause.Busy, $"Recovery {active.Uid} of {active.Failed} runs since {active.StartedAt:u}; one at a time per cluster.", active.Uid);
         // A dead primary waits for nobody; a takeover that somebody plans can.
         if (request.Kind == RecoveryKind.PlannedTakeover && state.ActiveOperation is { } operation)
-            return Block($"{OperationGate.Describe(operation)}; a planned takeover waits until it has ended.", operation.Uid);
+            return Block(HoldCause.Busy, $"{OperationGate.Describe(operation)}; a planned takeover waits until it has ended.", operation.Uid);
         if (request.IsForced || request.Kind == RecoveryKind.PlannedTakeover) return null;
         if (global.AreRecoveriesDisabled)
-            return Block($"Automatic recoveries are switched off globally by {global.By} since {global.At:u}.");
+            return Block(HoldCause.DisabledGlobally, $"Automatic recoveries are switched off globally by {global.By} since {global.At:u}.");
         if (state.AreRecoveriesDisabled)
-            return Block("Automatic recoveries are switched off for this cluster.");
+            return Block(HoldCause.DisabledForCluster, "Automatic recoveries are switched off for this cluster.");
         if (state.Downtimes.TryGetValue(FleetTables.RowKey(request.Primary), out var downtime) && downtime.EndsAt > now)
-            return Block($"{request.Primary} is downtimed by {downtime.Owner} ({downtime.Reason}) for another {(downtime.EndsAt - now).TotalSeconds:F0} s.", until: downtime.EndsAt);
+            return Block(HoldCause.Downtime, $"{request.Primary} is downtimed by {downtime.Owner} ({downtime.Reason}) for another {(downtime.EndsAt - now).TotalSeconds:F0} s.", until: downtime.EndsAt);
         if (state.Maintenance.TryGetValue(FleetTables.RowKey(request.Primary), out var maintenance) && maintenance.IsActive(now))
-            return Block($"{request.Primary} is under maintenance by {maintenance.Owner} ({maintenance.Reason}).", until: maintenance.EndsAt);
+            return Block(HoldCause.Maintenance, $"{request.Primary} is under maintenance by {maintenance.Owner} ({maintenance.Reason}).", until: maintenance.EndsAt);
         if (state.RecentRecoveries.Where(r => HoldsBack(r, request)).MaxBy(r => BlockedUntil(r, blockPeriod)) is { } last && BlockedUntil(last, blockPeriod) is var until && until > now)
         {
             return Block(
-                $"Recovery {last.Uid} of {last.Failed} at {last.StartedAt:u} is not acknowledged; another one may start by itself in {(until - now).TotalSeconds:F0} s, or at once when it is acknowledged.",
+                HoldCause.Unacknowledged,
+                $"Recovery {last.Uid} of {last.Failed} at {last.StartedAt:u} is not acknowledged: automatic recovery is blocked for {(until - now).TotalSeconds:F0} s. Unblock it with 'ham4db ack'.",
                 last.Uid,
                 until);
         }

@@ -23,7 +23,7 @@ internal static partial class Log
     [LoggerMessage(1007, LogLevel.Warning, "Demoted primary {Instance} was seen writable and is made read-only")]
     public static partial void Fencing(ILogger logger, InstanceKey instance);
 
-    [LoggerMessage(1008, LogLevel.Error, "Watching cluster {ClusterId} failed; the next tick goes on")]
+    [LoggerMessage(1008, LogLevel.Error, "Monitoring cluster {ClusterId} failed; retrying at the next tick")]
     public static partial void WatchFailed(ILogger logger, Exception exception, string clusterId);
 
     [LoggerMessage(1010, LogLevel.Warning, "The server of {From} answers at {To} now")]
@@ -32,10 +32,10 @@ internal static partial class Log
     [LoggerMessage(1009, LogLevel.Error, "Demoted primary {Instance} could not be made read-only: {Reason}")]
     public static partial void FencingFailed(ILogger logger, InstanceKey instance, string reason);
 
-    [LoggerMessage(1012, LogLevel.Error, "{Code} on {Instance} is not answered: {Reason}")]
+    [LoggerMessage(1012, LogLevel.Error, "No automatic recovery of {Code} on {Instance}: {Reason}")]
     public static partial void NotAnswered(ILogger logger, string code, InstanceKey instance, string reason);
 
-    [LoggerMessage(1011, LogLevel.Error, "{What} failed; the next second goes on")]
+    [LoggerMessage(1011, LogLevel.Error, "{What} failed; retrying in a second")]
     public static partial void SideWorkFailed(ILogger logger, Exception exception, string what);
 
     [LoggerMessage(1040, LogLevel.Warning, "No Pseudo-GTID entry can be written on {Instance}; it needs DROP on `_pseudo_gtid_`: {Reason}")]

@@ -23,7 +23,7 @@ public sealed class CommonPlace(FleetStore store, RecoveryTimeline timeline, Pse
     {
         var snapshot = await candidate.Session.ProbeAsync(cancellationToken);
         if (snapshot is not { Replication: { Applier: ReplicationThreadState.Stopped, Executed: { IsEmpty: false } executed }, BinlogPosition: { IsEmpty: false } own })
-            throw new InstanceOperationException($"{candidate.Key} does not stand still, so that it cannot be told where its replicas go on in its log.");
+            throw new InstanceOperationException($"The position of {candidate.Key} is still changing, so its replicas cannot be positioned in its log.");
         await timeline.RecordPlaceAsync(ticket, new PositionEquivalence(old, fetched ?? executed, candidate.Key, own), cancellationToken);
     }
 

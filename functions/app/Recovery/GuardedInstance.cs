@@ -42,7 +42,7 @@ public sealed class GuardedInstance(IInstanceSession session, RecoveryTicket tic
         if (state.Epoch != ticket.Epoch || active != ticket.Uid)
         {
             throw new RecoverySupersededException(
-                $"{ticket.Uid} (epoch {ticket.Epoch}) is not in charge of the cluster any more: the epoch is {state.Epoch}. Nothing was changed.");
+                $"{ticket.Uid} (epoch {ticket.Epoch}) was superseded by a newer recovery or operation: the epoch is {state.Epoch}. Nothing was changed.");
         }
     }
 }

@@ -71,7 +71,7 @@ public sealed class PromoteCandidate(RepointReplicas replicas, EngineRegistry en
         await LastLookAsync(input, cancellationToken);
         await candidate.ChangeAsync(
             RecoveryTimeline.Promote,
-            $"Forget the source of {candidate.Key} and make it writable.",
+            $"Promote {candidate.Key}: reset replication and make it writable.",
             session => PromotionSequence.RunAsync(session, plan, claim, cancellationToken),
             cancellationToken);
         await PromotionSequence.PublishAsync(store, plan, cancellationToken);
@@ -142,7 +142,7 @@ public sealed class PromoteCandidate(RepointReplicas replicas, EngineRegistry en
         await applier.ForReceivedAsync(donor, isAnotherReady, cancellationToken);
         var given = await donor.ProbeAsync(cancellationToken);
         if (given is not { BinlogPosition.IsEmpty: false, Replication: { Receiver: ReplicationThreadState.Stopped, Executed.IsEmpty: false } there })
-            throw new InstanceOperationException($"{key} does not stand still, so that it cannot be told up to where {candidate.Key} would fetch.");
+            throw new InstanceOperationException($"The position of {key} is still changing, so {candidate.Key} cannot catch up with it.");
         await candidate.ChangeAsync(
             "catch-up",
             step.Description,

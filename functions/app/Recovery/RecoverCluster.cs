@@ -179,5 +179,5 @@ public static class RecoverCluster
             new BeginPromotion(input.Ticket.Uid, prepared.Plan, prepared.OldPrimaryServerId, [.. input.FailedCandidates.Union(prepared.Stranded)]) { WasLossless = prepared.WasLossless });
 
     private static string Superseded(RecoveryStepInput input) =>
-        $"Recovery {input.Ticket.Uid} is not in charge of the cluster any more; nothing was promoted.";
+        $"Recovery {input.Ticket.Uid} was superseded by a newer recovery; nothing was promoted.";
 }

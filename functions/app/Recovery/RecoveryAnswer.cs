@@ -42,9 +42,9 @@ public static class RecoveryAnswer
         if (finding.IsSkippable) return "It is downtimed.";
         if (finding.IsGuessed) return $"{finding.Instance} has never answered here, so that it may belong to somebody else: recover it by hand, or add it to {nameof(options.DiscoverySeeds)}.";
         if (HostFilters.Matches(options.RecoveryIgnoreHostnameFilters, finding.Instance.Host, finding.Instance.Port))
-            return $"{nameof(options.RecoveryIgnoreHostnameFilters)} leaves {finding.Instance} out.";
+            return $"Automatic recovery is not enabled for {finding.Instance}: remove it from {nameof(options.RecoveryIgnoreHostnameFilters)}.";
         return FiltersOf(kind, options) is var (key, filters) && !ClusterFilters.Matches(filters, clusterName, clusterAlias)
-            ? $"No filter in {key} fits this cluster."
+            ? $"Automatic recovery is not enabled here: add the cluster to {key}."
             : null;
     }
 

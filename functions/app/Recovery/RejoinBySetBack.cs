@@ -52,7 +52,7 @@ public sealed class RejoinBySetBack(EngineRegistry engines, FleetStore store, Re
                 if (!isApproved)
                 {
                     var own = await setBack.ReadOwnAsync(old, successor, order, cancellationToken);
-                    if (!IsSafe(own, demotion)) return Decision($"{key} stays down, and is not set back by itself: {own.Description}, and {successor.Key} never got them. Look at them, or ask for the rejoin, which discards them.");
+                    if (!IsSafe(own, demotion)) return Decision($"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never got them. Inspect them, or discard them with 'ham4db rejoin --discard'.");
                 }
             }
 

@@ -18,7 +18,7 @@ public sealed class SupersededSessions(FleetStore store)
     public async Task<bool> EndAsync(IInstanceSession session, RecoveryTicket ticket, CancellationToken cancellationToken)
     {
         var state = await store.GetStateAsync(ticket.ClusterId, cancellationToken);
-        if (state.Epoch != ticket.Epoch) throw new RecoverySupersededException($"{ticket.Uid} (epoch {ticket.Epoch}) is not in charge of the cluster any more: the epoch is {state.Epoch}. Nothing was changed.");
+        if (state.Epoch != ticket.Epoch) throw new RecoverySupersededException($"{ticket.Uid} (epoch {ticket.Epoch}) was superseded by a newer recovery or operation: the epoch is {state.Epoch}. Nothing was changed.");
         try
         {
             return await session.EndLockHoldersAsync([.. Marks(state, ticket)], cancellationToken);

@@ -66,7 +66,7 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
         {
             await candidate.ChangeAsync(
                 RecoveryTimeline.Promote,
-                $"Forget the source of {candidate.Key} and make it writable.",
+                $"Promote {candidate.Key}: reset replication and make it writable.",
                 session => PromotionSequence.RunAsync(session, input.Plan!, claim, cancellationToken),
                 cancellationToken);
             await PromotionSequence.PublishAsync(store, input.Plan!, cancellationToken);
@@ -143,7 +143,7 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
             var promoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, CancellationToken.None);
             var isWritable = (await engines.For(key).PingAsync(key, Evidence.Patient, CancellationToken.None)).IsWritable;
             if (isWritable == true || (isWritable is null && promoted.Contains(key)))
-                return new PromotionResult($"{cause} {key} accepts writes, or may do so unseen: {oldKey} stays read-only.", MayTryAnother: false, MayBeWritable: true);
+                return new PromotionResult($"{cause} {key} is writable, or cannot be checked: {oldKey} stays read-only.", MayTryAnother: false, MayBeWritable: true);
             await using var claim = primaryLock.Begin(input.Ticket, doubtful: [], CancellationToken.None);
             await claim.TakenAsync();
             if (await FindOtherAsync(input, claim, begun: null, CancellationToken.None) is { } succession)

@@ -37,7 +37,7 @@ public sealed class UndoFailover(EngineRegistry engines, TopologyReader reader, 
         List<string> problems = [];
         var mayHaveSuccessor = topology.Members.Values.Any(m => m.Key != old && (m.IsLastCheckValid ? !m.Snapshot.IsReadOnly : promoted.Contains(m.Key)))
             || await IsAnyWritableAsync(topology.Members.Values.Where(m => m.Key != old && !m.IsLastCheckValid), cancellationToken);
-        if (mayHaveSuccessor) problems.Add($"An instance other than {old} accepts writes, or may do so unseen: {old} stays read-only.");
+        if (mayHaveSuccessor) problems.Add($"An instance other than {old} is writable, or cannot be checked: {old} stays read-only.");
         else if (topology.Members.GetValueOrDefault(old) is not { IsLastCheckValid: true } primary)
             problems.Add($"The cluster has no writable instance: {old} cannot be reached and no other was promoted.");
         else if (primary.Snapshot.IsReadOnly)

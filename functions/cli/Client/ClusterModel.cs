@@ -17,6 +17,10 @@ internal sealed record ClusterModel
 
     public int InstancesWithProblems { get; init; }
 
+    public bool IsStale { get; init; }
+
+    public HoldModel? FailoverHold { get; init; }
+
     public bool IsRecovering { get; init; }
 
     /// <summary>What would happen if its primary died now; null while it has none that is well.</summary>

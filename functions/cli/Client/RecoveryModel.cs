@@ -29,5 +29,7 @@ internal sealed record RecoveryModel
 
     public IReadOnlyList<string> Errors { get; init; } = [];
 
+    public PlanModel? Plan { get; init; }
+
     public AcknowledgementModel? Acknowledgement { get; init; }
 }

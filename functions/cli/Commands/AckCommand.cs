@@ -10,9 +10,9 @@ internal static class AckCommand
     public static Command Create(CliEnvironment environment)
     {
         var what = new Argument<string>("cluster|uid") { Description = "A recovery's uid, or a cluster whose recoveries are all acknowledged." };
-        var comment = new Option<string>("--comment") { Description = "What was found out.", Required = true };
+        var comment = new Option<string>("--comment") { Description = "Your note, such as the cause.", Required = true };
         return ClientCommand.Create(
-            "ack", "Acknowledge a recovery: automatic recoveries of its cluster are no longer held back.", environment, [what, comment], async (run, cancellationToken) =>
+            "ack", "Acknowledge a recovery, which unblocks automatic recovery of its cluster.", environment, [what, comment], async (run, cancellationToken) =>
             {
                 var target = run.Parsed.GetRequiredValue(what);
                 var path = RecoveryUid.Is(target) ? ApiClient.Path("ack-recovery", "uid", target) : ApiClient.Path("ack-recovery", "cluster", target);

@@ -10,8 +10,8 @@ internal static class AliasCommand
     public static Command Create(CliEnvironment environment)
     {
         var cluster = ClusterArgument.Create("The cluster.");
-        var alias = new Argument<string>("alias") { Description = "Its alias from now on. Left out: what its instances and the configuration say counts again.", Arity = ArgumentArity.ZeroOrOne };
-        return ClientCommand.Create("alias", "Give a cluster an alias by hand, or take it back.", environment, [cluster, alias], async (run, cancellationToken) =>
+        var alias = new Argument<string>("alias") { Description = "The new alias. Leave it out to return to the detected one.", Arity = ArgumentArity.ZeroOrOne };
+        return ClientCommand.Create("alias", "Set or remove a cluster's alias.", environment, [cluster, alias], async (run, cancellationToken) =>
         {
             var (name, text) = (run.Parsed.GetRequiredValue(cluster), run.Parsed.GetValue(alias) ?? "");
             await run.ShowAsync(

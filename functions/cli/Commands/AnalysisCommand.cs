@@ -12,7 +12,7 @@ internal static class AnalysisCommand
     {
         var cluster = ClusterArgument.Create("Look at this cluster only.", isOptional: true);
         var snapshot = SnapshotOption.Create();
-        return ClientCommand.Create("analysis", "Show what is wrong, and what is weak.", environment, [cluster, snapshot], async (run, cancellationToken) =>
+        return ClientCommand.Create("analysis", "Show failures and weaknesses of the topology.", environment, [cluster, snapshot], async (run, cancellationToken) =>
         {
             if (run.Parsed.GetValue(snapshot) is { } file)
             {

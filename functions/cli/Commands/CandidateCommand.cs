@@ -26,7 +26,7 @@ internal static class CandidateCommand
         var rule = TextArgument.Create("rule", "The rule.");
         rule.AcceptOnlyFromAmong("prefer", "neutral", "prefer_not", "must_not");
         return ClientCommand.Create(
-            "register", "Say how willing one is to see an instance promoted. It holds for CandidateInstanceExpireMinutes.", environment, [instance, rule], async (run, cancellationToken) =>
+            "register", "Set the promotion rule of an instance. It expires after CandidateInstanceExpireMinutes.", environment, [instance, rule], async (run, cancellationToken) =>
             {
                 var (address, word) = (run.Parsed.GetRequiredValue(instance), run.Parsed.GetRequiredValue(rule));
                 await run.ShowAsync(

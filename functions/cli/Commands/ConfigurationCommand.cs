@@ -12,8 +12,8 @@ internal static class ConfigurationCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var file = new Option<string>("--check") { Description = "Say all that the start would say of this file, and start nothing. Exit code 6: it would not start.", HelpName = "file" };
-        var command = new Command("configuration", "Show what is configured in the running service, and what of its files has no effect.") { Reload(environment), file };
+        var file = new Option<string>("--check") { Description = "Validate this file without starting. Exit code 6: it would not start.", HelpName = "file" };
+        var command = new Command("configuration", "Show the running configuration, and keys that have no effect.") { Reload(environment), file };
         ClientCommand.Enable(command, environment, async (run, cancellationToken) =>
         {
             if (run.Parsed.GetValue(file) is { } path) await CheckAsync(path, run);
@@ -24,7 +24,7 @@ internal static class ConfigurationCommand
 
     private static Command Reload(CliEnvironment environment)
     {
-        var file = new Option<string>("--config") { Description = "One more file on the service's machine, stronger than the others, until the next start.", HelpName = "file" };
+        var file = new Option<string>("--config") { Description = "An extra file on the service's machine that overrides the others until the next start.", HelpName = "file" };
         return ClientCommand.Create("reload", "Read the configuration files again; tells which keys changed and which wait for the next start.", environment, [file], async (run, cancellationToken) =>
         {
             var path = ApiClient.Path("reload-configuration");

@@ -22,7 +22,7 @@ internal static class DemoCommand
         var json = new Option<bool>("--json") { Description = "Print one JSON document and nothing else; the story goes to standard error." };
         var verbose = new Option<bool>("--verbose") { Description = "Print the log to standard error." };
         var command = new Command(
-            "demo", "Start five database servers and Ham4Db, kill the primary, and watch. Fetches the server from Debian's archive where it is missing.")
+            "demo", "Watch a failover of five local database servers. Fetches the server from Debian if missing.")
         {
             once, fault, engine, managers, listen, json, verbose,
         };

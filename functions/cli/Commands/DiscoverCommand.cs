@@ -10,7 +10,7 @@ internal static class DiscoverCommand
     public static Command Create(CliEnvironment environment)
     {
         var instance = AddressArgument.Create("One instance of a cluster; the others are found from it.");
-        return ClientCommand.Create("discover", "Make an instance known, and with it its cluster.", environment, [instance], async (run, cancellationToken) =>
+        return ClientCommand.Create("discover", "Add an instance; the rest of its cluster is found from it.", environment, [instance], async (run, cancellationToken) =>
         {
             var path = ApiClient.Path(["discover", .. run.Parsed.GetRequiredValue(instance).Parts]);
             await run.ShowAsync(await run.Api.ChangeAsync(path, cancellationToken), answer =>

@@ -7,7 +7,7 @@ namespace Ham4Db.Cli.Commands;
 /// <summary><c>downtime begin</c>, <c>end</c> and <c>list</c>: no recovery is started because of an instance that is being worked on.</summary>
 internal static class DowntimeCommand
 {
-    public static Command Create(CliEnvironment environment) => new("downtime", "Say that an instance is being worked on.")
+    public static Command Create(CliEnvironment environment) => new("downtime", "Pause automatic recovery of an instance, and hide its problems.")
     {
         Begin(environment),
         End(environment),

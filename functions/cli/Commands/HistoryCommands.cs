@@ -25,7 +25,7 @@ internal static class HistoryCommands
     }
 
     private static Command Snapshot(CliEnvironment environment) =>
-        ClientCommand.Create("snapshot-topologies", "Write every topology as it is into its history.", environment, [], async (run, cancellationToken) =>
+        ClientCommand.Create("snapshot-topologies", "Record every topology in its history now.", environment, [], async (run, cancellationToken) =>
             await run.ShowAsync(
                 await run.Api.ChangeAsync(ApiClient.Path("snapshot-topologies"), cancellationToken), answer => run.Screen.Line(SafeText.Markup(answer.Read<string>()))));
 
@@ -41,7 +41,7 @@ internal static class HistoryCommands
                 await run.Api.GetAsync(ApiClient.Path(["audit", .. about, Page(run, page)]), cancellationToken),
                 answer => RowsView.Show(
                     run.Screen,
-                    "Nothing is written down.",
+                    "The audit log is empty.",
                     ["When (UTC)", "What", "Instance", "Message"],
                     answer.Read<List<AuditModel>>().Select(a => (string?[])
                         [a.AuditTimestamp, a.AuditType, a.AuditInstanceKey.IsGiven ? a.AuditInstanceKey.ToString() : "", a.Message])));
@@ -52,21 +52,21 @@ internal static class HistoryCommands
     {
         var alias = TextArgument.Create("alias", "Of the cluster with this alias only.", isOptional: true);
         var page = PageOption();
-        return ClientCommand.Create("detections", "Show what was found wrong and registered, newest first.", environment, [alias, page], async (run, cancellationToken) =>
+        return ClientCommand.Create("detections", "Show detected failures, newest first.", environment, [alias, page], async (run, cancellationToken) =>
         {
             string[] about = run.Parsed.GetValue(alias) is { } name ? ["alias", name] : [];
             await run.ShowAsync(
                 await run.Api.GetAsync(ApiClient.Path(["audit-failure-detection", .. about, Page(run, page)]), cancellationToken),
                 answer => RowsView.Show(
                     run.Screen,
-                    "Nothing was found wrong.",
+                    "No failure was detected.",
                     ["When (UTC)", "Number", "Cluster", "Instance", "What", "Replicas", "Recovery"],
                     answer.Read<List<DetectionModel>>().Select(Row)));
         });
     }
 
     private static Command Changelog(CliEnvironment environment) =>
-        ClientCommand.Create("changelog", "Show when the analysis began to say something else of an instance.", environment, [], async (run, cancellationToken) =>
+        ClientCommand.Create("changelog", "Show when the analysis of an instance changed.", environment, [], async (run, cancellationToken) =>
             await run.ShowAsync(
                 await run.Api.GetAsync(ApiClient.Path("replication-analysis-changelog"), cancellationToken),
                 answer => RowsView.Show(

@@ -11,7 +11,7 @@ internal static class KeyCommand
     {
         var key = TextArgument.Create("key", "Print the value of this key alone.", isOptional: true);
         return ClientCommand.Create(
-            "kv", "Show the keys under which the present primaries are found.", environment, [key, Submit(environment)], async (run, cancellationToken) =>
+            "kv", "Show the service discovery keys of the primaries.", environment, [key, Submit(environment)], async (run, cancellationToken) =>
             {
                 if (run.Parsed.GetValue(key) is { } wanted)
                 {

@@ -10,7 +10,7 @@ internal static class MaintenanceCommand
 {
     public static Command Create(CliEnvironment environment) => ClientCommand.Create(
         "maintenance",
-        "Show which instances are left out of the analysis because somebody works on them.",
+        "Show, begin or end maintenance: the analysis skips such instances.",
         environment,
         [Begin(environment), End(environment)],
         async (run, cancellationToken) => await run.ShowAsync(

@@ -19,7 +19,7 @@ internal static class NamesCommand
     }
 
     private static Command Reset(CliEnvironment environment) =>
-        ClientCommand.Create("reset", "Forget them: the next discovery asks anew.", environment, [], async (run, cancellationToken) =>
+        ClientCommand.Create("reset", "Clear the cache of host names.", environment, [], async (run, cancellationToken) =>
             await run.ShowAsync(
                 await run.Api.ChangeAsync(ApiClient.Path("reset-hostname-resolve-cache"), cancellationToken), _ => run.Screen.Line("The names are forgotten.")));
 
@@ -36,7 +36,7 @@ internal static class NamesCommand
     {
         var instance = AddressArgument.Create("The instance.");
         var name = new Argument<string>("name") { Description = "The host under which replicas are to find it: a virtual address, or its name in their network." };
-        return ClientCommand.Create("register", "Say under which name replicas are to find an instance; it must lead there.", environment, [instance, name], async (run, cancellationToken) =>
+        return ClientCommand.Create("register", "Set the host name that replicas use to reach an instance.", environment, [instance, name], async (run, cancellationToken) =>
         {
             var (address, host) = (run.Parsed.GetRequiredValue(instance), run.Parsed.GetRequiredValue(name));
             await run.ShowAsync(

@@ -11,7 +11,7 @@ internal static class OperationsCommand
     {
         var which = new Argument<string>("operation") { Description = "Id of an operation, to see its steps. Default: the latest of all.", Arity = ArgumentArity.ZeroOrOne };
         var cluster = new Option<string>("--cluster") { Description = "Only those of this cluster: its id, name, alias, or one of its instances." };
-        return ClientCommand.Create("operations", "Show operations on topologies that ran or run.", environment, [which, cluster], async (run, cancellationToken) =>
+        return ClientCommand.Create("operations", "Show running and past topology operations.", environment, [which, cluster], async (run, cancellationToken) =>
         {
             if (run.Parsed.GetValue(which) is { } uid)
             {

@@ -34,7 +34,7 @@ internal static class PoolCommand
         var pool = TextArgument.Create("pool", "Name of the pool.");
         var instances = new Argument<string[]>("instances") { Description = "Its instances; none to remove the pool.", HelpName = "host[:port]", Arity = ArgumentArity.ZeroOrMore };
         return ClientCommand.Create(
-            "submit", "Say which instances are in a pool. It holds for InstancePoolExpiryMinutes.", environment, [pool, instances], async (run, cancellationToken) =>
+            "submit", "Set the instances of a pool. It expires after InstancePoolExpiryMinutes.", environment, [pool, instances], async (run, cancellationToken) =>
             {
                 var name = run.Parsed.GetRequiredValue(pool);
                 var query = "?instances=" + Uri.EscapeDataString(string.Join(',', run.Parsed.GetValue(instances) ?? []));

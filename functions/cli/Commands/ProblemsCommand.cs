@@ -29,7 +29,7 @@ internal static class ProblemsCommand
     {
         var cluster = ClusterArgument.Create("The cluster.");
         return ClientCommand.Create(
-            "osc-replicas", "Show the replicas whose lag a tool that changes a schema online should look at.", environment, [cluster], async (run, cancellationToken) =>
+            "osc-replicas", "Show the replicas whose lag an online schema change should watch.", environment, [cluster], async (run, cancellationToken) =>
                 await run.ShowAsync(
                     await run.Api.GetAsync(ApiClient.Path("cluster-osc-replicas", run.Parsed.GetRequiredValue(cluster)), cancellationToken),
                     answer => RowsView.Lines(run.Screen, answer.Read<List<ListedInstanceModel>>().Select(i => i.Key.ToString()))));

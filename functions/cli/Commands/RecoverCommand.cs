@@ -12,7 +12,7 @@ internal static class RecoverCommand
         var instance = AddressArgument.Create("The instance that is in trouble: a dead primary or intermediate, a primary whose commits wait or that is read-only.");
         var candidate = AddressArgument.CreateOption("--candidate", "The instance to take over. Default: the best one.");
         return ClientCommand.Create(
-            "recover", "Do now what the analysis of an instance calls for, whatever blocks automatic recoveries.", environment, [instance, candidate], async (run, cancellationToken) =>
+            "recover", "Recover a failed instance now, even if automatic recovery is blocked.", environment, [instance, candidate], async (run, cancellationToken) =>
             {
                 var failed = run.Parsed.GetRequiredValue(instance);
                 var path = ApiClient.Path(["recover", .. failed.Parts, .. run.Parsed.GetValue(candidate)?.Parts ?? []]);

@@ -16,9 +16,9 @@ internal static class RecoveriesCommand
             environment,
             [
                 what,
-                Switch("enable", "Allow automatic recoveries, everywhere or of one cluster.", "enable", environment),
-                Switch("disable", "Start no recovery that nobody asked for, anywhere or in one cluster.", "disable", environment),
-                Switch("status", "Tell whether automatic recoveries are allowed, and what holds them back in one cluster.", "check", environment),
+                Switch("enable", "Enable automatic recovery, everywhere or for one cluster.", "enable", environment),
+                Switch("disable", "Disable automatic recovery, everywhere or for one cluster.", "disable", environment),
+                Switch("status", "Show whether automatic recovery is enabled, and what blocks it in one cluster.", "check", environment),
             ],
             (run, cancellationToken) => ShowAsync(run, run.Parsed.GetValue(what), cancellationToken));
     }

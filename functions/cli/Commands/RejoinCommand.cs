@@ -10,9 +10,9 @@ internal static class RejoinCommand
     public static Command Create(CliEnvironment environment)
     {
         var instance = AddressArgument.Create("The former primary.");
-        var discards = new Option<bool>("--discard") { Description = "Do it. What only the instance has is gone then." };
+        var discards = new Option<bool>("--discard") { Description = "Rejoin, and discard the transactions that only this instance has." };
         return ClientCommand.Create(
-            "rejoin", "Show what a former primary has that its successor lacks; with --discard, have its agent set it back.", environment, [instance, discards], async (run, cancellationToken) =>
+            "rejoin", "Show what a former primary would lose by rejoining; --discard rejoins it.", environment, [instance, discards], async (run, cancellationToken) =>
             {
                 var path = ApiClient.Path("v2", "instances", run.Parsed.GetRequiredValue(instance).ToString(), "rejoin") + (run.Parsed.GetValue(discards) ? "" : "?dryRun=true");
                 await run.ShowAsync(await run.Api.PostAsync(path, "{}", cancellationToken), answer => Show(run.Screen, answer.Read<RejoinModel>()));

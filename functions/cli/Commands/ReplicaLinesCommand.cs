@@ -19,7 +19,7 @@ internal static class ReplicaLinesCommand
         var instance = AddressArgument.Create("The replica.");
         var query = new Option<string>("--query") { Description = "The statement to put in between.", DefaultValueFactory = _ => "" };
         return ClientCommand.Create(
-            "restart-replica-statements", "Tell the statements that stop replication, run another, and start what runs now.", environment, [instance, query], (run, cancellationToken) =>
+            "restart-replica-statements", "Print SQL that stops replication, runs a statement, and restarts it.", environment, [instance, query], (run, cancellationToken) =>
                 ShowAsync(
                     run,
                     ApiClient.Path(["restart-replica-statements", .. run.Parsed.GetRequiredValue(instance).Parts]) + "?q=" + Uri.EscapeDataString(run.Parsed.GetRequiredValue(query)),

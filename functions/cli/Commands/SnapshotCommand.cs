@@ -16,7 +16,7 @@ internal static class SnapshotCommand
             Description = "Replace hosts, aliases, owners, reasons and errors; versions, GTIDs, server ids and data centres stay.",
         };
         return ClientCommand.Create(
-            "snapshot", "Print what analysis and planning know: 'ham4db snapshot > file', then plan, analysis or topology with --snapshot file, anywhere. It holds no credentials.",
+            "snapshot", "Export the fleet's state, without credentials, for use with --snapshot.",
             environment, [cluster, hide], async (run, cancellationToken) =>
             {
                 var query = run.Parsed.GetValue(cluster) is { } hint ? "?cluster=" + Uri.EscapeDataString(hint) : "";

@@ -19,7 +19,7 @@ internal static class StorageCommand
         var from = new Option<string>("--from") { Description = $"Where the tables are: {Places}", HelpName = "place", Required = true };
         var to = new Option<string>("--to") { Description = $"Where they go, which must be empty: {Places}", HelpName = "place", Required = true };
         var json = new Option<bool>("--json") { Description = "Print the number of rows of each table as JSON." };
-        var command = new Command("copy", "Copy all tables and compare them. No manager may run on either. What was interrupted goes on when it is given again.") { from, to, json };
+        var command = new Command("copy", "Copy all tables and compare them. Stop all managers first. Run it again to resume.") { from, to, json };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             var (source, target) = (Expand(environment, parsed.GetValue(from)!), Expand(environment, parsed.GetValue(to)!));

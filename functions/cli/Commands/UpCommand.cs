@@ -12,7 +12,7 @@ internal static class UpCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var config = new Option<string>("--config") { Description = "Configuration file. Default: ham4db.conf.json in /etc, ./conf and ., later ones being stronger.", HelpName = "file" };
+        var config = new Option<string>("--config") { Description = "Configuration file. Default: ham4db.conf.json in /etc, ./conf and .; later ones override earlier ones.", HelpName = "file" };
         var listen = ListenOption.Create("Address to serve on. Default: ListenAddress of the configuration, else 127.0.0.1:3000.");
         var data = new Option<string>("--data") { Description = "Folder for everything that is kept. Default: DataFolder of the configuration, else ~/.local/state/ham4db.", HelpName = "folder" };
         var command = new Command("up", "Serve the API, watch the fleet, recover it. Ends with Ctrl-C.") { config, listen, data };

@@ -40,7 +40,7 @@ internal static class WebhooksCommand
     {
         var id = TextArgument.Create("id", "Id of the delivery. Default: all that were given up.", isOptional: true);
         var endpoint = new Option<string>("--webhook") { Description = "Only those to this webhook.", HelpName = "name" };
-        return ClientCommand.Create("replay", "Deliver again what was given up, with the ids that it had.", environment, [id, endpoint], async (run, cancellationToken) =>
+        return ClientCommand.Create("replay", "Retry failed deliveries, with their original ids.", environment, [id, endpoint], async (run, cancellationToken) =>
         {
             var path = run.Parsed.GetValue(id) is { } one
                 ? ApiClient.Path("v2", "webhook-deliveries", one, "replay")
@@ -52,7 +52,7 @@ internal static class WebhooksCommand
     private static Command Test(CliEnvironment environment)
     {
         var name = TextArgument.Create("name", "The webhook.");
-        return ClientCommand.Create("test", "Send a webhook an event that says that nothing happened.", environment, [name], async (run, cancellationToken) =>
+        return ClientCommand.Create("test", "Send a test event to a webhook.", environment, [name], async (run, cancellationToken) =>
             await ShowAsync(run, await run.Api.PostAsync(ApiClient.Path("v2", "webhooks", run.Parsed.GetRequiredValue(name), "test"), Nothing, cancellationToken), ""));
     }
 

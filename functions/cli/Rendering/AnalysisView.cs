@@ -27,6 +27,8 @@ internal static class AnalysisView
         }
 
         screen.Write(table);
+        var names = findings.Select(f => f.Analysis).Where(name => name != NoProblem).Concat(findings.Where(f => f.StructureAnalysis is { Count: > 0 }).Select(_ => "weaknesses"));
+        foreach (var name in names.Distinct()) screen.Line($"What to do: ham4db runbook {SafeText.Markup(name)}");
     }
 
     private static IEnumerable<string> Words(AnalysisModel finding)

@@ -46,6 +46,7 @@ internal static class ClustersView
     private static string State(ClusterModel cluster)
     {
         if (cluster.IsRecovering) return "[yellow bold]recovering[/]";
+        if (cluster.IsStale && cluster.Findings.All(f => f.Code == FindingModel.NoProblem)) return "[yellow]not monitored[/]";
         var codes = cluster.Findings.Select(f => f.Code).Where(code => code != FindingModel.NoProblem).Distinct().Select(Words.Code);
         var text = string.Join(", ", codes);
         if (text.Length > 0) return $"[red]{SafeText.Markup(text)}[/]";

@@ -58,7 +58,7 @@ public sealed class InstanceOperationCallTests
     [InlineData("unfence-writes/db2/3306", "db2:3306 is not the primary of its cluster: db1:3306 is")]
     [InlineData("purge-binary-logs/db1/3306/x", "'x' is no binary log")]
     [InlineData("delay-replication/db2/3306/soon", "'soon' is no delay")]
-    [InlineData("skip-query/db2/3306", "there is nothing to leave out")]
+    [InlineData("skip-query/db2/3306", "there is nothing to skip")]
     [InlineData("gtid-errant-reset-master/db2/3306", "gtid-errant-reset-master will not operate on db2:3306")]
     [InlineData("locate-gtid-errant/db2/3306", "db2:3306 has no errant transactions")]
     [InlineData("reclone/db1/3306", "db1:3306 is the primary: what it has would be lost")]

@@ -27,7 +27,7 @@ public sealed class RecoveryCallTests
             Assert.Single((await host.GetAsync($"/api/audit-recovery/{path}")).Raw.EnumerateArray());
         Assert.Empty((await host.GetAsync("/api/audit-recovery/1")).Raw.EnumerateArray());
         Assert.Single((await host.GetAsync("/api/recently-active-cluster-recovery/shop")).Raw.EnumerateArray());
-        Assert.Contains("Forget the source of db2:3306 and make it writable.", (await host.GetAsync($"/api/audit-recovery-steps/{uid}")).Text, StringComparison.Ordinal);
+        Assert.Contains("Promote db2:3306: reset replication and make it writable.", (await host.GetAsync($"/api/audit-recovery-steps/{uid}")).Text, StringComparison.Ordinal);
 
         Assert.Equal($"{id}", (await host.GetAsync($"/api/ack-recovery/{id}?comment=seen")).Ok.GetString());
         var acknowledged = (await host.GetAsync($"/api/audit-recovery/uid/{uid}")).Raw[0];

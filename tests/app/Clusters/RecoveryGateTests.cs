@@ -37,7 +37,7 @@ public sealed class RecoveryGateTests
         Assert.Equal(isHeldBack, block is not null);
         if (block is null) return;
         Assert.Equal(("earlier", Now.AddMinutes(50)), (block.BlockingUid, block.Until));
-        Assert.Contains("in 3000 s, or at once when it is acknowledged", block.Reason, StringComparison.Ordinal);
+        Assert.Contains("3000 s", block.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

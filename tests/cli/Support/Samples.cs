@@ -39,7 +39,7 @@ internal static class Samples
         {"kind":"deadPrimary","clusterId":"mysql-1","oldPrimary":{{Key("db1")}},"candidate":{{Key("db2")}},
          "verdicts":[{"instance":{{Key("db2")}},"isChosen":true,"isEligible":true,"reason":"It has everything."},
                      {"instance":{{Key("db3")}},"isChosen":false,"isEligible":false,"reason":"It must not be promoted."}],
-         "loss":{"durability":"asynchronous","missingGtidSet":"","description":"Nothing known would be lost."},"blockers":{{blockers}},
+         "loss":{"durability":"asynchronous","missingGtidSet":"","description":"No known data loss."},"blockers":{{blockers}},
          "steps":[{"stage":1,"kind":"promote","target":{{Key("db2")}},"description":"Promote db2."}],"isExecutable":true}
         """;
 

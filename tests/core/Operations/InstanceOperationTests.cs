@@ -32,20 +32,20 @@ public class InstanceOperationTests
         reattach-replica 3                 |                      | testhost:3 is not detached: it follows testhost:1.
         reattach-replica 5                 | detached 5, demoted 2 | testhost:2, which testhost:5 would go back to, is no longer the primary: relocate testhost:5 below testhost:1
         enable-gtid 3                      | coordinates 3        | 1 enable-gtid 3
-        enable-gtid 3                      |                      | testhost:3 positions itself by GTID already
+        enable-gtid 3                      |                      | testhost:3 uses GTID already
         enable-gtid 3                      | coordinates 3, off 1 | gtid_mode of testhost:1 is OFF_PERMISSIVE; it must be ON
         enable-gtid 3                      | coordinates 3, purged 1 | testhost:1 has purged transactions that testhost:3 never executed
         disable-gtid 3                     |                      | 1 disable-gtid 3, 2 start-replication 3
         disable-gtid 3                     | stopped 3            | 1 disable-gtid 3
-        disable-gtid 3                     | coordinates 3        | testhost:3 positions itself by binary log coordinates already
+        disable-gtid 3                     | coordinates 3        | testhost:3 uses binary log coordinates already
         delay-replication 3 seconds=60     |                      | 1 delay 3 (60), 2 start-replication 3
         delay-replication 3 seconds=0      | stopped 3            | 1 delay 3 (0)
         delay-replication 3 seconds=-1     |                      | '-1' is no delay: give seconds from 0 to 2147483647
         delay-replication 3                |                      | delay-replication needs 'seconds'
         skip-query 3                       | failed 3             | 1 skip-transaction 3 (mysql-bin.000167:137086726), 2 start-replication 3
         skip-query 3                       | failed 3, off 3      | 1 skip-events 3 (mysql-bin.000167:137086726), 2 start-replication 3
-        skip-query 3                       |                      | The applier of testhost:3 runs: there is nothing to leave out
-        skip-query 3                       | stopped 3            | was stopped and has no error: there is nothing to leave out. Start it with start-replica
+        skip-query 3                       |                      | The applier of testhost:3 runs: there is nothing to skip
+        skip-query 3                       | stopped 3            | was stopped and has no error: there is nothing to skip. Start it with start-replica
         flush-binary-logs 3                |                      | 1 flush-binary-logs 3
         flush-binary-logs 3                | no-binlog 3          | testhost:3 writes no binary log
         purge-binary-logs 1 file=latest    | logs                 | 1 purge-binary-logs 1 (mysql-bin.000167)
@@ -56,7 +56,7 @@ public class InstanceOperationTests
         purge-binary-logs 1 file=latest    | logs, behind 3       | Its replica testhost:3 is still at mysql-bin.000140:4 and needs what would be removed. With force=true it is done all the same.
         purge-binary-logs 1 file=latest force=true | logs, behind 3 | 1 purge-binary-logs 1 (mysql-bin.000167)
         purge-binary-logs 1 file=mysql-bin.000140 | logs, behind 3 | 1 purge-binary-logs 1 (mysql-bin.000140)
-        purge-binary-logs 1 file=latest    | logs, dead 3         | Where its replica testhost:3 is cannot be seen: it does not answer
+        purge-binary-logs 1 file=latest    | logs, dead 3         | its replica testhost:3 is unknown: it does not answer
         purge-binary-logs 1 file=latest    | logs, behind 3, detached 3 | Its replica testhost:3, which is detached, is still at
         enable-semi-sync-master 1          | priority 1           | 1 semi-sync-source 1 (on)
         enable-semi-sync-master 1          |                      | testhost:1 has no semi-synchronous replication

@@ -17,7 +17,7 @@ public class MatchTests
         match 1 2                |          | testhost:1 is not a replica
         match 5 3                | dead 2   | 1 repoint-pseudo-gtid 5<3
         match 5 3                | dead 3   | testhost:3 cannot be reached
-        match 5 3                | gtid 5   | testhost:5 positions itself by GTID
+        match 5 3                | gtid 5   | testhost:5 uses GTID
         match 5 3                | format 5 | The binary log format of testhost:5 is MIXED and that of testhost:3 STATEMENT
         match-up 5               |          | 1 repoint-pseudo-gtid 5<1
         match-up 5               | dead 2   | 1 repoint-pseudo-gtid 5<1

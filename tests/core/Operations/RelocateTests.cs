@@ -68,7 +68,7 @@ public class RelocateTests
     public void A_replica_that_went_another_way_cannot_be_moved_by_GTID()
     {
         var plan = OperationText.Plan(TestFleet.MariaDb().Has("0-3-101", 3).Has("0-1-101", 2), "relocate 3 2");
-        Assert.Contains("has gone another way than testhost:2", OperationText.Of(plan), StringComparison.Ordinal);
+        Assert.Contains("has diverged from testhost:2", OperationText.Of(plan), StringComparison.Ordinal);
     }
 
     static TestFleet Change(TestFleet fleet, string change, GtidKind kind)

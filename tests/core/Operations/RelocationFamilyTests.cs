@@ -64,7 +64,7 @@ public class RelocationFamilyTests
         make-co-master 3          |                    | 1 make-co-primary 1<3
         repoint 3 4               |                    | 1 repoint 3<4
         relocate 5 3              |                    | Relocating testhost:5 below testhost:3 turns to be too complex; please do it manually. Not where it is
-        move-below-gtid 3 4       |                    | testhost:3 does not position itself by GTID
+        move-below-gtid 3 4       |                    | testhost:3 does not use GTID
         move-below 3 4            | lag 3              | testhost:3 lags by 21 s, and at most 20 s are reasonable
         move-below 3 4            | lag-unknown 3      | The lag of testhost:3 is not known
         move-below 3 4            | stopped 4          | testhost:4 is not replicating

@@ -87,7 +87,8 @@ public class DataLossPlanTests
         Assert.Contains(TestFleet.Expand("1:91-100"), plan.Blockers[0].Reason);
         Assert.True(Plan(fleet).IsExecutable);
         Assert.Equal("2", PlanText.Lost(Plan(fleet)));
-        Assert.Contains("10 transactions that are known would be lost", Plan(fleet).Loss.Description);
+        Assert.Contains("10 transactions", Plan(fleet).Loss.Description);
+        Assert.Equal(LossVerdict.Known, Plan(fleet).Loss.Verdict);
     }
 
     [Fact]
@@ -151,7 +152,7 @@ public class DataLossPlanTests
         var fleet = TestFleet.Oracle(2).Dead(1).Has("1:1-90", 2).Replication([3], r => r with { HasFilters = true });
         var plan = Plan(fleet);
         Assert.Equal(("2", TestFleet.Key(3)), (PlanText.Candidate(plan), plan.FilteredBy));
-        Assert.Contains("rows in tables that it leaves out would be lost", plan.Loss.Description);
+        Assert.Contains("filtered tables", plan.Loss.Description);
         Assert.Equal(BlockerCode.DataLoss, PlanText.Blockers(Plan(fleet, Require)));
 
         plan = Plan(fleet.Invalid(2).Snapshot([2], s => s with { SeenAt = TestFleet.Now.AddMinutes(-1) }));
@@ -208,7 +209,7 @@ public class DataLossPlanTests
         var plan = Plan(fleet, Require);
         Assert.Equal(("3", "none", "2"), (PlanText.Candidate(plan), PlanText.Blockers(plan), PlanText.Lost(plan)));
         Assert.Contains("0-2-100", PlanText.Verdict(plan, 2).Reason);
-        Assert.Contains("another way", plan.LostReplicas[0].Reason);
+        Assert.Contains("diverged", plan.LostReplicas[0].Reason);
     }
 
     [Fact]
@@ -221,16 +222,16 @@ public class DataLossPlanTests
 
     /// <summary>Cells: semi-sync active, waits for, semi-synchronous replicas that are lost; what is said.</summary>
     [Theory]
-    [InlineData(false, 1, 0, "cannot be known and would be lost")]
-    [InlineData(true, 1, 0, "no transaction that it acknowledged while that lasted would be lost")]
-    [InlineData(true, 2, 1, "no transaction that it acknowledged while that lasted would be lost")]
-    [InlineData(true, 1, 1, "acknowledged transactions may be lost")]
-    public void Zero_loss_is_claimed_only_where_it_is_promised(bool active, int wait, int lost, string words)
+    [InlineData(false, 1, 0, LossVerdict.Possible)]
+    [InlineData(true, 1, 0, LossVerdict.None)]
+    [InlineData(true, 2, 1, LossVerdict.None)]
+    [InlineData(true, 1, 1, LossVerdict.Possible)]
+    public void Zero_loss_is_claimed_only_where_it_is_promised(bool active, int wait, int lost, LossVerdict verdict)
     {
         var fleet = TestFleet.Oracle().SemiSync(1, active, wait, 3).Dead(1).Snapshot([2, 3, 4], s => s with { SemiSync = new SemiSyncStatus { ReplicaEnabled = true } });
         if (lost > 0) fleet.Invalid(4);
         var loss = Plan(fleet).Loss;
-        Assert.Contains(words, loss.Description);
+        Assert.Equal(verdict, loss.Verdict);
         Assert.Equal(active ? DurabilityClass.SemiSynchronous : DurabilityClass.Asynchronous, loss.Durability);
     }
 

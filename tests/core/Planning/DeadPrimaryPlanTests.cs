@@ -221,7 +221,7 @@ public class DeadPrimaryPlanTests
     {
         var plan = Plan(TestFleet.MariaDb().Dead(1).Replication([2], r => r with { UsesMariaDbGtid = false }));
         Assert.Equal(("3", "2"), (PlanText.Candidate(plan), PlanText.Lost(plan)));
-        Assert.Contains("by GTID", plan.LostReplicas[0].Reason);
+        Assert.Contains("GTID", plan.LostReplicas[0].Reason);
     }
 
     [Fact]

@@ -72,7 +72,7 @@ public class LostSourcePlanTests
         var plan = Plan(Fleet().Replication([5], r => r with { UsesOracleGtid = false }).Invalid(6).Purged("1:1-150", 3, 4, 1).Executed("1:1-200", 1, 3, 4));
         Assert.Equal("5 6 7", PlanText.Lost(plan));
         Assert.Equal(BlockerCode.NoCandidate, PlanText.Blockers(plan));
-        Assert.Contains("does not position itself by GTID", PlanText.Verdict(plan, 5).Reason, StringComparison.Ordinal);
+        Assert.Contains("does not use GTID", PlanText.Verdict(plan, 5).Reason, StringComparison.Ordinal);
         Assert.Contains("cannot be reached", PlanText.Verdict(plan, 6).Reason, StringComparison.Ordinal);
         Assert.Contains("has purged transactions", PlanText.Verdict(plan, 7).Reason, StringComparison.Ordinal);
     }

@@ -21,7 +21,7 @@ public class PhysicalPlanTests
     {
         var fleet = Fleet((2, 0x100), (3, 0x100), (4, 0x100)).Snapshot([3], s => s with { SemiSync = s.SemiSync with { ReplicaEnabled = true } });
         Assert.Equal("3", PlanText.Candidate(Plan(fleet)));
-        Assert.Contains("one of those that commits wait for", Plan(fleet).Verdicts.Single(v => v.Instance.Port == 2).Reason, StringComparison.Ordinal);
+        Assert.Contains("synchronous replica", Plan(fleet).Verdicts.Single(v => v.Instance.Port == 2).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -32,9 +32,9 @@ public class PhysicalPlanTests
     }
 
     [Theory]
-    [InlineData(ServerState.NeedsRepair, "It says of itself: words.")]
-    [InlineData(ServerState.Changing, "It says of itself: words.")]
-    [InlineData(ServerState.Unknown, "What it says of itself is not understood: words.")]
+    [InlineData(ServerState.NeedsRepair, "Its state is: words.")]
+    [InlineData(ServerState.Changing, "Its state is: words.")]
+    [InlineData(ServerState.Unknown, "Its reported state is not understood: words.")]
     public void One_that_is_not_plainly_well_is_not_promoted(ServerState state, string reason)
     {
         var fleet = Fleet((2, 0x180), (3, 0x100), (4, 0x100)).Snapshot([2], s => s with { Condition = s.Condition! with { State = state, Words = "words" } });

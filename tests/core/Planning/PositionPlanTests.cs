@@ -137,7 +137,7 @@ public class PositionPlanTests
     {
         var plan = Plan(Pseudo(Fleet()).Replication([3], r => r with { UsesOracleGtid = true }).Dead(1), requested: 2);
         Assert.Equal(("2", "3"), (PlanText.Candidate(plan), PlanText.Lost(plan)));
-        Assert.Contains("positions itself by GTID", plan.LostReplicas[0].Reason);
+        Assert.Contains("uses GTID", plan.LostReplicas[0].Reason);
     }
 
     [Fact]

@@ -110,8 +110,8 @@ internal sealed class FaultRunner(Round round, LabFleet fleet, ReignWatch reigns
         {
             var loss = (await api.GetAsync($"clusters/{server.Address}/plan?failed={server.Address}")).GetProperty("loss");
             var text = loss.Text("description");
-            // The only sentence with which it takes on an obligation.
-            return (text, loss.Text("missingGtidSet").Length == 0 && text.Contains("no transaction that it acknowledged", StringComparison.Ordinal));
+            // The only verdict with which it takes on an obligation.
+            return (text, loss.Text("verdict") == "none");
         }
         // It was killed, or there is nobody below that server: nothing is promised.
         catch (Exception exception) when (exception is HttpRequestException or TimeoutException)

@@ -58,7 +58,7 @@ internal static class Rules
         new("deadPrimary ", _ => false),
         new("downtimed", _ => false),
         new("switched off", _ => false),
-        new("No filter in", _ => false),
+        new("is not enabled", _ => false),
     ];
 }
 

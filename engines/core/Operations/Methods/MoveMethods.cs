@@ -49,7 +49,7 @@ static class MoveMethods
     {
         var (own, other) = (replica.Snapshot, target.Snapshot);
         if (!context.Policy.IsPseudoGtidConfigured) yield return "Pseudo-GTID is not configured: set AutoPseudoGTID, or PseudoGTIDPattern to what the entries look like.";
-        if (own.Replication is { UsesGtid: true }) yield return $"{replica.Key} positions itself by GTID, which needs no Pseudo-GTID.";
+        if (own.Replication is { UsesGtid: true }) yield return $"{replica.Key} uses GTID, which needs no Pseudo-GTID.";
         // What the server writes anew in another format is no longer the same event.
         if (own is { LogBin: true, LogReplicaUpdates: true } && !string.Equals(own.BinlogFormat, other.BinlogFormat, StringComparison.OrdinalIgnoreCase))
             yield return $"The binary log format of {replica.Key} is {own.BinlogFormat} and that of {target.Key} {other.BinlogFormat}: their events cannot be compared.";

@@ -7,7 +7,7 @@ static class PositionSteps
 {
     /// <summary>A replica that positions itself by GTID keeps that: why it is not moved by position, or null.</summary>
     public static string? WhyNotByPosition(ClusterMember replica) => replica.Snapshot.Replication is { UsesGtid: true }
-        ? $"{replica.Key} positions itself by GTID, which a move by position would end."
+        ? $"{replica.Key} uses GTID, which a move by position would end."
         : null;
 
     /// <summary>Stops a replica, so that its position is final.</summary>

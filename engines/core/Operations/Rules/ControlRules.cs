@@ -29,7 +29,7 @@ static class ControlRules
         RefusePrimaryUnlessForced(context, draft);
         WarnOfReplicas(context, draft);
         draft.Warn($"Begin a downtime of {context.Instance.Key} first, if it is to stay down: recoveries start what is down, or replace it.");
-        Then(context, draft, InstanceCommand.Stop, StartRole.Standby, $"Stop {context.Instance.Key} in order.");
+        Then(context, draft, InstanceCommand.Stop, StartRole.Standby, $"Shut {context.Instance.Key} down cleanly.");
     }
 
     public static void Restart(OperationContext context, OperationDraft draft)
@@ -38,7 +38,7 @@ static class ControlRules
         RefuseDemoted(context, draft);
         RefusePrimaryUnlessForced(context, draft);
         WarnOfReplicas(context, draft);
-        Then(context, draft, InstanceCommand.Restart, Present(context.Instance), $"Stop {context.Instance.Key} in order, and start it again as {Name(Present(context.Instance))}.");
+        Then(context, draft, InstanceCommand.Restart, Present(context.Instance), $"Shut {context.Instance.Key} down cleanly, and start it again as {Name(Present(context.Instance))}.");
     }
 
     public static void Build(OperationContext context, OperationDraft draft)

@@ -36,8 +36,8 @@ static partial class LogRules
         foreach (var replica in context.Topology.ReplicasOf(key).Concat(detached).OrderBy(r => r.Key))
         {
             var status = replica.Snapshot.Replication!;
-            if (!replica.IsLastCheckValid) yield return $"Where its replica {replica.Key} is cannot be seen: it does not answer.";
-            else if (status.Executed.IsEmpty) yield return $"Where its replica {replica.Key} is cannot be seen.";
+            if (!replica.IsLastCheckValid) yield return $"The position of its replica {replica.Key} is unknown: it does not answer.";
+            else if (status.Executed.IsEmpty) yield return $"The position of its replica {replica.Key} is unknown.";
             else if (status.Executed.FileNumber < first.FileNumber)
                 yield return $"Its replica {replica.Key}{(status.IsDetached ? ", which is detached," : "")} is still at {status.Executed} and needs what would be removed.";
         }

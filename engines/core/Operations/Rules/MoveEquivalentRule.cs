@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Operations.Rules;
 sealed class MoveEquivalentRule : IOperationRule
 {
     public string Kind => "move-equivalent";
-    public string Summary => "Move a replica below another instance at a position that is known, from an earlier move, to be the same place.";
+    public string Summary => "Move a replica below another instance, at a position known from an earlier move.";
     public bool NeedsTarget => true;
 
     public void Plan(OperationContext context, OperationDraft draft) => Moves.One(context, draft, context.Instance, context.Target!, [MoveMethods.Equivalent]);

@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Operations.Rules;
 sealed class MoveReplicasByGtidRule : IOperationRule
 {
     public string Kind => "move-replicas-gtid";
-    public string Summary => "Move the replicas of an instance, all or those that a pattern chooses, below another instance by GTID.";
+    public string Summary => "Move the replicas of an instance below another by GTID.";
     public bool NeedsTarget => true;
     public bool TakesPattern => true;
     public IReadOnlyList<string> Aliases => ["move-slaves-gtid"];

@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Operations.Rules;
 sealed class MoveUpReplicasRule : IOperationRule
 {
     public string Kind => "move-up-replicas";
-    public string Summary => "Move the replicas of an instance, all or those that a pattern chooses, one level up, to be its siblings.";
+    public string Summary => "Move the replicas of an instance one level up, to be its siblings.";
     public bool NeedsTarget => false;
     public bool TakesPattern => true;
     public IReadOnlyList<string> Aliases => ["move-up-slaves"];

@@ -13,7 +13,7 @@ static class PositionRules
     {
         if (InstanceRules.Replica(context, draft) is not { } status) return;
         var (key, snapshot) = (context.Instance.Key, context.Instance.Snapshot);
-        if (status.UsesGtid) draft.Refuse($"{key} positions itself by GTID already.");
+        if (status.UsesGtid) draft.Refuse($"{key} uses GTID already.");
         if (status.IsDetached) draft.Refuse($"{key} is detached from its source: reattach it first.");
         draft.Refuse(WhyNoGtid(snapshot));
         if (context.Topology.SourceOf(key) is not { } source) draft.Refuse($"The source of {key} is not known, so that nobody can say whether it records GTIDs: discover it first.");
@@ -24,18 +24,18 @@ static class PositionRules
             draft.Refuse(WhyNotFound(snapshot, source.Snapshot));
         }
 
-        draft.Then(context, StepAction.EnableGtid, $"Let {key} position itself by GTID, and start replication.");
+        draft.Then(context, StepAction.EnableGtid, $"Switch {key} to GTID positioning, and start replication.");
     }
 
     public static void DisableGtid(OperationContext context, OperationDraft draft)
     {
         if (InstanceRules.Replica(context, draft) is not { } status) return;
         var key = context.Instance.Key;
-        if (!status.UsesGtid) draft.Refuse($"{key} positions itself by binary log coordinates already.");
+        if (!status.UsesGtid) draft.Refuse($"{key} uses binary log coordinates already.");
         else if (status.Executed.IsEmpty) draft.Refuse($"{key} does not know its coordinates in the binary log of {status.Source}: let it replicate first.");
         if (context.Instance.Snapshot.GtidMode.Equals("ON", StringComparison.OrdinalIgnoreCase))
             draft.Warn($"Transactions keep their GTIDs (gtid_mode is ON); only the position of {key} is told by coordinates, which a failover cannot work with.");
-        draft.Then(context, StepAction.DisableGtid, $"Let {key} position itself by binary log coordinates ({status.Executed}).");
+        draft.Then(context, StepAction.DisableGtid, $"Switch {key} to binary log coordinates ({status.Executed}).");
         if (status.IsRunning) ReplicaRules.AddStart(context, draft, isCleanUp: true);
     }
 
@@ -65,6 +65,6 @@ static class PositionRules
         if (!GtidSet.TryParse(replica.GtidKind, replica.ExecutedGtidSet, out var executed)) return $"The GTID set of {replica.Key} cannot be read.";
         if (!GtidSet.TryParse(source.GtidKind, source.PurgedGtidSet, out var purged)) return null;
         var gone = executed is MariaDbGtidSet position && position.HasAtLeast(purged) ? GtidSet.Empty(executed.Kind) : purged.Subtract(executed);
-        return gone.IsEmpty ? null : $"{source.Key} has purged transactions that {replica.Key} never executed ({gone}): by GTID it would ask for them in vain.";
+        return gone.IsEmpty ? null : $"{source.Key} has purged transactions that {replica.Key} never executed ({gone}): GTID replication would fail.";
     }
 }

@@ -9,7 +9,7 @@ namespace Ham4Db.Core.Operations.Rules;
 sealed class RegroupBinlogServersRule : IOperationRule
 {
     public string Kind => "regroup-replicas-bls";
-    public string Summary => "Choose the most advanced of the binary log servers that replicate from an instance, dead or alive, and move the others below it.";
+    public string Summary => "Move the binary log servers of an instance below the most advanced of them.";
     public bool NeedsTarget => false;
     public IReadOnlyList<string> Aliases => ["regroup-slaves-bls"];
 

@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Operations.Rules;
 sealed class RelocateReplicasRule : IOperationRule
 {
     public string Kind => "relocate-replicas";
-    public string Summary => "Move the replicas of an instance, all or those that a pattern chooses, below another instance in whatever way is possible.";
+    public string Summary => "Move the replicas of an instance below another, by the best available method.";
     public bool NeedsTarget => true;
     public bool TakesPattern => true;
     public IReadOnlyList<string> Aliases => ["relocate-slaves"];

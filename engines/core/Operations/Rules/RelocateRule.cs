@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Operations.Rules;
 sealed class RelocateRule : IOperationRule
 {
     public string Kind => "relocate";
-    public string Summary => "Move a replica below another instance, in whatever way is possible.";
+    public string Summary => "Move a replica below another instance, by the best available method.";
     public bool NeedsTarget => true;
     public IReadOnlyList<string> Aliases => ["relocate-below"];
 

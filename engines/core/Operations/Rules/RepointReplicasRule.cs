@@ -4,7 +4,7 @@ namespace Ham4Db.Core.Operations.Rules;
 sealed class RepointReplicasRule : IOperationRule
 {
     public string Kind => "repoint-replicas";
-    public string Summary => "Point the replicas of an instance, all or those that a pattern chooses, at it again; it may be dead.";
+    public string Summary => "Point the replicas of an instance at it again; it may be dead.";
     public bool NeedsTarget => false;
     public bool TakesPattern => true;
     public IReadOnlyList<string> Aliases => ["repoint-slaves"];

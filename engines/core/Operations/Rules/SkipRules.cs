@@ -12,13 +12,13 @@ static class SkipRules
         var (key, snapshot) = (context.Instance.Key, context.Instance.Snapshot);
         if (status.Applier != ReplicationThreadState.Stopped)
         {
-            draft.Refuse($"The applier of {key} runs: there is nothing to leave out.");
+            draft.Refuse($"The applier of {key} runs: there is nothing to skip.");
             return;
         }
 
         if (status.ApplierErrorNumber == 0)
         {
-            draft.Refuse($"The applier of {key} was stopped and has no error: there is nothing to leave out. Start it with start-replica.");
+            draft.Refuse($"The applier of {key} was stopped and has no error: there is nothing to skip. Start it with start-replica.");
             return;
         }
 
@@ -33,7 +33,7 @@ static class SkipRules
         if (snapshot.GtidKind == GtidKind.Oracle && snapshot.GtidMode.Equals("ON", StringComparison.OrdinalIgnoreCase))
             draft.Then(context, StepAction.SkipTransaction, $"Write an empty transaction on {key} in place of {context.Policy.FailedTransaction ?? "the one that its applier stopped at"}.", $"{status.Executed}");
         else
-            draft.Then(context, StepAction.SkipEvents, $"Leave out the transaction at {status.Executed} of {status.Source} on {key}.", $"{status.Executed}");
+            draft.Then(context, StepAction.SkipEvents, $"Skip the transaction at {status.Executed} of {status.Source} on {key}.", $"{status.Executed}");
         ReplicaRules.AddStart(context, draft);
     }
 

@@ -33,7 +33,7 @@ sealed class TakePrimaryRule : IOperationRule
         foreach (var reason in Preconditions.WhyNotBelow(context, replica, above)) draft.Refuse(reason);
         draft.Refuse(Preconditions.WhyNotReplicate(context, source, replica));
         var (byGtid, sourceByGtid) = (replica.Snapshot.Replication is { UsesGtid: true }, source.Snapshot.Replication is { UsesGtid: true });
-        if (byGtid != sourceByGtid) draft.Refuse($"One of {replica.Key} and {source.Key} positions itself by GTID and the other does not: let both do the same.");
+        if (byGtid != sourceByGtid) draft.Refuse($"Only one of {replica.Key} and {source.Key} uses GTID: configure both the same way.");
         var objections = byGtid
             ? MoveMethods.Gtid.WhyNot(context, replica, above).Concat(MoveMethods.Gtid.WhyNot(context, source, replica))
             : MoveMethods.Up.WhyNot(context, replica, above);

@@ -38,7 +38,7 @@ static class WriteRules
         if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var process) || process == 0)
             draft.Refuse($"'{text}' is no connection: give its number in the process list as argument {Process}.");
         if (!InstanceRules.Answers(context, draft)) return;
-        draft.Then(context, StepAction.KillQuery, $"End the statement that connection {process} of {context.Instance.Key} runs.", process.ToString(CultureInfo.InvariantCulture));
+        draft.Then(context, StepAction.KillQuery, $"Kill the query of connection {process} on {context.Instance.Key}.", process.ToString(CultureInfo.InvariantCulture));
     }
 
     public static void AddReadOnly(OperationContext context, OperationDraft draft)

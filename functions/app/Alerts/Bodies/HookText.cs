@@ -15,9 +15,9 @@ internal static class HookText
         return Short(hook.Point switch
         {
             HookPoint.Detection => $"{cluster}: {fields.FailureType} on {hook.Subject}",
-            HookPoint.DetectionEnded => $"{cluster}: {hook.Subject} is well again ({fields.FailureType} has ended)",
+            HookPoint.DetectionEnded => $"{cluster}: {hook.Subject} is healthy again ({fields.FailureType} has ended)",
             HookPoint.PostPrimaryFailover => $"{cluster}: {successor} is the new primary; {hook.Subject} was lost",
-            HookPoint.PostGracefulTakeover => $"{cluster}: {successor} has taken the role of the primary over from {hook.Subject}",
+            HookPoint.PostGracefulTakeover => $"{cluster}: planned takeover from {hook.Subject} to {successor}",
             HookPoint.PostIntermediateFailover => $"{cluster}: replicas of {hook.Subject} replicate from {successor} now",
             HookPoint.PostFailover => $"{cluster}: {hook.Subject} was repaired",
             HookPoint.PostUnsuccessfulFailover => $"{cluster}: recovery of {hook.Subject} FAILED",
@@ -45,10 +45,11 @@ internal static class HookText
             ("Cluster", hook.ClusterTitle),
             ("Instance", hook.Subject),
             ("Finding", fields.FailureDescription),
+            ("Runbook", fields.RunbookUrl.Length > 0 ? fields.RunbookUrl : fields.Runbook),
             ("Successor", hook.Successor),
             ("Replicas left behind", string.Join(", ", fields.LostReplicas)),
             ("Errors", string.Join(' ', fields.Errors)),
-            ("Asked for by", fields.Actor),
+            ("Requested by", fields.Actor),
             ("Recovery", fields.RecoveryUID),
             ("Time", hook.At.ToString("u")),
         ];

@@ -129,6 +129,8 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
         {
             ClusterId = clusterId,
             FailureType = code == AnalysisCode.NoProblem ? "" : FailureAnalysis.LegacyName(code),
+            Runbook = code == AnalysisCode.NoProblem ? "" : Runbook.Command(code),
+            RunbookUrl = code == AnalysisCode.NoProblem ? "" : Runbook.Url(code, options),
             InstanceType = isCoPrimary ? CoPrimary : Primary,
             IsMaster = !isCoPrimary,
             IsCoMaster = isCoPrimary,

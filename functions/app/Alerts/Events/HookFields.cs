@@ -93,6 +93,12 @@ public sealed record HookFields
     /// <summary>Who asked; <c>ham4db</c> when nobody did.</summary>
     public string Actor { get; init; } = "";
 
+    /// <summary>The command that prints the finding's section of the runbook; empty without a finding.</summary>
+    public string Runbook { get; init; } = "";
+
+    /// <summary>That section on the web page; empty without a finding or without HTTPAdvertise.</summary>
+    public string RunbookUrl { get; init; } = "";
+
     /// <summary>What went wrong, a sentence each.</summary>
     public IReadOnlyList<string> Errors { get; init; } = [];
 }

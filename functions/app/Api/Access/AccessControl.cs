@@ -44,7 +44,7 @@ internal sealed class AccessControl(Authenticators authenticators, ClusterLimits
         if (caller.HighestRole < role || role == AccessRole.Agent) return $"this needs the role {needs}, and {caller.Name} has {(caller.HighestRole == AccessRole.None ? "none" : has)}.";
         return context.GetEndpoint() is RouteEndpoint endpoint && (ShowsOwn(endpoint, context) || await limits.AllowAsync(caller, role, endpoint, context))
             ? null
-            : $"this needs the role {needs} on every cluster that it is about, and {caller.Name} has it on some clusters only, of which the path names none or others too.";
+            : $"this needs the role {needs} on every cluster in the request, and {caller.Name} has it on some clusters only.";
     }
 
     // One that is asked about one cluster is allowed or refused like everything that names a cluster.

@@ -23,7 +23,7 @@ internal sealed class Authenticators
             AuthenticationMethods.Proxy => new ProxyAuthenticator(options, roles),
             AuthenticationMethods.Oidc => new OidcAuthenticator(options, roles, keys),
             AuthenticationMethods.Token => null,
-            var other => throw new ConfigurationException([new(ConfigurationNoteLevel.Error, "", nameof(options.AuthenticationMethod), $"AuthenticationMethod is \"{other}\", which there is not.")]),
+            var other => throw new ConfigurationException([new(ConfigurationNoteLevel.Error, "", nameof(options.AuthenticationMethod), $"AuthenticationMethod \"{other}\" is not supported.")]),
         };
         // First the tokens: the others judge every credential of their kind.
         var all = new List<IAuthenticator>();
@@ -45,7 +45,7 @@ internal sealed class Authenticators
         foreach (var authenticator in _all)
             if (await authenticator.AuthenticateAsync(context) is { } outcome) return outcome;
         return Authentication.Refused(context.Request.Headers.Authorization.Count > 0
-            ? "the credentials are none that are accepted here."
-            : "say who you are; the header WWW-Authenticate tells how.");
+            ? "these credentials are not accepted."
+            : "authentication is required; see the header WWW-Authenticate.");
     }
 }

@@ -64,7 +64,7 @@ internal sealed class OperationRuns(FleetStore store, Audit audit, TimeProvider 
         if (await DescribeAsync(accepted, cancellationToken) is { } begun) return begun;
         if (own is { IsCompleted: true }) return new OperationRun(accepted, OperationState.Failed, [own.FailureDetails?.ErrorMessage ?? $"It ended as {own.RuntimeStatus}."]);
         return own is null && time.GetUtcNow() - accepted.AcceptedAt > StartTime
-            ? new OperationRun(accepted, OperationState.Failed, ["It was accepted and never begun, because the process ended in between. Ask for it again."])
+            ? new OperationRun(accepted, OperationState.Failed, ["Not started: the manager stopped. Submit it again."])
             : new OperationRun(accepted, OperationState.Accepted, []);
     }
 

@@ -63,7 +63,7 @@ internal sealed class Webhooks(FleetStore store, WebhookQueue queue, Audit audit
         var replayed = new List<string>();
         foreach (var delivery in dead)
             if (await queue.ReplayAsync(delivery, cancellationToken)) replayed.Add(delivery.Id);
-        await audit.WriteAsync("webhook-replay", "", instance: null, caller, $"{replayed.Count} deliveries to webhooks that were given up are on their way again.", cancellationToken);
+        await audit.WriteAsync("webhook-replay", "", instance: null, caller, $"{replayed.Count} failed webhook deliveries were queued again.", cancellationToken);
         return replayed;
     }
 }

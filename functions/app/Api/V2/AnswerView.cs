@@ -1,6 +1,7 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery;
 
 namespace Ham4Db.Functions.Api.V2;
@@ -11,15 +12,16 @@ namespace Ham4Db.Functions.Api.V2;
 /// <param name="Kind">The recovery that answers it.</param>
 /// <param name="State">Whether that runs, begins, is held back, or waits for a person.</param>
 /// <param name="Reason">Why it does not begin by itself, or is held back, in words; empty where it runs or begins.</param>
-internal sealed record AnswerView(InstanceKey Instance, AnalysisCode Code, RecoveryKind Kind, AnswerState State, string Reason)
+/// <param name="Hold">What keeps it from starting automatically; null for nothing.</param>
+internal sealed record AnswerView(InstanceKey Instance, AnalysisCode Code, RecoveryKind Kind, AnswerState State, string Reason, HoldView? Hold)
 {
-    public static IEnumerable<AnswerView> Of(ClusterView view)
+    public static IEnumerable<AnswerView> Of(ClusterView view, GlobalSwitch global)
     {
         foreach (var finding in view.Findings)
         {
             if (RecoveryAnswer.KindFor(finding.Action) is not { } kind) continue;
             var (state, reason) = StateOf(view, finding, kind);
-            yield return new AnswerView(finding.Instance, finding.Code, kind, state, reason);
+            yield return new AnswerView(finding.Instance, finding.Code, kind, state, reason, state == AnswerState.Runs ? null : HoldView.Of(view, global, finding, kind));
         }
     }
 

@@ -10,5 +10,5 @@ namespace Ham4Db.Functions.Api.V2;
 internal sealed record ClusterDetail(ClusterSummary Cluster, IReadOnlyList<InstanceView> Members, StateView State)
 {
     public static ClusterDetail Of(ClusterView view, GlobalSwitch global) =>
-        new(ClusterSummary.Of(view), [.. view.Instances.Select(InstanceView.Of)], StateView.Of(view, global));
+        new(ClusterSummary.Of(view, global), [.. view.Instances.Select(InstanceView.Of)], StateView.Of(view, global));
 }

@@ -18,9 +18,13 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
 {
     private const string Choose = "auto";
 
-    public async Task<IResult> ListAsync(HttpContext context, CancellationToken cancellationToken) =>
-        await AllAsync<ClusterSummary>(context, "v2-clusters", view => [ClusterSummary.Of(view)], cancellationToken)
-        ?? Listing.Of<ClusterSummary>(context, [.. (await V2Scope.ViewsAsync(reader, lookup, cluster: null, context, cancellationToken)).Select(ClusterSummary.Of)]);
+    public async Task<IResult> ListAsync(HttpContext context, CancellationToken cancellationToken)
+    {
+        var moment = await model.ReadAsync(cancellationToken);
+        var global = moment?.Image.Switch ?? await store.GetGlobalSwitchAsync(cancellationToken);
+        return (IResult?)All<ClusterSummary>(moment, context, $"v2-clusters-{global.AreRecoveriesDisabled}", view => [ClusterSummary.Of(view, global)])
+            ?? Listing.Of<ClusterSummary>(context, [.. (await V2Scope.ViewsAsync(reader, lookup, cluster: null, context, cancellationToken)).Select(view => ClusterSummary.Of(view, global))]);
+    }
 
     public async Task<IResult> GetAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {
@@ -89,12 +93,15 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
     private static BodyAnswer Answer(byte[] body, string tag) => new(body, "application/json; charset=utf-8", tag);
 
     // What most ask for, all of it as it is, is made once for all who ask and may see all.
-    private async Task<IResult?> AllAsync<T>(HttpContext context, string kind, Func<ClusterView, IReadOnlyList<T>> part, CancellationToken cancellationToken)
+    private async Task<IResult?> AllAsync<T>(HttpContext context, string kind, Func<ClusterView, IReadOnlyList<T>> part, CancellationToken cancellationToken) =>
+        context.Request.Query.Count > 0 ? null : All(await model.ReadAsync(cancellationToken), context, kind, part);
+
+    private static BodyAnswer? All<T>(FleetMoment? moment, HttpContext context, string kind, Func<ClusterView, IReadOnlyList<T>> part)
     {
-        if (context.Request.Query.Count > 0 || !context.SeesAll() || await model.ReadAsync(cancellationToken) is not { } moment) return null;
+        if (context.Request.Query.Count > 0 || !context.SeesAll() || moment is null) return null;
         var (engine, count) = (EngineSegment.Of(context), 0);
         var body = moment.Body(kind, engine, clusters => JsonBodies.Join("["u8, [.. clusters.Select(c => c.Body(kind, v => JsonBodies.Elements(part(v), V2Json.Options)))], "]"u8));
-        foreach (var cluster in moment.Clusters(engine)) count += kind == "v2-clusters" ? 1 : cluster.View.Topology.Members.Count;
+        foreach (var cluster in moment.Clusters(engine)) count += typeof(T) == typeof(ClusterSummary) ? 1 : cluster.View.Topology.Members.Count;
         if (kind != "v2-analysis") context.Response.Headers[Listing.Total] = count.ToString(System.Globalization.CultureInfo.InvariantCulture);
         return Answer(body, moment.Version);
     }

@@ -20,6 +20,7 @@ namespace Ham4Db.Functions.Api.V2;
 /// <param name="IsRecovering">A recovery runs.</param>
 /// <param name="ProbedAt">When the latest round of probes ended (UTC); null before the first.</param>
 /// <param name="IsStale">Nobody has probed it for several polling periods: all of this is how it was then.</param>
+/// <param name="FailoverHold">What would keep a failover from starting automatically now; null for nothing.</param>
 internal sealed record ClusterSummary(
     string ClusterId,
     string Name,
@@ -35,9 +36,10 @@ internal sealed record ClusterSummary(
     FailoverOutlook? Outlook,
     bool IsRecovering,
     DateTimeOffset? ProbedAt,
-    bool IsStale)
+    bool IsStale,
+    HoldView? FailoverHold)
 {
-    public static ClusterSummary Of(ClusterView view) => new(
+    public static ClusterSummary Of(ClusterView view, GlobalSwitch global) => new(
         view.Record.ClusterId,
         view.Record.Name,
         view.Record.Alias,
@@ -48,11 +50,12 @@ internal sealed record ClusterSummary(
         view.Instances.Count(i => i.Member.Downtime is null && i.Problems.Count > 0),
         view.Instances.Where(i => i.Member.Downtime is null && i.Freshness.IsLastCheckValid).Max(LagOf),
         view.Findings,
-        [.. AnswerView.Of(view)],
+        [.. AnswerView.Of(view, global)],
         view.Record.Outlook,
         view.State.ActiveRecovery is not null,
         view.Heartbeat?.At,
-        view.Instances.All(i => !i.Freshness.IsRecentlyChecked));
+        view.Instances.All(i => !i.Freshness.IsRecentlyChecked),
+        HoldView.OfFailover(view, global));
 
     private static long? LagOf(KnownInstance instance) => instance.Member.Snapshot is { LagSeconds: { } lag } snapshot ? Math.Max(0, lag - (snapshot.Replication?.DelaySeconds ?? 0)) : null;
 }

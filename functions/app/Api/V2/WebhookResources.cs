@@ -15,11 +15,11 @@ internal sealed class WebhookResources(Webhooks webhooks, ChangeFilter change, O
     public void Map(RouteGroupBuilder group)
     {
         group.MapGet("/webhooks", ListAsync).Named("ListWebhooks", "Webhooks as they are configured, without secrets, and how many deliveries wait or were given up.");
-        group.MapPost("/webhooks/{name}/test", TestAsync).AddEndpointFilter(change).AddEndpointFilter(once).Named("TestWebhook", "Sends an event that says that nothing happened.");
+        group.MapPost("/webhooks/{name}/test", TestAsync).AddEndpointFilter(change).AddEndpointFilter(once).Named("TestWebhook", "Sends a test event.");
         group.MapGet("/webhook-deliveries", DeliveriesAsync).Named("ListDeliveries", "Deliveries that were given up, the latest first, or those that wait.", new() { IsPaged = true });
-        group.MapPost("/webhook-deliveries/replay", ReplayAllAsync).AddEndpointFilter(change).AddEndpointFilter(once).Named("ReplayDeliveries", "Delivers again all that were given up.");
+        group.MapPost("/webhook-deliveries/replay", ReplayAllAsync).AddEndpointFilter(change).AddEndpointFilter(once).Named("ReplayDeliveries", "Retries all failed deliveries.");
         group.MapPost("/webhook-deliveries/{id}/replay", ReplayAsync).AddEndpointFilter(change).AddEndpointFilter(once)
-            .Named("ReplayDelivery", "Delivers one again that was given up, with the id that it had.");
+            .Named("ReplayDelivery", "Retries one failed delivery, with its original id.");
     }
 
     private async Task<JsonHttpResult<IReadOnlyList<WebhookView>>> ListAsync(CancellationToken cancellationToken)

@@ -23,7 +23,7 @@ internal sealed class EnableGtidStep : IOperationStep
         {
             await session.RepointAsync(before.Source, new RepointOptions { Position = before.Executed }, cancellationToken);
             await session.StartReplicationAsync(cancellationToken);
-            throw new InstanceOperationException($"{run.Step.Target} cannot go on by GTID and positions itself by coordinates again: {exception.Message}", exception);
+            throw new InstanceOperationException($"{run.Step.Target} cannot replicate by GTID and uses coordinates again: {exception.Message}", exception);
         }
     }
 }

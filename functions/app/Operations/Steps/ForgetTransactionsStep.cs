@@ -77,6 +77,6 @@ internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time
         var common = state.Demoted.FirstOrDefault(d => d.Matches(snapshot)) is { } demoted ? demoted.PromotedAt : snapshot.Replication?.AppliedGtidSet ?? "";
         return common.Length > 0
             ? common
-            : throw new InstanceOperationException($"Up to where {run.Step.Target} and its cluster have the same transactions is not known. Nothing was changed: copy its data anew");
+            : throw new InstanceOperationException($"The last transaction that {run.Step.Target} shares with its cluster is not known. Nothing was changed: copy its data anew");
     }
 }

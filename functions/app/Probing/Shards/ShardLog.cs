@@ -12,13 +12,13 @@ internal static partial class ShardLog
     [LoggerMessage(1062, LogLevel.Warning, "Shard {Shard} is free: {Owner}, which probed it, has given no sign of life for {Seconds} s")]
     public static partial void OwnerSilent(ILogger logger, int shard, string owner, double seconds);
 
-    [LoggerMessage(1063, LogLevel.Warning, "The leases of the shards could not be looked at; the next second tries again")]
+    [LoggerMessage(1063, LogLevel.Warning, "The shard leases could not be read; retrying in a second")]
     public static partial void LookFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(1064, LogLevel.Warning, "The lease of shard {Shard} could not be renewed; it is probed as long as nobody else has it")]
     public static partial void NotRenewed(ILogger logger, Exception exception, int shard);
 
-    [LoggerMessage(1065, LogLevel.Error, "A round of probes of shard {Shard} failed; the next second goes on")]
+    [LoggerMessage(1065, LogLevel.Error, "A round of probes of shard {Shard} failed; retrying in a second")]
     public static partial void RoundFailed(ILogger logger, Exception exception, int shard);
 
     [LoggerMessage(1067, LogLevel.Warning, "No server of shard {Shard} can be reached from here: another manager is to probe it")]

@@ -163,6 +163,8 @@ export interface components {
             state: components["schemas"]["AnswerState"];
             /** @description Why it does not begin by itself, or is held back, in words; empty where it runs or begins. */
             reason: string;
+            /** @description What keeps it from starting automatically; null for nothing. */
+            hold: components["schemas"]["HoldView"] | null;
         };
         /** @description Something that a person or Ham4Db did. */
         AuditRecord: {
@@ -419,6 +421,8 @@ export interface components {
             probedAt: string | null;
             /** @description Nobody has probed it for several polling periods: all of this is how it was then. */
             isStale: boolean;
+            /** @description What would keep a failover from starting automatically now; null for nothing. */
+            failoverHold: components["schemas"]["HoldView"] | null;
         };
         /** @description What somebody says about recoveries that they have seen. */
         CommentBody: {
@@ -464,6 +468,8 @@ export interface components {
             missingEvents?: number | null;
             /** @description Whether something known would be lost. */
             isKnown?: boolean;
+            /** @description The description as one word; null where no primary is replaced, and in plans stored by earlier releases. */
+            verdict?: components["schemas"]["LossVerdict"] | null;
         };
         /**
          * @description What a failover may lose of the transactions that other instances are known to have.
@@ -827,6 +833,19 @@ export interface components {
             /** @description The moments, newest first. */
             changes: components["schemas"]["HistoryChangeView"][];
         };
+        /** @description Why a recovery does not start automatically. */
+        HoldCause: "busy" | "configuration" | "disabledGlobally" | "disabledForCluster" | "downtime" | "maintenance" | "unacknowledged";
+        /** @description What keeps a recovery from starting automatically, as a code and its values. */
+        HoldView: {
+            /** @description What it is. */
+            cause: components["schemas"]["HoldCause"];
+            /** @description When it ends by itself (UTC); null when it does not. */
+            until: string | null;
+            /** @description The recovery to acknowledge; empty for other causes. */
+            recoveryUid: string;
+            /** @description What to change in the configuration; empty for other causes. */
+            advice: string;
+        };
         /** @description What is told: every placeholder of orchestrator's hooks under its name, and some more. */
         HookFields: {
             /** @description The finding, by orchestrator's name; empty for none. */
@@ -891,6 +910,10 @@ export interface components {
             actor?: string;
             /** @description What went wrong, a sentence each. */
             errors?: string[];
+            /** @description The command that prints the finding's section of the runbook; empty without a finding. */
+            runbook?: string;
+            /** @description That section on the web page; empty without a finding or without HTTPAdvertise. */
+            runbookUrl?: string;
         };
         /** @description An alert because of which nothing was probed. */
         IgnoredAlert: {
@@ -1079,6 +1102,8 @@ export interface components {
             /** @description Where it ends. */
             to: components["schemas"]["BinlogCoordinates"];
         };
+        /** @description Whether a change of the primary loses acknowledged transactions. */
+        LossVerdict: "none" | "possible" | "known";
         /** @description A maintenance that is asked for. */
         MaintenanceBody: {
             /** @description Who works on the instance; the caller where nobody is named. */

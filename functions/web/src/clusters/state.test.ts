@@ -6,7 +6,7 @@ const finding = (change: Partial<Finding>): Finding => ({ code: 'noProblem', act
 const key = { engine: 'mysql', host: 'db1', port: 3306 } as const;
 const cluster = (change: Partial<ClusterSummary>): ClusterSummary => ({
   clusterId: 'c1', name: 'db1:3306', alias: 'shop', domain: '', primary: key, durability: 'asynchronous', instances: 3, instancesWithProblems: 0, lagSeconds: null,
-  findings: [], outlook: { candidate: key, blockers: [] }, answers: [], isRecovering: false, probedAt: null, isStale: false, ...change,
+  findings: [], outlook: { candidate: key, blockers: [] }, answers: [], isRecovering: false, probedAt: null, isStale: false, failoverHold: null, ...change,
 });
 
 describe('stateOf', () => {

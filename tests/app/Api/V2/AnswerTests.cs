@@ -18,7 +18,7 @@ public sealed class AnswerTests
         foreach (var name in new[] { "db1", "pay1" }) await host.KillAsync(ScriptedFleet.Key(name));
 
         Assert.Equal(("deadPrimary", "begins", ""), await AnswerAsync(host, "shop"));
-        Assert.Equal(("deadPrimary", "byHand", "No filter in RecoverMasterClusterFilters fits this cluster."), await AnswerAsync(host, "pay"));
+        Assert.Equal(("deadPrimary", "byHand", "Automatic recovery is not enabled here: add the cluster to RecoverMasterClusterFilters."), await AnswerAsync(host, "pay"));
 
         var (id, now) = ((await host.Store.FindInstanceAsync(ScriptedFleet.Key("db1"), ApiHost.Cancellation))!.ClusterId, DateTimeOffset.UtcNow);
         var block = new BlockedRecovery(ScriptedFleet.Key("db1"), AnalysisCode.DeadPrimary, "Somebody looks at the last one.", "", now, now.AddHours(1));
@@ -30,6 +30,30 @@ public sealed class AnswerTests
         Assert.Equal(("deadPrimary", "byHand", "Automatic recoveries are switched off for this cluster."), await AnswerAsync(host, "shop"));
         await ChangeAsync(host, id, state => state with { ActiveRecovery = new RecoveryRecord { Uid = "one", ClusterId = id, Failed = ScriptedFleet.Key("db1"), StartedAt = now } });
         Assert.Equal(("deadPrimary", "runs", ""), await AnswerAsync(host, "shop"));
+    }
+
+    [Fact]
+    public async Task What_would_hold_a_failover_back_is_told_as_a_code_in_the_list_and_of_the_cluster()
+    {
+        await using var host = await ApiHost.StartAsync(options => options with { RecoverMasterClusterFilters = ["alias=shop"] });
+        foreach (var name in new[] { "db", "pay" }) await host.AddClusterAsync(name, alias: name == "db" ? "shop" : name);
+        var id = (await host.Store.FindInstanceAsync(ScriptedFleet.Key("db1"), ApiHost.Cancellation))!.ClusterId;
+
+        await ExpectAsync("pay", "configuration");
+        await ExpectAsync("shop", null);
+        await ChangeAsync(host, id, state => state with { RecentRecoveries = [new("one", Core.Planning.RecoveryKind.DeadPrimary, ScriptedFleet.Key("db2"), DateTimeOffset.UtcNow, RecoveryStatus.Succeeded)] });
+        await ExpectAsync("shop", "unacknowledged");
+        await ChangeAsync(host, id, state => state with { AreRecoveriesDisabled = true });
+        await ExpectAsync("shop", "disabledForCluster");
+        await host.GetAsync("/api/disable-global-recoveries");
+        await ExpectAsync("shop", "disabledGlobally");
+
+        async Task ExpectAsync(string alias, string? cause)
+        {
+            var listed = (await host.GetAsync("/api/v2/clusters")).Raw.EnumerateArray().Single(c => c.GetProperty("alias").GetString() == alias);
+            foreach (var hold in new[] { listed, await ClusterAsync(host, alias) }.Select(c => c.GetProperty("failoverHold")))
+                Assert.Equal(cause, hold.ValueKind == JsonValueKind.Null ? null : hold.GetProperty("cause").GetString());
+        }
     }
 
     [Fact]

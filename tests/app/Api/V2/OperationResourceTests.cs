@@ -168,7 +168,7 @@ public sealed class OperationResourceTests
         var accepted = await host.PostAsync("/api/v2/clusters/shop/takeover", """{"to":"db2:3306"}""");
         await reached;
         var refused = await host.PostAsync($"/api/v2/operations/{accepted.Json.GetProperty("uid").GetString()}/cancel", "");
-        Assert.Contains("the cluster may be without a primary", refused.Problem(HttpStatusCode.Conflict), StringComparison.Ordinal);
+        Assert.Contains("without a writable primary", refused.Problem(HttpStatusCode.Conflict), StringComparison.Ordinal);
         release.SetResult();
         Assert.Equal("succeeded", Status((await host.GetAsync(accepted.Headers["Location"] + "?wait=60")).Raw));
     }

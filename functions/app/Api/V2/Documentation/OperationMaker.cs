@@ -19,7 +19,7 @@ internal static class OperationMaker
     [
         ("clusters", "Clusters, what would happen to them, and what is done to them."),
         ("instances", "Instances, and what people decide about them."),
-        ("operations", "What was asked for, and what became of it."),
+        ("operations", "Requested operations and their results."),
         ("recoveries", "Recoveries with their timelines."),
         ("analysis", "What is wrong."),
         ("history", "What happened: findings, changes, live events."),
@@ -69,7 +69,7 @@ internal static class OperationMaker
         if (doc.Starts) query.Add("wait");
         if (doc.Plan is not null) query.Add("dryRun");
         foreach (var name in query.Distinct()) yield return Parameter(name, "query", ParameterTexts.Of(name), isRequired: false, SchemaOf(name));
-        if (need.Changes) yield return Parameter(CallKey.Header, "header", "Makes the call be done once, however often it is made within 24 hours.", isRequired: false, new JsonObject { ["type"] = "string", ["minLength"] = 1, ["maxLength"] = CallKey.MaxLength });
+        if (need.Changes) yield return Parameter(CallKey.Header, "header", "Repeats of a call with the same key within 24 hours are executed once.", isRequired: false, new JsonObject { ["type"] = "string", ["minLength"] = 1, ["maxLength"] = CallKey.MaxLength });
         if (doc.Starts) yield return Parameter("Prefer", "header", "wait=N waits so many seconds for the end, respond-async not at all (RFC 7240).", isRequired: false, Text("wait=30"));
         if (doc.IsVersioned && need.Changes) yield return Parameter("If-Match", "header", "Change it only if it still has this version.", isRequired: false, Text("\"0011223344556677\""));
         if (doc.IsVersioned && !need.Changes) yield return Parameter("If-None-Match", "header", "Answer 304 if it still has this version.", isRequired: false, Text("\"0011223344556677\""));

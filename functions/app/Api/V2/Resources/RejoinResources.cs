@@ -15,7 +15,7 @@ internal sealed class RejoinResources(FleetLookup lookup, EngineRegistry engines
     /// <summary>Maps it.</summary>
     public void Map(RouteGroupBuilder group) =>
         group.MapPost("/instances/{instance}/rejoin", RejoinAsync).AddEndpointFilter(change).AddEndpointFilter(once)
-            .Named("Rejoin", "Sets a former primary back as a standby, whatever it alone has. With dryRun it only says what that is.", new() { Answer = typeof(RejoinView), Status = 202, Query = [DryRun.Query] });
+            .Named("Rejoin", "Rejoins a former primary as a standby and discards transactions that only it has. dryRun lists them.", new() { Answer = typeof(RejoinView), Status = 202, Query = [DryRun.Query] });
 
     private async Task<IResult> RejoinAsync(string instance, HttpContext context, CancellationToken cancellationToken)
     {

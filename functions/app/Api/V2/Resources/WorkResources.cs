@@ -18,7 +18,7 @@ internal sealed class WorkResources(WorkQueues queues, FleetReader reader, Fleet
 
     /// <summary>Maps them.</summary>
     public void Map(RouteGroupBuilder group) => group.MapGet("/work", GetAsync)
-        .Named("GetWork", "What the service is at: orchestrations that have not ended, queues and how long they wait, and who probes.").OfOwnClusters();
+        .Named("GetWork", "Background jobs: running orchestrations, queues with their waiting times, and probing processes.").OfOwnClusters();
 
     private async Task<JsonHttpResult<WorkView>> GetAsync(HttpContext context, CancellationToken cancellationToken)
     {

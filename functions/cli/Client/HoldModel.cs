@@ -1,0 +1,6 @@
+using Ham4Db.Functions.Clusters;
+
+namespace Ham4Db.Cli.Client;
+
+/// <summary>What keeps a recovery from starting automatically.</summary>
+internal sealed record HoldModel(HoldCause Cause, DateTimeOffset? Until, string RecoveryUid, string Advice);
