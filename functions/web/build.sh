@@ -12,7 +12,7 @@ if [ ! -f node_modules/.package-lock.json ] || [ package-lock.json -nt node_modu
   touch node_modules/.package-lock.json
 fi
 if [ ! -f "$stamp" ] || [ ! -f dist/index.html ] ||
-  [ -n "$(find . \( -path ./node_modules -o -path ./dist \) -prune -o -type f -newer "$stamp" -print -quit)" ]; then
+  [ -n "$(find . ../../docs/runbook.md \( -path ./node_modules -o -path ./dist \) -prune -o -type f -newer "$stamp" -print -quit)" ]; then
   touch "$stamp.new"
   npm run --silent build
   mv "$stamp.new" "$stamp"

@@ -22,34 +22,6 @@ public sealed partial class DetailTests(Chromium chromium)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_block_says_why_in_words_and_how_long_it_lasts()
-    {
-        await using var fleet = await StillFleet.StartAsync();
-        await fleet.AddAsync("shop", "shop", 3);
-        var primary = (await fleet.Store.GetMembersAsync("shop", Cancelled))[0].Key;
-        var block = new BlockedRecovery(primary, AnalysisCode.DeadPrimary, "A recovery ended 3 minutes ago and nobody has acknowledged it.", Uid, DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddMinutes(40));
-        Assert.True(await fleet.Store.TrySaveStateAsync("shop", new ClusterState { Block = block }, version: null, Cancelled));
-        await using var visit = await chromium.VisitAsync(fleet.Address);
-        await visit.Page.GotoAsync("/ui/clusters/shop");
-        await Assertions.Expect(visit.Text(block.Reason)).ToBeVisibleAsync(Patiently);
-        var countdown = visit.Text("The block ends by itself in");
-        await Assertions.Expect(countdown).ToContainTextAsync("min");
-        await Assertions.Expect(visit.Button("Acknowledge")).ToBeVisibleAsync();
-        await visit.PictureAsync("block");
-
-        // Seconds are counted down while it is looked at, and the block that only a person ends has none.
-        var (state, version) = await fleet.Store.GetVersionedStateAsync("shop", Cancelled);
-        Assert.True(await fleet.Store.TrySaveStateAsync("shop", state with { Block = block with { Until = DateTimeOffset.UtcNow.AddSeconds(55) } }, version, Cancelled));
-        await Assertions.Expect(countdown).ToHaveTextAsync(Seconds(), new() { Timeout = 60_000 });
-        var before = await countdown.InnerTextAsync();
-        await Assertions.Expect(countdown).Not.ToHaveTextAsync(before, new() { Timeout = 60_000 });
-        (state, version) = await fleet.Store.GetVersionedStateAsync("shop", Cancelled);
-        Assert.True(await fleet.Store.TrySaveStateAsync("shop", state with { Block = block with { Until = null } }, version, Cancelled));
-        await Assertions.Expect(visit.Text("Only a person can end this.")).ToBeVisibleAsync(Patiently);
-        Assert.Equal([], visit.Problems);
-    }
-
-    [Fact]
     public async Task A_recovery_shows_which_webhooks_were_not_told_of_it()
     {
         await using var fleet = await StillFleet.StartAsync(o => o with { Webhooks = [new WebhookEndpoint { Name = "pager", Url = "http://127.0.0.1:1/hook", MaxAttempts = 1 }] });
@@ -62,7 +34,7 @@ public sealed partial class DetailTests(Chromium chromium)
         await fleet.QueueAsync("pager", new HookEvent("event-1", HookPoint.PostFailover, at, new HookFields { RecoveryUID = Uid, FailureClusterAlias = "shop" }), Cancelled);
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.Page.GotoAsync("/ui/recoveries/" + Uid);
-        await Assertions.Expect(visit.Page.GetByRole(AriaRole.Heading, new PageGetByRoleOptions { Name = $"The primary is dead: {members[0].Key}" })).ToBeVisibleAsync(Patiently);
+        await Assertions.Expect(visit.Page.GetByRole(AriaRole.Heading, new PageGetByRoleOptions { Name = $"{members[0].Key} → {members[1].Key}" })).ToBeVisibleAsync(Patiently);
         await Assertions.Expect(visit.Page.Locator("[data-step=tell-pager]").First).ToBeVisibleAsync(Patiently);
         await Assertions.Expect(visit.Page.Locator("section", new PageLocatorOptions { HasText = "Last answer" }).GetByText("pager", new LocatorGetByTextOptions { Exact = true })).ToBeVisibleAsync(Patiently);
         await visit.PictureAsync("webhook-not-told");
@@ -84,7 +56,7 @@ public sealed partial class DetailTests(Chromium chromium)
         await page.GotoAsync(address);
         await page.GetByRole(AriaRole.Textbox).FillAsync(Token);
         await visit.Button("Sign in").ClickAsync();
-        await Assertions.Expect(visit.Button("Begin downtime …")).ToBeVisibleAsync(Patiently);
+        await Assertions.Expect(visit.Button("Pause alerts and failover …")).ToBeVisibleAsync(Patiently);
 
         // The service takes the token no more: for the page that is the same as one that it does not know.
         await page.EvaluateAsync("for (const name of Object.keys(sessionStorage)) sessionStorage.setItem(name, 'a-token-that-was-taken-back-0123456789')");
@@ -93,7 +65,7 @@ public sealed partial class DetailTests(Chromium chromium)
 
         await page.GetByRole(AriaRole.Textbox).FillAsync(Token);
         await visit.Button("Sign in").ClickAsync();
-        await Assertions.Expect(visit.Button("Begin downtime …")).ToBeVisibleAsync(Patiently);
+        await Assertions.Expect(visit.Button("Pause alerts and failover …")).ToBeVisibleAsync(Patiently);
         Assert.EndsWith(address, page.Url, StringComparison.Ordinal);
     }
 
@@ -186,9 +158,6 @@ public sealed partial class DetailTests(Chromium chromium)
 
     [GeneratedRegex("at most 731 ms$", RegexOptions.None, 1000)]
     private static partial Regex LongestProbe();
-
-    [GeneratedRegex(@"in [\d.]+ s\.$", RegexOptions.None, 1000)]
-    private static partial Regex Seconds();
 
     private static AgentRecord Agent(string address, string host, DateTimeOffset seen) => new(
         new AgentReport { Engine = DatabaseEngine.PostgreSql, Address = address, AgentPort = 15000, Port = 5432, NodeName = host, ClusterName = "shop", Version = "1.2.3", IntervalSeconds = 10, SelfFencingSeconds = 12 },

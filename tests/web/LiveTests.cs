@@ -74,7 +74,7 @@ public sealed class LiveTests(Chromium chromium)
         await DragAsync(page, fleet.Key(1), fleet.Key(2), () => Assertions.Expect(page.Locator(".drop-hint[data-may=true]")).ToBeVisibleAsync());
         await Assertions.Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync($"Move {fleet.Key(1)} below {fleet.Key(2)}");
         Assert.Equal(fleet.Key(0), await SourceAsync(fleet, 1));
-        await visit.Button("Do it").ClickAsync();
+        await visit.Button("Move").ClickAsync();
         await Assertions.Expect(visit.Text("Done", exact: true)).ToBeVisibleAsync(Patiently);
         await fleet.WaitForAsync("the replica has its new source", async () => await SourceAsync(fleet, 1) == fleet.Key(2));
         await page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Close" }).Last.ClickAsync();
@@ -89,17 +89,17 @@ public sealed class LiveTests(Chromium chromium)
         await Assertions.Expect(visit.Button(fleet.Key(0).ToString())).ToBeVisibleAsync();
         await TabToAsync(page, $"[role=dialog] button:has-text('{fleet.Key(0)}')");
         await page.Keyboard.PressAsync("Enter");
-        await Assertions.Expect(visit.Button("Do it")).ToBeEnabledAsync();
-        await TabToAsync(page, "button:has-text('Do it')");
+        await Assertions.Expect(visit.Button("Move")).ToBeEnabledAsync();
+        await TabToAsync(page, "button:has(:text-is('Move'))");
         await page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(visit.Text("Done", exact: true)).ToBeVisibleAsync(Patiently);
         await fleet.WaitForAsync("the replica is back", async () => await SourceAsync(fleet, 1) == fleet.Key(0));
 
         await page.GotoAsync($"/ui/clusters/{fleet.ClusterId}?instance={Uri.EscapeDataString(fleet.Key(2).ToString())}");
-        await visit.Button("Begin downtime …").ClickAsync();
+        await visit.Button("Pause alerts and failover …").ClickAsync();
         await page.GetByRole(AriaRole.Textbox, new PageGetByRoleOptions { Name = "Reason" }).FillAsync(Hostile.Markup);
-        await visit.Button("Do it").ClickAsync();
-        await Assertions.Expect(visit.Button("End downtime")).ToBeVisibleAsync();
+        await visit.Button("Pause alerts and failover").ClickAsync();
+        await Assertions.Expect(visit.Button("Resume alerts and failover")).ToBeVisibleAsync();
         await Assertions.Expect(Node(page, fleet.Key(2))).ToHaveAttributeAsync("data-health", "muted");
 
         await page.GotoAsync($"/ui/clusters/{fleet.ClusterId}/plan?takeover={Uri.EscapeDataString(fleet.Key(1).ToString())}");
@@ -144,7 +144,7 @@ public sealed class LiveTests(Chromium chromium)
         var dialog = page.GetByRole(AriaRole.Dialog);
         await Assertions.Expect(dialog.GetByText("can be moved")).ToHaveCountAsync(2, new() { Timeout = 60_000 });
         Assert.Equal(fleet.Key(0), await SourceAsync(fleet, 1));
-        await visit.Button("Do it").ClickAsync();
+        await visit.Button("Move").ClickAsync();
         await Assertions.Expect(dialog.Locator("[data-fate=moved]")).ToHaveCountAsync(2, new() { Timeout = 120_000 });
         await visit.PictureAsync("live-group-moved");
         await fleet.WaitForAsync("both have their new source", async () => await SourceAsync(fleet, 1) == fleet.Key(3) && await SourceAsync(fleet, 2) == fleet.Key(3));
@@ -162,13 +162,13 @@ public sealed class LiveTests(Chromium chromium)
         await visit.Button("Move them below …").ClickAsync();
         await dialog.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = fleet.Key(0).ToString() }).ClickAsync();
         await Assertions.Expect(dialog.GetByText("can be moved")).ToHaveCountAsync(2, new() { Timeout = 60_000 });
-        await visit.Button("Do it").ClickAsync();
+        await visit.Button("Move").ClickAsync();
         await Assertions.Expect(dialog.Locator("[data-fate=moved]")).ToHaveCountAsync(2, new() { Timeout = 120_000 });
         await fleet.WaitForAsync("both are back", async () => await SourceAsync(fleet, 1) == fleet.Key(0) && await SourceAsync(fleet, 2) == fleet.Key(0));
 
         // Nothing is wrong, so there is nothing to recover; a failover can be had by who says which cluster.
         await page.GotoAsync($"/ui/clusters/{fleet.ClusterId}/plan?failed={Uri.EscapeDataString(fleet.Key(0).ToString())}");
-        var force = visit.Button("Fail over although it may live");
+        var force = visit.Button("Force failover (primary may still be running)");
         await Assertions.Expect(force).ToBeDisabledAsync(new() { Timeout = 60_000 });
         await page.GetByLabel($"Type {fleet.Key(0)} to confirm").FillAsync(fleet.Key(0).ToString());
         await visit.PictureAsync("live-force");

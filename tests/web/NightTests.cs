@@ -1,5 +1,6 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Web.Tests.Support;
 using Microsoft.Playwright;
@@ -21,8 +22,8 @@ public sealed class NightTests(Chromium chromium)
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync("");
         await Assertions.Expect(Row(visit, "billing")).ToContainTextAsync("The primary is dead");
-        await Assertions.Expect(Row(visit, "billing")).ToContainTextAsync("Nothing is done by itself: Automatic recovery is not enabled here: add the cluster to RecoverMasterClusterFilters.");
-        await Assertions.Expect(Row(visit, "shop")).ToContainTextAsync("A recovery begins by itself.");
+        await Assertions.Expect(Row(visit, "billing")).ToContainTextAsync("RecoverMasterClusterFilters");
+        await Assertions.Expect(Row(visit, "shop")).ToContainTextAsync("starting");
         await visit.PictureAsync("night-clusters");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
 
@@ -32,8 +33,8 @@ public sealed class NightTests(Chromium chromium)
         await Assertions.Expect(visit.Page.Locator("[data-answer=byHand]")).ToContainTextAsync("RecoverMasterClusterFilters");
         await visit.PictureAsync("night-cluster");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
-        await visit.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "Recover it by hand" }).ClickAsync();
-        await Assertions.Expect(visit.Button("Recover now")).ToBeVisibleAsync();
+        await visit.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "Recover now" }).ClickAsync();
+        await Assertions.Expect(visit.Button("Recover now")).ToBeInViewportAsync();
 
         // What the service calls a problem is said in words.
         await visit.OpenAsync("problems");
@@ -53,7 +54,7 @@ public sealed class NightTests(Chromium chromium)
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync("clusters/shop");
         var last = visit.Page.Locator("[data-last-recovery]");
-        await Assertions.Expect(last).ToContainTextAsync($"The primary is dead: {members[2].Key}, successor {members[0].Key}");
+        await Assertions.Expect(last).ToContainTextAsync($"{members[2].Key} → {members[0].Key}");
         await Assertions.Expect(last).ToContainTextAsync("succeeded");
         await visit.PictureAsync("night-after");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
@@ -71,11 +72,12 @@ public sealed class NightTests(Chromium chromium)
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync("clusters/shop");
         // Nothing changes, so that no event tells the page; it asks by itself.
-        await Assertions.Expect(visit.Text("Nobody has probed this cluster since")).ToBeVisibleAsync();
+        await Assertions.Expect(visit.Text("Not monitored since")).ToBeVisibleAsync();
         await visit.PictureAsync("night-stale");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
         await visit.OpenAsync("");
-        await Assertions.Expect(Row(visit, "shop")).ToContainTextAsync("Not watched");
+        await Assertions.Expect(Row(visit, "shop")).ToHaveAttributeAsync("data-state", "stale");
+        await Assertions.Expect(Row(visit, "shop")).Not.ToContainTextAsync("takes over");
         Assert.Equal([], visit.Problems);
     }
 
@@ -109,9 +111,51 @@ public sealed class NightTests(Chromium chromium)
         await visit.PictureAsync("status-of-one-cluster");
     }
 
+    [Theory, InlineData(1280), InlineData(390)]
+    public async Task The_headline_offers_what_ends_each_hold_and_nothing_below_it_moves(int width)
+    {
+        await using var fleet = await StillFleet.StartAsync(o => o with { RecoverMasterClusterFilters = ["*"] });
+        await fleet.AddAsync("shop", "shop", 30, 29);
+        await using var visit = await chromium.VisitAsync(fleet.Address, o => o.ViewportSize = new ViewportSize { Width = width, Height = 800 });
+        await visit.OpenAsync("clusters/shop");
+        var (headline, servers) = (visit.Page.Locator(".headline"), visit.Page.Locator("#servers"));
+        await Assertions.Expect(headline).ToContainTextAsync("shop-db1.example.com:3306 takes over");
+        var top = (await servers.BoundingBoxAsync())!.Y;
+
+        var old = (await fleet.Store.GetMembersAsync("shop", Cancelled))[1].Key;
+        await fleet.DecideAsync("shop", s => s with { AreRecoveriesDisabled = true, RecentRecoveries = [new("one", RecoveryKind.DeadPrimary, old, DateTimeOffset.UtcNow, RecoveryStatus.Succeeded)] });
+        await Assertions.Expect(headline).ToHaveAttributeAsync("data-state", "manual");
+        await Assertions.Expect(headline).Not.ToContainTextAsync("takes over");
+        await fleet.AddAsync("shop", "shop", 30, 29, Broken);
+        await Assertions.Expect(headline).ToContainTextAsync("29 replicas");
+        await visit.Page.APIRequest.GetAsync("/api/disable-global-recoveries");
+        foreach (var hold in new[] { "disabledGlobally", "disabledForCluster" })
+        {
+            await Assertions.Expect(headline).ToHaveAttributeAsync("data-hold", hold);
+            await Assertions.Expect(visit.Link("Recover now")).ToBeInViewportAsync();
+            Assert.Equal(top, (await servers.BoundingBoxAsync())!.Y);
+            await visit.PictureAsync($"night-off-{width}");
+            await visit.Button("Switch on").ClickAsync();
+            await visit.Confirm("Switch on").ClickAsync();
+        }
+
+        await Assertions.Expect(visit.Button("Acknowledge")).ToBeInViewportAsync();
+        await Assertions.Expect(visit.Text("The block ends in")).ToContainTextAsync("min");
+        Assert.Equal(top, (await servers.BoundingBoxAsync())!.Y);
+
+        await visit.OpenAsync("problems");
+        await Assertions.Expect(visit.Page.Locator("[data-cause]")).ToHaveCountAsync(1);
+        await visit.Link("Runbook").ClickAsync();
+        await Assertions.Expect(visit.Page.Locator("#deadprimary")).ToBeInViewportAsync();
+        await visit.PictureAsync($"night-runbook-{width}");
+        var sections = await visit.Page.EvaluateAsync<string[]>("[...document.querySelectorAll('.runbook [id]')].map(e => e.id)");
+        Assert.Empty(Enum.GetNames<AnalysisCode>().Select(code => code.ToLowerInvariant()).Append("weaknesses").Except(sections));
+        Assert.Equal([], visit.Problems);
+    }
+
     private static ILocator Row(Visit visit, string alias) => visit.Page.Locator(".cluster-row[data-state]").Filter(new LocatorFilterOptions { HasText = alias });
 
     private static ClusterMember Broken(int index, ClusterMember member) => index == 0
         ? member with { IsLastCheckValid = false, LastCheckError = "Connection refused" }
-        : member with { Snapshot = member.Snapshot with { Replication = member.Snapshot.Replication! with { Receiver = ReplicationThreadState.Other, ReceiverErrorNumber = 2003, ReceiverError = "error connecting" } } };
+        : member with { Snapshot = member.Snapshot with { Replication = member.Snapshot.Replication! with { Receiver = ReplicationThreadState.Other, ReceiverErrorNumber = 2003, ReceiverError = "error connecting to source" } } };
 }

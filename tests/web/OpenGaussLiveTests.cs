@@ -53,7 +53,7 @@ public sealed class OpenGaussLiveTests(Chromium chromium)
         await Assertions.Expect(visit.Text($"Shut {fleet.Key(2)} down cleanly, and start it again as")).ToBeVisibleAsync(Patiently);
         await visit.PictureAsync("live-opengauss-restart");
         Assert.Equal(before, await standby.QueryAsync<DateTime>("SELECT pg_postmaster_start_time()", TestContext.Current.CancellationToken));
-        await visit.Button("Do it").ClickAsync();
+        await visit.Button("Restart the server").ClickAsync();
         // What lies behind it is a dialog too, with a button of that name.
         var dialog = page.GetByRole(AriaRole.Dialog).Filter(new LocatorFilterOptions { HasText = $"Restart the server: {fleet.Key(2)}" });
         await Assertions.Expect(dialog.Locator("[data-step]").First).ToContainTextAsync(fleet.Key(2).ToString(), new() { Timeout = 300_000 });

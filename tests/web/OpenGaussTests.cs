@@ -38,7 +38,7 @@ public sealed class OpenGaussTests(Chromium chromium)
         await Assertions.Expect(visit.Button("Start the server …")).ToHaveAttributeAsync("aria-description", "It runs.");
         await visit.Button("Build it anew …").ClickAsync();
         await Assertions.Expect(visit.Text($"The cluster of {members[1].Key} has no primary that answers")).ToBeVisibleAsync();
-        await Assertions.Expect(visit.Button("Do it")).ToBeDisabledAsync();
+        await Assertions.Expect(visit.Button("Build it anew")).ToBeDisabledAsync();
         await visit.PictureAsync("opengauss-build");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
 
@@ -65,8 +65,8 @@ public sealed class OpenGaussTests(Chromium chromium)
         await visit.PictureAsync("rejoin");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
         Assert.Equal("", Assert.Single((await fleet.Store.GetStateAsync("pg", Cancelled)).Demoted).ApprovalUid);
-        await visit.Button("Do it").ClickAsync();
-        await Assertions.Expect(visit.Button("Do it")).ToHaveCountAsync(0);
+        await visit.Button("Set back and rejoin").ClickAsync();
+        await Assertions.Expect(visit.Button("Set back and rejoin")).ToHaveCountAsync(0);
         Assert.NotEqual("", Assert.Single((await fleet.Store.GetStateAsync("pg", Cancelled)).Demoted).ApprovalUid);
         Assert.Equal([], visit.Problems);
     }

@@ -59,7 +59,7 @@ public sealed class OtherSiteTests(Chromium chromium)
     {
         await visit.OpenAsync("status");
         await visit.Button("Switch off").ClickAsync();
-        await visit.Button("Do it").ClickAsync();
+        await visit.Confirm("Switch off").ClickAsync();
     }
 
     private static async Task<bool> IsOffAsync(StillFleet fleet) => (await fleet.Store.GetGlobalSwitchAsync(Cancelled)).AreRecoveriesDisabled;

@@ -18,25 +18,27 @@ public sealed class PageTests(Chromium chromium)
     private static readonly string[] Pages =
     [
         "", "clusters/shop", "clusters/broken", "clusters/large", "clusters/shop?view=list", "clusters/shop?instance=shop-db1.example.com%3A3306", "clusters/shop/plan",
-        "clusters/shop/plan?takeover=auto", "problems", "recoveries", "recoveries/" + Uid, "history/audit", "history/detections", "history/operations", "history/analysis", "clusters/shop/history", "status", "discover", "search?q=db1",
+        "clusters/shop/plan?takeover=auto", "problems", "recoveries", "recoveries/" + Uid, "history/audit", "history/detections", "history/operations", "history/analysis", "clusters/shop/history", "status", "discover", "runbook", "search?q=db1",
     ];
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ColorScheme.Light), InlineData(ColorScheme.Dark)]
-    public async Task Each_page_can_be_used_by_everybody_and_breaks_no_rule(ColorScheme scheme)
+    // Every pair of colour, language and width.
+    [Theory]
+    [InlineData(ColorScheme.Light, "en-GB", 1280), InlineData(ColorScheme.Dark, "zh-CN", 1280), InlineData(ColorScheme.Light, "zh-CN", 390), InlineData(ColorScheme.Dark, "en-GB", 390)]
+    public async Task Each_page_can_be_used_by_everybody_and_breaks_no_rule(ColorScheme scheme, string language, int width)
     {
         await using var fleet = await FillAsync();
-        await using var visit = await chromium.VisitAsync(fleet.Address, o => o.ColorScheme = scheme);
+        await using var visit = await chromium.VisitAsync(fleet.Address, o => (o.ColorScheme, o.Locale, o.ViewportSize) = (scheme, language, new ViewportSize { Width = width, Height = 800 }));
         var wrong = new List<string>();
         foreach (var page in Pages)
         {
             await OpenAsync(visit, page);
-            await visit.PictureAsync($"{Name(page)}-{scheme}".ToLowerInvariant());
+            await visit.PictureAsync($"{Name(page)}-{scheme}-{width}".ToLowerInvariant());
             wrong.AddRange((await Accessibility.CheckAsync(visit.Page)).Select(finding => $"{page}: {finding}"));
         }
 
-        Assert.Equal([], wrong);
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
         Assert.Equal([], visit.Problems);
         Assert.All(visit.Requests, url => Assert.StartsWith(fleet.Address, url, StringComparison.Ordinal));
     }
@@ -142,6 +144,8 @@ public sealed class PageTests(Chromium chromium)
         await visit.Page.GetByLabel("Filter").FillAsync("team-0123");
         await Assertions.Expect(visit.Text("1 of 300")).ToBeVisibleAsync();
         Assert.Contains("filter=team-0123", visit.Page.Url, StringComparison.Ordinal);
+        await visit.Page.GetByLabel("Filter").FillAsync("c77-db1.");
+        await Assertions.Expect(visit.Page.Locator(".cluster-row[data-state]")).ToContainTextAsync(["team-0077"]);
         await visit.Page.Keyboard.PressAsync("Control+k");
         await visit.Page.GetByRole(AriaRole.Combobox, new PageGetByRoleOptions { Name = "Search" }).FillAsync("team-0200");
         await Assertions.Expect(visit.Page.Locator("#hits").GetByRole(AriaRole.Option).First).ToContainTextAsync("team-0200");
@@ -170,7 +174,7 @@ public sealed class PageTests(Chromium chromium)
 
     private static async Task<StillFleet> FillAsync(Func<Ham4DbOptions, Ham4DbOptions>? change = null)
     {
-        var fleet = await StillFleet.StartAsync(change);
+        var fleet = await StillFleet.StartAsync(o => (change?.Invoke(o) ?? o) with { RecoverMasterClusterFilters = ["alias=shop", "alias=inventory"] });
         await fleet.AddAsync("shop", "shop", 9, 2, (i, m) => i switch
         {
             4 => m with { Downtime = null, Snapshot = m.Snapshot with { LagSeconds = 95 } },

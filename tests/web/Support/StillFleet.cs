@@ -91,7 +91,14 @@ internal sealed class StillFleet : IAsyncDisposable
         foreach (var member in members) await Store.SaveDirectoryAsync(new DirectoryEntry(member.Key, id, member.Snapshot.ServerId, now), Cancelled);
         await Store.SaveMembersAsync(id, members, Cancelled);
         await Store.SaveHeartbeatAsync(id, new Heartbeat(now, "test"), Cancelled);
-        await Store.SaveClusterAsync(new ClusterRecord { ClusterId = id, Name = members[0].Key.ToString(), Alias = alias, Primary = members[0].Key }, Cancelled);
+        await Store.SaveClusterAsync(new ClusterRecord { ClusterId = id, Name = members[0].Key.ToString(), Alias = alias, Primary = members[0].Key, Outlook = members is [{ IsLastCheckValid: true }, var next, ..] ? new(next.Key, []) : null }, Cancelled);
+    }
+
+    /// <summary>Changes the decisions about a cluster.</summary>
+    public async Task DecideAsync(string cluster, Func<ClusterState, ClusterState> change)
+    {
+        var (state, version) = await Store.GetVersionedStateAsync(cluster, Cancelled);
+        Assert.True(await Store.TrySaveStateAsync(cluster, change(state), version, Cancelled));
     }
 
     public async ValueTask DisposeAsync()

@@ -37,6 +37,11 @@ internal sealed class Visit : IAsyncDisposable
 
     public ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = name, Exact = true });
 
+    public ILocator Link(string name) => Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = name });
+
+    /// <summary>The button that confirms the topmost dialog.</summary>
+    public ILocator Confirm(string name) => Page.GetByRole(AriaRole.Dialog).Last.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = name, Exact = true });
+
     public ILocator Text(string text, bool exact = false) => Page.GetByText(text, new PageGetByTextOptions { Exact = exact });
 
     /// <summary>Opens a page and waits until it shows what it is about.</summary>

@@ -31,7 +31,7 @@ export function affectedBy(event: string, data: EventData): Affected[] {
     case 'detection':
       return [['detections']];
     case 'settings':
-      return [['settings'], ['cluster']];
+      return [['settings'], ['cluster'], ['clusters']];
     case 'audit':
       return [['audit']];
     case 'tag':

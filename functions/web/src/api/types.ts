@@ -39,3 +39,4 @@ export type TaggedView = Full<Schemas['TaggedView']>;
 export type MeasurementsView = Full<Schemas['MeasurementsView']>;
 export type WorkView = Full<Schemas['WorkView']>;
 export type TagView = Full<Schemas['TagView']>;
+export type HoldView = Full<Schemas['HoldView']>;

@@ -15,6 +15,7 @@ const ProblemsPage = lazy(async () => ({ default: (await import('../problems/Pro
 const HistoryPage = lazy(async () => ({ default: (await import('../history/HistoryPage')).HistoryPage }));
 const StatusPage = lazy(async () => ({ default: (await import('../status/StatusPage')).StatusPage }));
 const DiscoverPage = lazy(async () => ({ default: (await import('../discover/DiscoverPage')).DiscoverPage }));
+const RunbookPage = lazy(async () => ({ default: (await import('../runbook/RunbookPage')).RunbookPage }));
 const SearchPage = lazy(async () => ({ default: (await import('../search/SearchPage')).SearchPage }));
 
 export function App() {
@@ -35,6 +36,7 @@ export function App() {
             <Route path="/history/:kind">{({ kind }) => <HistoryPage kind={kind} />}</Route>
             <Route path="/status" component={StatusPage} />
             <Route path="/discover" component={DiscoverPage} />
+            <Route path="/runbook" component={RunbookPage} />
             <Route path="/search" component={SearchPage} />
             <Route><Redirect to="/" /></Route>
           </Switch>

@@ -1,5 +1,5 @@
 import { Alert, Group, Stack } from '@mantine/core';
-import { Link } from 'wouter';
+import { Link, useRoute } from 'wouter';
 import { useMe, useSettings } from '../api/queries';
 import { When } from '../common/When';
 import { useT } from '../i18n/I18n';
@@ -11,10 +11,13 @@ export function Banner() {
   const live = useLive();
   const settings = useSettings().data;
   const me = useMe().data;
+  // A cluster's headline says it, without moving the diagram.
+  const [hasHeadline] = useRoute('/clusters/:id');
+  const isOff = settings?.areRecoveriesDisabled && !hasHeadline;
   return (
-    <Stack gap="xs" mb={live === 'lost' || settings?.areRecoveriesDisabled || me?.isReadOnly ? 'md' : 0} aria-live="polite">
+    <Stack gap="xs" mb={live === 'lost' || isOff || me?.isReadOnly ? 'md' : 0} aria-live="polite">
       {live === 'lost' && <Alert color="red" variant="filled" p="xs">{t('banner.lost')}</Alert>}
-      {settings?.areRecoveriesDisabled && (
+      {isOff && (
         <Alert color="orange" variant="light" p="xs">
           <Group gap="sm">
             <strong>{t('banner.recoveriesOff')}</strong>

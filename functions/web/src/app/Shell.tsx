@@ -15,6 +15,7 @@ export function Shell({ children }: { children: ReactNode }) {
   return (
     <AppShell header={{ height: 56 }} padding={{ base: 'sm', sm: 'lg' }}>
       <a className="skip" href="#content" onClick={(e) => { e.preventDefault(); document.getElementById('content')?.focus(); }}>{t('nav.skip')}</a>
+      <a className="skip" href="#servers" onClick={(e) => { e.preventDefault(); document.querySelector<HTMLElement>('#servers :is(.instance-node, tbody button)')?.focus(); }}>{t('nav.skipToServers')}</a>
       <AppShell.Header px="md">
         <Group h="100%" wrap="nowrap" justify="space-between" gap="sm">
           <Group wrap="nowrap" gap="md">

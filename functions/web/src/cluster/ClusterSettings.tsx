@@ -1,9 +1,10 @@
-import { Button, Divider, Group, Modal, Stack, Switch, Text, TextInput } from '@mantine/core';
+import { Button, Divider, Group, Stack, Switch, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import { paths } from '../api/paths';
 import type { ClusterDetail } from '../api/types';
 import { ActionButton } from '../common/ActionButton';
+import { Dialog } from '../common/Dialog';
 import { ErrorNotice } from '../common/ErrorNotice';
 import { useChange } from '../common/useChange';
 import { useT } from '../i18n/I18n';
@@ -19,7 +20,7 @@ export function ClusterSettings({ detail, onClose }: { detail: ClusterDetail; on
   const forget = useChange(() => navigate('/'));
   const path = paths.cluster(cluster.clusterId, '/settings');
   return (
-    <Modal opened onClose={onClose} title={<bdi className="untrusted">{t('cluster.settingsTitle', { cluster: cluster.alias })}</bdi>} closeButtonProps={{ 'aria-label': t('close') }}>
+    <Dialog onClose={onClose} title={<bdi className="untrusted">{t('cluster.settingsTitle', { cluster: cluster.alias })}</bdi>}>
       <Stack>
         <TextInput label={t('cluster.alias')} value={alias} onChange={(e) => setAlias(e.currentTarget.value)} />
         <Switch label={t('cluster.autoRecovery')} checked={isOn} onChange={(e) => setOn(e.currentTarget.checked)} />
@@ -34,6 +35,6 @@ export function ClusterSettings({ detail, onClose }: { detail: ClusterDetail; on
         <ErrorNotice error={forget.error} />
         <ActionButton role="admin" color="red" disabled={typed !== cluster.alias} onClick={() => forget.mutate({ path: paths.cluster(cluster.clusterId, '/forget') })}>{t('cluster.forget')}</ActionButton>
       </Stack>
-    </Modal>
+    </Dialog>
   );
 }

@@ -1,22 +1,21 @@
-import { Badge, Group, SegmentedControl, Stack, Switch, Text, Title } from '@mantine/core';
+import { Badge, Group, SegmentedControl, Stack, Switch, Text, TextInput, Title } from '@mantine/core';
 import { useMediaQuery } from '@mantine/hooks';
 import { lazy, Suspense, useCallback, useMemo, useState } from 'react';
 import { Link, useLocation } from 'wouter';
 import { keyText } from '../api/key';
 import { useClusterTags } from '../api/queries';
 import type { ClusterDetail, InstanceView } from '../api/types';
-import { stateColor, stateOf } from '../clusters/state';
 import { ActionButton } from '../common/ActionButton';
 import { Name } from '../common/Name';
 import { useMay } from '../common/useMay';
 import { useQueryValue } from '../common/useQueryValue';
 import { useT } from '../i18n/I18n';
 import { InstanceDrawer } from '../instance/InstanceDrawer';
-import { ClusterState } from './ClusterState';
 import { ClusterSettings } from './ClusterSettings';
 import { dataCenterColors } from './dataCenters';
 import { judgeDrop } from './drop';
 import { chosenOf, judgeGroup } from './group';
+import { Headline } from './Headline';
 import { MemberList } from './MemberList';
 import { Moves, type Move } from './Moves';
 import { SelectionBar } from './SelectionBar';
@@ -38,13 +37,13 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
   const mayNot = useMay('operator');
   // A diagram that is narrower than two boxes shows nothing.
   const isNarrow = useMediaQuery('(max-width: 48em)', false, { getInitialValueInEffect: false });
-  const shown = view || (isNarrow ? 'list' : 'tree');
+  const [filter, setFilter] = useQueryValue('filter');
+  const shown = filter ? 'list' : view || (isNarrow ? 'list' : 'tree');
   const { cluster, members } = detail;
   const id = encodeURIComponent(cluster.clusterId);
   const isCompact = compactText === '' ? members.length > many : compactText === '1';
   const colors = useMemo(() => dataCenterColors(members.map((m) => m.snapshot.dataCenter)), [members]);
   const instance = members.find((m) => keyText(m.key) === chosen);
-  const state = stateOf(cluster);
   const open = useCallback((i: InstanceView) => choose(keyText(i.key)), [choose]);
 
   const tags = useClusterTags(cluster.clusterId).data;
@@ -73,35 +72,36 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
 
   return (
     <Stack gap="sm">
-      <Group justify="space-between">
-        <Group gap="sm" style={{ minWidth: 0 }}>
-          <Title order={1} size="h2" style={{ minWidth: 0 }}><Name text={cluster.alias} /></Title>
-          <Badge color={stateColor[state]} variant={state === 'healthy' ? 'light' : 'filled'}>{t(`state.${state}`)}</Badge>
+      <div className="cluster-title">
+        <Group gap="sm" wrap="nowrap" miw={0}>
+          <Title order={1} size="h2" miw={0}><Name short text={cluster.alias} /></Title>
           <Badge variant="default" tt="none" title={t(`durability.${cluster.durability}.help`)}>{t(`durability.${cluster.durability}`)}</Badge>
         </Group>
-        <Group gap="xs">
+        <Group gap={2}>
+          <Link className="nav-link" href={`/clusters/${id}/plan?takeover=auto`}>{t('search.takeOver')}</Link>
           <Link className="nav-link" href={`/clusters/${id}/plan`}>{t('cluster.plan')}</Link>
           <Link className="nav-link" href={`/recoveries?cluster=${id}`}>{t('cluster.recoveries')}</Link>
           <Link className="nav-link" href={`/clusters/${id}/history`}>{t('cluster.history')}</Link>
           <ActionButton role="operator" variant="default" onClick={() => setSettings(true)}>{t('cluster.settings')}</ActionButton>
         </Group>
-      </Group>
-      <ClusterState detail={detail} />
+      </div>
+      <Headline detail={detail} />
       <Group justify="space-between" gap="xs">
         <Group gap="md">
+          <TextInput type="search" size="xs" aria-label={t('list.filter')} placeholder={t('cluster.filter')} value={filter} onChange={(e) => setFilter(e.currentTarget.value)} />
           {[...colors].map(([name, color]) => <Text key={name} size="sm" span><span className="legend-dot" style={{ background: color }} /><Name text={name} /></Text>)}
-          <Text size="xs" c="dimmed" className="wide-only">{t('cluster.dragHint')} {t('group.hint')}</Text>
         </Group>
         <Group gap="sm">
           <Switch size="sm" label={t('cluster.compact')} checked={isCompact} onChange={(e) => setCompact(e.currentTarget.checked ? '1' : '0')} />
-          <SegmentedControl size="xs" value={shown} onChange={setView} data={[{ value: 'tree', label: t('cluster.asTree') }, { value: 'list', label: t('cluster.asList') }]} />
+          <SegmentedControl size="xs" value={shown} onChange={setView} readOnly={filter !== ''} data={[{ value: 'tree', label: t('cluster.asTree') }, { value: 'list', label: t('cluster.asList') }]} />
         </Group>
       </Group>
       {shown === 'list' ? (
-        <MemberList members={members} selected={selected} onOpen={open} onToggle={toggle} />
+        <MemberList members={members} filter={filter} selected={selected} onOpen={open} onToggle={toggle} />
       ) : (
         <Suspense fallback={<div style={{ height: 400 }} />}>
-          <Diagram clusterId={cluster.clusterId} members={members} tags={tags} isCompact={isCompact} chosen={chosen} selected={selected} mayDrag={mayNot === null} onOpen={open} onToggle={toggle} onDrop={drop} />
+          <Diagram key={cluster.clusterId} clusterId={cluster.clusterId} members={members} tags={tags} isCompact={isCompact} chosen={chosen} selected={selected} mayDrag={mayNot === null} onOpen={open} onToggle={toggle} onDrop={drop} />
+          <Text size="xs" c="dimmed" className="wide-only">{t('cluster.dragHint')} {t('group.hint')}</Text>
         </Suspense>
       )}
       {chosen && <InstanceDrawer cluster={cluster} address={chosen} instance={instance} onClose={() => choose('')} onMove={(i) => setMove({ group: [i], target: null })} />}

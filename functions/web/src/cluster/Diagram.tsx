@@ -53,7 +53,12 @@ function Flow({ clusterId, members, tags, isCompact, chosen, selected, mayDrag, 
   const names = useMemo(() => shortNames(members.map((m) => m.key)), [members]);
   const actions = useMemo(() => ({ open: onOpen, toggle: onToggle, openGroup: (id: string) => setOpen((before) => new Set([...before, id])) }), [onOpen, onToggle]);
   const shape = placed.map((p) => p.item.id).join();
-  useEffect(() => void flow.fitView(view), [flow, shape]);
+  // Whoever has zoomed or panned looks at something: the view is theirs until they ask for all again.
+  const [isOwnView, setOwnView] = useState(false);
+  useEffect(() => {
+    if (!isOwnView) void flow.fitView(view);
+  }, [flow, shape, isOwnView]);
+  const labels = useMemo(() => ({ 'controls.zoomIn.ariaLabel': t('cluster.zoomIn'), 'controls.zoomOut.ariaLabel': t('cluster.zoomOut'), 'controls.fitView.ariaLabel': t('cluster.fit') }), [t]);
 
   const [begin] = useState(() => ({ x: 0, y: 0, zoom: zoomFor(placed, window.innerWidth, window.innerHeight) }));
 
@@ -93,7 +98,7 @@ function Flow({ clusterId, members, tags, isCompact, chosen, selected, mayDrag, 
 
   return (
     <NodeActionsContext value={actions}>
-      <div className="diagram" style={{ position: 'relative' }} data-testid="diagram">
+      <div id="servers" className="diagram" style={{ position: 'relative' }} data-testid="diagram">
         {single && target && <DropHint clusterId={clusterId} instance={group[0]!} target={target} verdict={single} />}
         {several && target && <GroupDropHint target={target} verdict={several} />}
         <ReactFlow
@@ -114,6 +119,8 @@ function Flow({ clusterId, members, tags, isCompact, chosen, selected, mayDrag, 
           disableKeyboardA11y
           nodeDragThreshold={5}
           proOptions={{ hideAttribution: true }}
+          ariaLabelConfig={labels}
+          onMove={(event) => event && setOwnView(true)}
           onNodeDrag={(_, node) => setDragged({ id: node.id, x: node.position.x, y: node.position.y, target: over(node) })}
           onNodeDragStop={(_, node) => {
             const onto = over(node);
@@ -123,8 +130,8 @@ function Flow({ clusterId, members, tags, isCompact, chosen, selected, mayDrag, 
           }}
         >
           <Background gap={24} />
-          <Controls showInteractive={false} aria-label={t('cluster.fit')} />
-          {placed.length > 12 && <MiniMap pannable zoomable ariaLabel={t('cluster.map')} nodeColor={(n) => { const m = byId.get(n.id); return m ? mapColors[healthOf(m)] : mapColors.ok; }} />}
+          <Controls showInteractive={false} fitViewOptions={view} onZoomIn={() => setOwnView(true)} onZoomOut={() => setOwnView(true)} onFitView={() => setOwnView(false)} aria-label={t('cluster.fit')} />
+          {isOwnView && placed.length > 12 && <MiniMap pannable zoomable ariaLabel={t('cluster.map')} nodeColor={(n) => { const m = byId.get(n.id); return m ? mapColors[healthOf(m)] : mapColors.ok; }} />}
         </ReactFlow>
       </div>
     </NodeActionsContext>

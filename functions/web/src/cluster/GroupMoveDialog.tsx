@@ -1,4 +1,4 @@
-import { Alert, Badge, Button, Group, Modal, Stack, Text } from '@mantine/core';
+import { Alert, Badge, Button, Group, Stack, Text } from '@mantine/core';
 import { useQueries, useQueryClient } from '@tanstack/react-query';
 import { useRef, useState } from 'react';
 import { change, dryRun, get, newKey } from '../api/client';
@@ -6,7 +6,9 @@ import { keyText } from '../api/key';
 import { paths } from '../api/paths';
 import type { InstanceView, OperationPlan, OperationResource } from '../api/types';
 import { ActionButton } from '../common/ActionButton';
+import { Dialog } from '../common/Dialog';
 import { Name } from '../common/Name';
+import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
 import type { GroupVerdict } from './group';
 
@@ -56,7 +58,7 @@ export function GroupMoveDialog({ clusterId, target, verdict: { movers, left }, 
   }
 
   return (
-    <Modal opened onClose={() => { stop.current = true; onClose(); }} closeOnClickOutside={!isRunning} size="lg" title={<bdi className="untrusted">{t('group.title', { n: group.length, target: below })}</bdi>} closeButtonProps={{ 'aria-label': t('close') }}>
+    <Dialog onClose={() => { stop.current = true; onClose(); }} closeOnClickOutside={!isRunning} size="lg" title={<bdi className="untrusted">{t('group.title', { n: group.length, target: below })}</bdi>}>
       <Stack gap="sm">
         <Text size="sm">{t('group.order')}</Text>
         <Stack gap={6} component="ul" className="group-list" aria-live="polite">
@@ -71,8 +73,8 @@ export function GroupMoveDialog({ clusterId, target, verdict: { movers, left }, 
                 <Badge color={color} variant="light" miw={96}>{t(word)}</Badge>
                 <div>
                   <span className="mono"><Name text={id} /></span> {!fate && plan.data && !refusal && <Text span size="xs" c="dimmed">{t('group.steps', { n: plan.data.steps.length })}</Text>}
-                  {!fate && refusal && <Text size="xs"><Name text={refusal} /></Text>}
-                  {fate?.state === 'notMoved' && <Text size="xs" c="red"><Name text={fate.reason} /></Text>}
+                  {!fate && refusal && <Text size="xs"><Said text={refusal} /></Text>}
+                  {fate?.state === 'notMoved' && <Text size="xs" c="red"><Said text={fate.reason} /></Text>}
                 </div>
               </Group>
             );
@@ -86,6 +88,6 @@ export function GroupMoveDialog({ clusterId, target, verdict: { movers, left }, 
           {fates.size === 0 && <ActionButton size="sm" role="operator" loading={!isChecked} disabled={ready.length === 0} onClick={() => void moveAll()}>{t('plan.confirm')}</ActionButton>}
         </Group>
       </Stack>
-    </Modal>
+    </Dialog>
   );
 }

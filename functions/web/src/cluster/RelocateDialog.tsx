@@ -1,10 +1,11 @@
-import { Button, Group, Modal, Stack } from '@mantine/core';
+import { Button, Group, Stack } from '@mantine/core';
 import { useState } from 'react';
 import { keyText } from '../api/key';
 import { paths } from '../api/paths';
 import { useOperationPlan } from '../api/queries';
 import type { InstanceView, OperationResource } from '../api/types';
 import { ActionButton } from '../common/ActionButton';
+import { Dialog } from '../common/Dialog';
 import { ErrorNotice } from '../common/ErrorNotice';
 import { Loaded } from '../common/Loaded';
 import { useChange } from '../common/useChange';
@@ -20,7 +21,7 @@ export function RelocateDialog({ clusterId, instance, target, onClose }: { clust
   const plan = useOperationPlan(clusterId, uid ? null : body);
   const start = useChange<OperationResource>((run) => setUid(run.uid));
   return (
-    <Modal opened onClose={onClose} size="lg" title={<bdi className="untrusted">{t('relocate.title', { instance: body.instance, target: body.below })}</bdi>} closeButtonProps={{ 'aria-label': t('close') }}>
+    <Dialog onClose={onClose} size="lg" title={<bdi className="untrusted">{t('relocate.title', { instance: body.instance, target: body.below })}</bdi>}>
       <Stack>
         {uid ? <RunProgress uid={uid} /> : <Loaded query={plan}>{(p) => <OperationPlanView plan={p} />}</Loaded>}
         <ErrorNotice error={start.error} />
@@ -29,6 +30,6 @@ export function RelocateDialog({ clusterId, instance, target, onClose }: { clust
           {!uid && <ActionButton size="sm" role="operator" loading={start.isPending} disabled={!plan.data?.isExecutable} onClick={() => start.mutate({ path: paths.cluster(clusterId, '/operations'), body })}>{t('plan.confirm')}</ActionButton>}
         </Group>
       </Stack>
-    </Modal>
+    </Dialog>
   );
 }

@@ -1,6 +1,7 @@
-import { Button, Modal, Stack, Text } from '@mantine/core';
+import { Button, Stack, Text } from '@mantine/core';
 import { keyText } from '../api/key';
 import type { InstanceView } from '../api/types';
+import { Dialog } from '../common/Dialog';
 import { useT } from '../i18n/I18n';
 import { judgeGroup } from './group';
 
@@ -15,7 +16,7 @@ export function TargetDialog({ group, members, onChoose, onClose }: { group: Ins
     .sort((a, b) => b.verdict.movers.length - a.verdict.movers.length);
   const title = group.length === 1 ? t('relocate.chooseTitle', { instance: first }) : t('group.chooseTitle', { n: group.length });
   return (
-    <Modal opened onClose={onClose} title={<bdi className="untrusted">{title}</bdi>} closeButtonProps={{ 'aria-label': t('close') }}>
+    <Dialog onClose={onClose} title={<bdi className="untrusted">{title}</bdi>}>
       <Stack gap="xs">
         {judged.map(({ member, verdict: { movers, left } }) => {
           const target = keyText(member.key);
@@ -30,6 +31,6 @@ export function TargetDialog({ group, members, onChoose, onClose }: { group: Ins
           );
         })}
       </Stack>
-    </Modal>
+    </Dialog>
   );
 }

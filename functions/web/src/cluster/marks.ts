@@ -2,6 +2,7 @@ import { keyText } from '../api/key';
 import type { InstanceView } from '../api/types';
 import { duration } from '../common/time';
 import type { Translate } from '../i18n/I18n';
+import type { Say } from '../i18n/service/sentences';
 
 export type Health = 'ok' | 'warning' | 'error' | 'muted';
 
@@ -22,11 +23,11 @@ export interface Mark {
 }
 
 /** The small signs of an instance, each with what it means. */
-export function marksOf(i: InstanceView, t: Translate): Mark[] {
+export function marksOf(i: InstanceView, t: Translate, say: Say = (text) => text): Mark[] {
   const s = i.snapshot;
   const marks: Mark[] = [];
   const add = (symbol: string, text: string, color?: string) => marks.push(color ? { symbol, text, color } : { symbol, text });
-  if (!i.freshness.isLastCheckValid) add('✕', `${t('mark.unreachable')}: ${i.lastCheckError}`, 'red');
+  if (!i.freshness.isLastCheckValid) add('✕', `${t('mark.unreachable')}: ${say(i.lastCheckError)}`, 'red');
   if (s.replication && !s.replication.isRunning && i.role !== 'primary') add('▮▮', `${t('mark.notReplicating')} ${s.replication.receiverError} ${s.replication.applierError}`.trim(), 'red');
   if (s.isReadOnly) add('RO', t('mark.readOnly'));
   else add('RW', t('mark.writable'), i.role === 'primary' || i.role === 'coPrimary' ? 'blue' : 'orange');

@@ -2,24 +2,26 @@ import { Badge, Text, Tooltip } from '@mantine/core';
 import type { CSSProperties } from 'react';
 import { Link } from 'wouter';
 import { keyText } from '../api/key';
-import { answerText, findingText } from '../common/finding';
 import { Name } from '../common/Name';
 import { engineNames } from '../common/engineNames';
 import { duration } from '../common/time';
-import { useT } from '../i18n/I18n';
-import { isWarning, stateColor, type RankedCluster } from './state';
+import { useI18n } from '../i18n/I18n';
+import { causeName, causesOf } from '../problems/causes';
+import { answerText, outlookText, successorOf } from './outlook';
+import { stateColor, type RankedCluster } from './state';
 
 export function ClusterRow({ ranked: { cluster, state }, index, style }: { ranked: RankedCluster; index: number; style: CSSProperties }) {
-  const t = useT();
-  const finding = cluster.findings.find((f) => f.code !== 'noProblem') ?? cluster.findings.find(isWarning);
-  const said = finding ? findingText(finding, t) : '';
-  const { outlook } = cluster;
+  const i18n = useI18n();
+  const { t } = i18n;
+  const [worst] = causesOf(cluster.findings, () => cluster.name);
+  const said = worst ? causeName(worst, t) : '';
   const answer = cluster.answers[0];
-  const blocker = outlook?.blockers[0]?.reason;
+  const candidate = successorOf(cluster);
+  const next = answer && !cluster.isStale ? answerText(answer, i18n) : candidate ? t('outlook.takesOver', { candidate }) : outlookText(cluster, i18n);
   return (
     <div role="row" aria-rowindex={index + 2} className="cluster-row" data-state={state} style={style}>
       <div role="cell">
-        <Badge color={stateColor[state]} variant={state === 'healthy' ? 'light' : 'filled'} fullWidth>
+        <Badge color={stateColor[state]} variant={state === 'healthy' ? 'light' : 'filled'} tt="none" fullWidth>
           {t(`state.${state}`)}
         </Badge>
       </div>
@@ -28,7 +30,7 @@ export function ClusterRow({ ranked: { cluster, state }, index, style }: { ranke
           <Name text={cluster.alias} short />
         </Link>
         {said && (
-          <Text size="xs" c={state === 'broken' ? 'red' : 'dimmed'} title={finding?.description || said} className="short untrusted">
+          <Text size="xs" c={state === 'broken' ? 'red' : 'dimmed'} title={said} className="short untrusted">
             {said}
           </Text>
         )}
@@ -52,15 +54,7 @@ export function ClusterRow({ ranked: { cluster, state }, index, style }: { ranke
         </Tooltip>
       </div>
       <div role="cell" className="wide-only">
-        {answer ? (
-          <Text size="sm" c={answer.state === 'runs' || answer.state === 'begins' ? 'blue' : 'red'} title={answerText(answer, t)} className="short untrusted">{answerText(answer, t)}</Text>
-        ) : !outlook ? (
-          <Text size="sm" c="dimmed">{t('outlook.unknown')}</Text>
-        ) : outlook.candidate && !blocker ? (
-          <Name short text={t('outlook.takesOver', { candidate: keyText(outlook.candidate) })} />
-        ) : (
-          <Text size="sm" c="grape" title={blocker} className="short untrusted">{blocker ?? t('outlook.nobody')}</Text>
-        )}
+        <Text size="sm" lineClamp={2} c={answer ? (answer.hold || answer.reason ? 'red' : 'blue') : candidate ? undefined : 'grape'} title={next} className="untrusted">{next}</Text>
       </div>
     </div>
   );

@@ -1,12 +1,17 @@
-import { Alert, Checkbox, Group, Stack, Text, TextInput, Title } from '@mantine/core';
-import { useDeferredValue, useMemo } from 'react';
-import { useClusters } from '../api/queries';
+import { Checkbox, Group, Stack, Text, TextInput, Title } from '@mantine/core';
+import { lazy, useDeferredValue, useMemo } from 'react';
+import { keyText } from '../api/key';
+import { useClusters, useInstances } from '../api/queries';
 import type { ClusterSummary } from '../api/types';
+import { findingText } from '../common/finding';
 import { Loaded } from '../common/Loaded';
 import { useQueryValue } from '../common/useQueryValue';
 import { useT } from '../i18n/I18n';
+import { Unacknowledged } from '../recovery/Unacknowledged';
 import { ClusterList } from './ClusterList';
 import { matches, rank } from './state';
+
+const Setup = lazy(async () => ({ default: (await import('../discover/Setup')).Setup }));
 
 export function ClustersPage() {
   const t = useT();
@@ -24,13 +29,21 @@ function Overview({ clusters }: { clusters: ClusterSummary[] }) {
   const [only, setOnly] = useQueryValue('trouble');
   const words = useDeferredValue(filter.trim());
   const ranked = useMemo(() => rank(clusters), [clusters]);
-  const shown = useMemo(() => ranked.filter((r) => (only === '' || r.state !== 'healthy') && matches(r, words)), [ranked, only, words]);
-  if (clusters.length === 0) return <Alert>{t('clusters.none')}</Alert>;
+  // A large fleet's instances are megabytes: read only for somebody who filters.
+  const members = useInstances(words !== '').data;
+  const addresses = useMemo(() => {
+    const byCluster = new Map<string, string>();
+    for (const m of members ?? []) byCluster.set(m.clusterId, `${byCluster.get(m.clusterId) ?? ''} ${keyText(m.key)} ${m.snapshot.instanceAlias}`);
+    return byCluster;
+  }, [members]);
+  const shown = useMemo(() => ranked.filter((r) => (only === '' || r.state !== 'healthy') && matches(r, words, [addresses.get(r.cluster.clusterId), t(`state.${r.state}`), ...r.cluster.findings.map((f) => findingText(f, t))].join(' '))), [ranked, only, words, addresses, t]);
+  if (clusters.length === 0) return <><Text>{t('clusters.none')}</Text><Setup /></>;
   const instances = clusters.reduce((sum, c) => sum + c.instances, 0);
   const broken = ranked.filter((r) => r.state === 'broken' || r.state === 'recovering').length;
   return (
     <>
       <Text c={broken > 0 ? 'red' : 'dimmed'} fw={broken > 0 ? 600 : 400}>{t('clusters.summary', { clusters: clusters.length, instances, broken })}</Text>
+      <Unacknowledged />
       <Group>
         <TextInput type="search" flex={1} maw={480} miw={200} placeholder={t('clusters.filter')} aria-label={t('list.filter')} value={filter} onChange={(e) => setFilter(e.currentTarget.value)} />
         <Checkbox label={t('clusters.onlyTrouble')} checked={only !== ''} onChange={(e) => setOnly(e.currentTarget.checked ? '1' : '')} />

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterSummary, Finding } from '../api/types';
+import { causesOf } from '../problems/causes';
 import { matches, rank, stateOf } from './state';
 
 const finding = (change: Partial<Finding>): Finding => ({ code: 'noProblem', action: 'none', warnings: [], isSkippable: false, isDowntimed: false, description: '', ...change }) as Finding;
@@ -16,6 +17,7 @@ describe('stateOf', () => {
     ['healthy', { outlook: null }],
     ['blocked', { outlook: { candidate: null, blockers: [] } }],
     ['blocked', { outlook: { candidate: key, blockers: [{ code: 'lag', reason: '' }] } }],
+    ['manual', { failoverHold: { cause: 'disabledGlobally' }, outlook: { candidate: key, blockers: [{ code: 'not-automatic', reason: '' }] } }],
     ['problems', { instancesWithProblems: 1 }],
     ['stale', { isStale: true, findings: [finding({ warnings: ['errantGtid'] })] }],
     ['broken', { isStale: true, findings: [finding({ code: 'deadPrimary', action: 'recoverPrimary' })] }],
@@ -33,6 +35,13 @@ describe('rank', () => {
     const list = [cluster({ alias: 'c10' }), cluster({ alias: 'c9' }), cluster({ alias: 'z', isRecovering: true }), cluster({ alias: 'y', findings: [finding({ code: 'deadPrimary' })] })];
     expect(rank(list).map((r) => r.cluster.alias)).toEqual(['z', 'y', 'c9', 'c10']);
   });
+});
+
+describe('causesOf', () => {
+  const cutOff = Array.from({ length: 100 }, () => finding({ code: 'firstTierReplicaFailingToConnectToPrimary' }));
+  const seen = (findings: Finding[]) => causesOf(findings, () => 'db1:3306').map((c) => [c.finding.code, c.same.length, c.cutOff]);
+  it('counts replicas with the primary that they lost', () => expect(seen([...cutOff, finding({ code: 'deadPrimary', isPrimary: true, isLastCheckValid: false })])).toEqual([['deadPrimary', 1, 100]]));
+  it('does not blame a primary that answers', () => expect(seen([...cutOff, finding({ code: 'noWriteablePrimary', isPrimary: true, isLastCheckValid: true })])).toEqual([['noWriteablePrimary', 1, 0], [cutOff[0]!.code, 100, 0]]));
 });
 
 describe('matches', () => {

@@ -1,10 +1,10 @@
 import type { ClusterSummary, Finding } from '../api/types';
 
-export type ClusterState = 'recovering' | 'broken' | 'stale' | 'warning' | 'problems' | 'blocked' | 'healthy';
+export type ClusterState = 'recovering' | 'broken' | 'stale' | 'warning' | 'problems' | 'blocked' | 'manual' | 'healthy';
 
-const order: ClusterState[] = ['recovering', 'broken', 'stale', 'warning', 'problems', 'blocked', 'healthy'];
+const order: ClusterState[] = ['recovering', 'broken', 'stale', 'warning', 'problems', 'blocked', 'manual', 'healthy'];
 
-export const stateColor: Record<ClusterState, string> = { recovering: 'blue', broken: 'red', stale: 'dark', warning: 'orange', problems: 'yellow', blocked: 'grape', healthy: 'green' };
+export const stateColor: Record<ClusterState, string> = { recovering: 'blue', broken: 'red', stale: 'dark', warning: 'orange', problems: 'yellow', blocked: 'grape', manual: 'grape', healthy: 'green' };
 
 /** A finding that says that clients are without service, or are about to be. */
 export function isBroken(finding: Finding): boolean {
@@ -14,6 +14,9 @@ export function isBroken(finding: Finding): boolean {
 
 export const isWarning = (finding: Finding): boolean => finding.code !== 'noProblem' || finding.warnings.length > 0;
 
+/** What would forbid a failover, even one by hand. */
+export const blockerOf = (cluster: ClusterSummary) => cluster.outlook?.blockers.find((b) => b.code !== 'not-automatic');
+
 /** The one word for how a cluster is: its worst. */
 export function stateOf(cluster: ClusterSummary): ClusterState {
   if (cluster.isRecovering) return 'recovering';
@@ -21,7 +24,8 @@ export function stateOf(cluster: ClusterSummary): ClusterState {
   if (cluster.isStale) return 'stale';
   if (cluster.findings.some(isWarning)) return 'warning';
   if (cluster.instancesWithProblems > 0) return 'problems';
-  if (cluster.outlook && (!cluster.outlook.candidate || cluster.outlook.blockers.length > 0)) return 'blocked';
+  if (cluster.outlook && (!cluster.outlook.candidate || blockerOf(cluster))) return 'blocked';
+  if (cluster.failoverHold) return 'manual';
   return 'healthy';
 }
 
@@ -37,10 +41,10 @@ export function rank(clusters: ClusterSummary[]): RankedCluster[] {
     .sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state) || a.cluster.alias.localeCompare(b.cluster.alias, undefined, { numeric: true }));
 }
 
-/** Whether every word of the filter is somewhere in what is shown of the cluster. */
-export function matches(ranked: RankedCluster, filter: string): boolean {
+/** Whether every word of the filter is somewhere in what is shown of the cluster, or in `more`. */
+export function matches(ranked: RankedCluster, filter: string, more = ''): boolean {
   const { cluster, state } = ranked;
   const primary = cluster.primary ? `${cluster.primary.engine} ${cluster.primary.host}:${cluster.primary.port}` : '';
-  const text = [cluster.alias, cluster.name, cluster.clusterId, cluster.domain, primary, cluster.durability, state, ...cluster.findings.map((f) => `${f.code} ${f.description}`)].join(' ').toLowerCase();
+  const text = [more, cluster.alias, cluster.name, cluster.clusterId, cluster.domain, primary, cluster.durability, state, ...cluster.findings.map((f) => `${f.code} ${f.description}`)].join(' ').toLowerCase();
   return filter.toLowerCase().split(/\s+/).every((word) => text.includes(word));
 }

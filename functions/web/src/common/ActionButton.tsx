@@ -1,5 +1,6 @@
 import { Button, Tooltip, type ButtonProps } from '@mantine/core';
 import type { AccessRole } from '../api/types';
+import { useI18n } from '../i18n/I18n';
 import { useMay } from './useMay';
 
 interface Props extends ButtonProps {
@@ -12,7 +13,8 @@ interface Props extends ButtonProps {
 
 /** A button for a change. Who may not, or cannot now, sees it with the reason: it stays reachable by keyboard, so that the reason is too. */
 export function ActionButton({ role, refusal = null, onClick, ...rest }: Props) {
-  const reason = useMay(role) ?? refusal;
+  const { say } = useI18n();
+  const reason = useMay(role) ?? (refusal && say(refusal));
   return (
     <Tooltip label={reason} disabled={!reason} multiline maw={320} events={{ hover: true, focus: true, touch: true }}>
       <Button

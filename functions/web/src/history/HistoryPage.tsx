@@ -8,6 +8,7 @@ import type { InstanceKey } from '../api/types';
 import { Loaded } from '../common/Loaded';
 import { Name } from '../common/Name';
 import { Pager } from '../common/Pager';
+import { Said } from '../common/Said';
 import { useQueryValue } from '../common/useQueryValue';
 import { When } from '../common/When';
 import { useT } from '../i18n/I18n';
@@ -79,7 +80,7 @@ function Rows({ kind }: { kind: Kind }) {
                     <Table.Td>{r.recovery ? <Link className="link" href={`/recoveries/${encodeURIComponent(r.recovery)}`}>{r.type}</Link> : <Name text={r.type} />}</Table.Td>
                     <Table.Td className="mono">{r.instance ? (r.clusterId ? <Link className="link" href={`/clusters/${encodeURIComponent(r.clusterId)}?instance=${encodeURIComponent(keyText(r.instance))}`}><Name text={keyText(r.instance)} /></Link> : <Name text={keyText(r.instance)} />) : ''}</Table.Td>
                     {hasActor && <Table.Td><Name text={r.who} /></Table.Td>}
-                    <Table.Td><Name text={r.what} /></Table.Td>
+                    <Table.Td><Said text={r.what} /></Table.Td>
                   </Table.Tr>
                 ))}
               </Table.Tbody>

@@ -1,7 +1,8 @@
-import { createContext, use, useMemo, useState, type ReactNode } from 'react';
+import { createContext, use, useEffect, useMemo, useState, type ReactNode } from 'react';
 import { en, type Messages, type MessageName } from './en';
 import { zhCN } from './zh-CN';
 import { fill, type Values } from './fill';
+import type { Say } from './service/sentences';
 
 export type Language = 'en' | 'zh-CN';
 
@@ -10,10 +11,13 @@ const stored = 'ham4db-language';
 
 export type Translate = (name: MessageName, values?: Values) => string;
 
-interface I18n {
+export interface I18n {
   language: Language;
   choose: (language: Language) => void;
   t: Translate;
+  say: Say;
+  /** A moment by the clock, with its time zone. */
+  clock: (at: string) => string;
 }
 
 const Context = createContext<I18n | null>(null);
@@ -27,6 +31,12 @@ export function preferred(chosen: string | null, languages: readonly string[]): 
 export function I18nProvider({ children }: { children: ReactNode }) {
   const [language, setLanguage] = useState(() => preferred(localStorage.getItem(stored), navigator.languages));
   document.documentElement.lang = language;
+  // Large, so that only its readers fetch it. Without it they read English.
+  const [chinese, setChinese] = useState<{ say: Say } | null>(null);
+  useEffect(() => {
+    if (language === 'zh-CN') import('./service/zh-CN').then(setChinese, () => undefined);
+  }, [language]);
+  const clock = useMemo(() => new Intl.DateTimeFormat(language, { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZoneName: 'short' }), [language]);
   const value = useMemo<I18n>(
     () => ({
       language,
@@ -35,8 +45,10 @@ export function I18nProvider({ children }: { children: ReactNode }) {
         setLanguage(next);
       },
       t: (name, values) => fill(catalogues[language][name], values),
+      say: language === 'zh-CN' && chinese ? chinese.say : (text) => text,
+      clock: (at) => (Number.isNaN(Date.parse(at)) ? '' : clock.format(new Date(at))),
     }),
-    [language],
+    [language, chinese, clock],
   );
   return <Context value={value}>{children}</Context>;
 }

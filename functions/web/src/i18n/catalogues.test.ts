@@ -6,7 +6,7 @@ import { zhCN } from './zh-CN';
 import { fill } from './fill';
 import { preferred } from './I18n';
 
-const places = (text: string) => [...text.matchAll(/\{(\w+)\}/g)].map((m) => m[1]).sort();
+const places = (text: string) => [...text.matchAll(/\{(\w+)[|}]/g)].map((m) => m[1]).sort();
 
 function sources(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
@@ -37,6 +37,7 @@ describe('catalogues', () => {
 
 describe('fill', () => {
   it('puts values in', () => expect(fill('{a} of {b}', { a: 1, b: '<b>' })).toBe('1 of <b>'));
+  it('counts', () => expect([0, 1, 2].map((n) => fill('{n|step|steps}', { n }))).toEqual(['0 steps', '1 step', '2 steps']));
   it('leaves what has no value', () => expect(fill('{a} of {b}', { a: 1 })).toBe('1 of {b}'));
   it('takes nothing from prototypes', () => expect(fill('{toString}', Object.create(null) as Record<string, string>)).toBe('{toString}'));
 });

@@ -1,7 +1,7 @@
 import type { work } from './en-work';
 
 export const workZhCN: Record<keyof typeof work, string> = {
-  'work.title': '服务正在做什么',
+  'work.title': '后台任务',
   'work.orchestrations': '进行中',
   'work.counts': '{running} 个正在执行，{pending} 个尚未开始',
   'work.cut': '（实际多于统计的数目）',

@@ -1,9 +1,10 @@
-import { Button, Group, Modal, NativeSelect, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Group, NativeSelect, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { keyText } from '../api/key';
 import { paths } from '../api/paths';
-import { useInstanceOperationPlan } from '../api/queries';
+import { useInstanceOperationPlan, useConfiguration } from '../api/queries';
 import type { InstanceView, OperationResource } from '../api/types';
+import { Dialog } from '../common/Dialog';
 import { ErrorNotice } from '../common/ErrorNotice';
 import { useChange, type Change } from '../common/useChange';
 import { useT } from '../i18n/I18n';
@@ -66,15 +67,16 @@ export function ActionDialog({ action, instance, onClose }: { action: InstanceAc
   const needsReason = action === 'downtime' || action === 'maintenance';
   const isRefused = useInstanceOperationPlan(instance.key, isOperation(action) && !uid ? operations[action] : null).data?.isExecutable === false;
   const isReady = !isRefused && (!needsReason || values.reason.trim() !== '') && (action !== 'tag' || values.name.trim() !== '');
-  const name = t(`action.${action}` as MessageName).replace(/ …$/, '');
+  const name = t(`action.${action}` as MessageName).replace(/ ?…+$/, '');
   return (
-    <Modal opened onClose={onClose} size={isOperation(action) ? 'lg' : undefined} title={<bdi className="untrusted">{t('action.title', { action: name, instance: keyText(instance.key) })}</bdi>} closeButtonProps={{ 'aria-label': t('close') }}>
+    <Dialog onClose={onClose} size={isOperation(action) ? 'lg' : undefined} title={<bdi className="untrusted">{t('action.title', { action: name, instance: keyText(instance.key) })}</bdi>}>
       <Stack component="form" onSubmit={(e) => { e.preventDefault(); if (isReady && !uid && !send.isPending) send.mutate(changeOf(action, instance, values)); }}>
         {needsReason && <TextInput label={t('action.reason')} required data-autofocus {...field('reason')} />}
         {action === 'downtime' && <NativeSelect label={t('action.duration')} data={['10m', '30m', '1h', '4h', '24h', '2d', '7d']} {...field('duration')} />}
         {action === 'rule' && (
-          <NativeSelect label={t('field.promotion')} {...field('rule')} description={t('action.ruleEnds')} data={[...(instance.promotionRule === 'must' ? [{ value: 'must', label: t('rule.must') }] : []), { value: 'prefer', label: t('rule.prefer') }, { value: 'neutral', label: t('rule.neutral') }, { value: 'prefer_not', label: t('rule.preferNot') }, { value: 'must_not', label: t('rule.mustNot') }]} />
+          <NativeSelect label={t('field.promotion')} {...field('rule')} data={[...(instance.promotionRule === 'must' ? [{ value: 'must', label: t('rule.must') }] : []), { value: 'prefer', label: t('rule.prefer') }, { value: 'neutral', label: t('rule.neutral') }, { value: 'prefer_not', label: t('rule.preferNot') }, { value: 'must_not', label: t('rule.mustNot') }]} />
         )}
+        {(action === 'rule' || action === 'maintenance') && <Expiry of={action} />}
         {action === 'tag' && <><TextInput label={t('action.name')} required data-autofocus {...field('name')} /><TextInput label={t('action.value')} {...field('value')} /></>}
         {action === 'forget' && <Text>{t('action.forgetHelp')}</Text>}
         {action === 'rejoin' && <RejoinDryRun instance={instance} />}
@@ -82,9 +84,19 @@ export function ActionDialog({ action, instance, onClose }: { action: InstanceAc
         <ErrorNotice error={send.error} />
         <Group justify="flex-end">
           <Button variant="default" onClick={onClose}>{t(uid ? 'close' : 'cancel')}</Button>
-          {!uid && <Button type="submit" loading={send.isPending} disabled={!isReady}>{t('action.confirm')}</Button>}
+          {!uid && <Button type="submit" loading={send.isPending} disabled={!isReady}>{action === 'rule' ? t('action.confirm') : name}</Button>}
         </Group>
       </Stack>
-    </Modal>
+    </Dialog>
   );
+}
+
+const expiries = { rule: ['CandidateInstanceExpireMinutes', 60], maintenance: ['MaintenanceExpireMinutes', 10] } as const;
+
+function Expiry({ of }: { of: keyof typeof expiries }) {
+  const t = useT();
+  const [key, byDefault] = expiries[of];
+  // Who has a role on some clusters only may not read the configuration.
+  const minutes = (useConfiguration().data?.keys as Record<string, string> | undefined)?.[key];
+  return <Text size="sm">{t(`action.${of}Ends`, { n: Number(minutes ?? byDefault) })} {!minutes && t('action.byDefault')}</Text>;
 }

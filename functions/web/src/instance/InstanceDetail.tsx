@@ -2,7 +2,8 @@ import { Alert, Stack, Title } from '@mantine/core';
 import type { ClusterSummary, InstanceView } from '../api/types';
 import { Name } from '../common/Name';
 import { Risks } from '../common/Risks';
-import { useT } from '../i18n/I18n';
+import { Said } from '../common/Said';
+import { useI18n } from '../i18n/I18n';
 import { Charts } from './Charts';
 import { Facts } from './Facts';
 import { groupsOf } from './groups';
@@ -11,17 +12,17 @@ import { RecentEvents } from './RecentEvents';
 import { Tags } from './Tags';
 
 export function InstanceDetail({ cluster, instance, onMove }: { cluster: ClusterSummary; instance: InstanceView; onMove: () => void }) {
-  const t = useT();
+  const { t, say } = useI18n();
   const r = instance.snapshot.replication;
   return (
     <Stack>
-      {!instance.freshness.isLastCheckValid && <Alert color="red" title={t('mark.unreachable')}><Name text={instance.lastCheckError} /></Alert>}
+      {!instance.freshness.isLastCheckValid && <Alert color="red" title={t('mark.unreachable')}><Said text={instance.lastCheckError} /></Alert>}
       {r?.receiverError && <Alert color="red" title={`${t('field.receiverError')} (${r.receiverErrorNumber})`}><Name text={r.receiverError} /></Alert>}
       {r?.applierError && <Alert color="red" title={`${t('field.applierError')} (${r.applierErrorNumber})`}><Name text={r.applierError} /></Alert>}
       <Risks risks={instance.snapshot.risks} />
       <InstanceActions cluster={cluster} instance={instance} onMove={onMove} />
       <Charts instance={instance} />
-      {groupsOf(instance, t).map((group) => (
+      {groupsOf(instance, t, say).map((group) => (
         <section key={group.title}>
           <Title order={2} size="h5" mb={4}>{group.title}</Title>
           <Facts facts={group.facts} />

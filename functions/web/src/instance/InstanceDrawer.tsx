@@ -1,6 +1,7 @@
 import { Alert, Drawer } from '@mantine/core';
 import type { ClusterSummary, InstanceView } from '../api/types';
 import { Name } from '../common/Name';
+import { useLayer } from '../common/useLayer';
 import { useT } from '../i18n/I18n';
 import { InstanceDetail } from './InstanceDetail';
 
@@ -14,8 +15,9 @@ interface Props {
 
 export function InstanceDrawer({ cluster, address, instance, onClose, onMove }: Props) {
   const t = useT();
+  const layer = useLayer(onClose);
   return (
-    <Drawer opened onClose={onClose} position="right" size="lg" title={<Name text={t('instance.title', { instance: address })} />} closeButtonProps={{ 'aria-label': t('close') }}>
+    <Drawer {...layer} position="right" size="lg" title={<Name text={t('instance.title', { instance: address })} />}>
       {instance ? <InstanceDetail cluster={cluster} instance={instance} onMove={() => onMove(instance)} /> : <Alert color="orange">{t('instance.gone')}</Alert>}
     </Drawer>
   );

@@ -6,6 +6,7 @@ import { paths } from '../api/paths';
 import type { InstanceView, RejoinView } from '../api/types';
 import { Loaded } from '../common/Loaded';
 import { Name } from '../common/Name';
+import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
 
 /** What would be discarded if a former primary was set back, and why it has not rejoined by itself. */
@@ -19,7 +20,7 @@ export function RejoinDryRun({ instance }: { instance: InstanceView }) {
         <Stack gap={6}>
           <Text><Name text={t('action.rejoinHelp', { source: p.source ? keyText(p.source) : '–' })} /></Text>
           <Text c="red" fw={600} className="untrusted">{p.discarded ?? t('action.rejoinUnknown')}{p.discarded === '' && t('action.rejoinNothing')}</Text>
-          {p.problem && <Text size="sm" c="dimmed" className="untrusted">{p.problem}</Text>}
+          {p.problem && <Text size="sm" c="dimmed" className="untrusted"><Said text={p.problem} /></Text>}
         </Stack>
       )}
     </Loaded>

@@ -26,9 +26,11 @@ export function PlanPage({ id }: { id: string }) {
   const members = detail.data?.members ?? [];
   const options = members.map((m) => ({ value: keyText(m.key), label: `${keyText(m.key)} (${t(`role.${m.role}`)})` }));
   return (
-    <Stack>
-      <Group><Link className="link" href={`/clusters/${encodeURIComponent(id)}`}><Name text={detail.data?.cluster.alias ?? id} /></Link></Group>
-      <Title order={1} size="h2">{t('plan.title')}</Title>
+    <Stack gap="sm">
+      <Group align="baseline">
+        <Title order={1} size="h2">{t(isTakeover ? 'plan.takeover' : started || detail.data?.cluster.answers.some((a) => keyText(a.instance) === failed) ? 'recover.title' : 'plan.title')}</Title>
+        <Link className="link" href={`/clusters/${encodeURIComponent(id)}`}><Name text={detail.data?.cluster.alias ?? id} /></Link>
+      </Group>
       <Group align="end">
         <SegmentedControl aria-label={t('plan.question')} value={isTakeover ? 'takeover' : 'failed'} onChange={(v) => setParams(v === 'takeover' ? { takeover: 'auto' } : { failed })} data={[{ value: 'failed', label: t('plan.dies') }, { value: 'takeover', label: t('plan.takeover') }]} />
         {isTakeover
@@ -40,11 +42,10 @@ export function PlanPage({ id }: { id: string }) {
       {!started && (
         <Loaded query={plan}>
           {(p) => (
-            <>
-              <RecoveryPlanView plan={p} />
+            <RecoveryPlanView plan={p}>
               {!isTakeover && detail.data && failed && <RecoverConfirm key={failed} detail={detail.data} failed={failed} onStarted={setStarted} />}
               {isTakeover && detail.data && p.candidate && <TakeoverConfirm cluster={detail.data.cluster} plan={p} onStarted={setStarted} />}
-            </>
+            </RecoveryPlanView>
           )}
         </Loaded>
       )}

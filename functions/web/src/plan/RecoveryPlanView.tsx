@@ -1,31 +1,20 @@
 import { Alert, Badge, Card, List, SimpleGrid, Stack, Table, Text, Title } from '@mantine/core';
+import type { ReactNode } from 'react';
 import { keyText } from '../api/key';
 import type { RecoveryPlan } from '../api/types';
 import { Name } from '../common/Name';
 import { Risks } from '../common/Risks';
+import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
 import { Steps } from './Steps';
 
-export function RecoveryPlanView({ plan }: { plan: RecoveryPlan }) {
+/** The outcome, then what confirms it (the children), then the details. */
+export function RecoveryPlanView({ plan, isDone = false, children }: { plan: RecoveryPlan; isDone?: boolean; children?: ReactNode }) {
   const t = useT();
-  const loses = plan.loss.isKnown;
   return (
     <Stack>
-      <SimpleGrid cols={{ base: 1, md: 3 }}>
-        <Card withBorder>
-          <Text size="sm" c="dimmed">{t('recovery.successor')}</Text>
-          <Text fw={700} size="lg" c={plan.candidate ? undefined : 'red'}><Name text={plan.candidate ? t('plan.successor', { candidate: keyText(plan.candidate) }) : t('plan.nobody')} /></Text>
-        </Card>
-        <Card withBorder>
-          <Text size="sm" c="dimmed">{t('plan.loss')}</Text>
-          <Text fw={loses ? 700 : 400} c={loses ? 'red' : undefined}><Name text={plan.loss.description} /></Text>
-          {plan.loss.missingGtidSet && <Text className="mono" size="sm"><Name text={plan.loss.missingGtidSet} /></Text>}
-        </Card>
-        <Card withBorder>
-          <Text size="sm" c="dimmed">{t('plan.blockers')}</Text>
-          {plan.blockers.length === 0 ? <Text c="green" fw={600}>{t('plan.noBlockers')}</Text> : <List>{plan.blockers.map((b) => <List.Item key={b.code + b.reason}><Name text={b.reason} /></List.Item>)}</List>}
-        </Card>
-      </SimpleGrid>
+      {!isDone && <Outcome plan={plan} />}
+      {children}
       <SimpleGrid cols={{ base: 1, lg: 2 }} spacing="xl">
         <section>
           <Title order={2} size="h4">{t('plan.steps')}</Title>
@@ -39,7 +28,7 @@ export function RecoveryPlanView({ plan }: { plan: RecoveryPlan }) {
               {[...plan.verdicts].sort((a, b) => Number(b.isChosen) - Number(a.isChosen) || Number(b.isEligible) - Number(a.isEligible)).map((v) => (
                 <Table.Tr key={keyText(v.instance)}>
                   <Table.Td w={130}><Badge color={v.isChosen ? 'green' : v.isEligible ? 'blue' : 'gray'} variant="light">{t(v.isChosen ? 'plan.chosen' : v.isEligible ? 'plan.eligible' : 'plan.notEligible')}</Badge></Table.Td>
-                  <Table.Td><strong><Name text={keyText(v.instance)} /></strong><Text size="sm" c="dimmed"><Name text={v.reason} /></Text></Table.Td>
+                  <Table.Td><strong><Name text={keyText(v.instance)} /></strong><Text size="sm" c="dimmed"><Said text={v.reason} /></Text></Table.Td>
                 </Table.Tr>
               ))}
             </Table.Tbody>
@@ -47,7 +36,29 @@ export function RecoveryPlanView({ plan }: { plan: RecoveryPlan }) {
         </section>
       </SimpleGrid>
       <Risks risks={plan.risks.map((r) => ({ ...r.setting, on: keyText(r.instance) }))} />
-      {plan.lostReplicas.length > 0 && <Alert color="orange" title={t('plan.lost')}><List>{plan.lostReplicas.map((v) => <List.Item key={keyText(v.instance)}><Name text={`${keyText(v.instance)}: ${v.reason}`} /></List.Item>)}</List></Alert>}
+      {plan.lostReplicas.length > 0 && <Alert color="orange" title={t('plan.lost')}><List>{plan.lostReplicas.map((v) => <List.Item key={keyText(v.instance)}><Name text={keyText(v.instance)} />: <Said text={v.reason} /></List.Item>)}</List></Alert>}
     </Stack>
+  );
+}
+
+function Outcome({ plan }: { plan: RecoveryPlan }) {
+  const t = useT();
+  const loses = plan.loss.isKnown;
+  return (
+    <SimpleGrid cols={{ base: 1, md: 3 }} spacing="xs">
+      <Card withBorder p="xs">
+        <Text size="sm" c="dimmed">{t('recovery.successor')}</Text>
+        <Text fw={700} c={plan.candidate ? undefined : 'red'}><Name text={plan.candidate ? t('plan.successor', { candidate: keyText(plan.candidate) }) : t('plan.nobody')} /></Text>
+      </Card>
+      <Card withBorder p="xs">
+        <Text size="sm" c="dimmed">{t('plan.loss')}</Text>
+        <Text size="sm" fw={loses ? 700 : 400} c={loses ? 'red' : undefined}><Said text={plan.loss.description} /></Text>
+        {plan.loss.missingGtidSet && <Text className="mono" size="sm"><Name text={plan.loss.missingGtidSet} /></Text>}
+      </Card>
+      <Card withBorder p="xs">
+        <Text size="sm" c="dimmed">{t('plan.blockers')}</Text>
+        {plan.blockers.length === 0 ? <Text c="green" fw={600}>{t('plan.noBlockers')}</Text> : <List>{plan.blockers.map((b) => <List.Item key={b.code + b.reason}><Said text={b.reason} /></List.Item>)}</List>}
+      </Card>
+    </SimpleGrid>
   );
 }

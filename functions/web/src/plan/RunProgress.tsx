@@ -2,7 +2,7 @@ import { Alert, Group, List, Loader, Stack, Title } from '@mantine/core';
 import { Link } from 'wouter';
 import { useOperation } from '../api/queries';
 import { ErrorNotice } from '../common/ErrorNotice';
-import { Name } from '../common/Name';
+import { Said } from '../common/Said';
 import { StatusBadge } from '../common/StatusBadge';
 import { useT } from '../i18n/I18n';
 import { Timeline } from '../recovery/Timeline';
@@ -22,7 +22,7 @@ export function RunProgress({ uid }: { uid: string }) {
             <Title order={3} size="h5">{run.isDone ? (run.status === 'succeeded' ? t('plan.done') : t('plan.failed')) : t('plan.running')}</Title>
             <StatusBadge status={run.status} />
           </Group>
-          {run.errors.length > 0 && <Alert color="red" title={t('recovery.errors')}><List>{run.errors.map((e) => <List.Item key={e}><Name text={e} /></List.Item>)}</List></Alert>}
+          {run.errors.length > 0 && <Alert color="red" title={t('recovery.errors')}><List>{run.errors.map((e) => <List.Item key={e}><Said text={e} /></List.Item>)}</List></Alert>}
           <Timeline steps={run.steps} isRunning={!run.isDone} />
           {run.recovery && <Link className="link" href={`/recoveries/${encodeURIComponent(run.uid)}`}>{t('recovery.timeline')}</Link>}
         </>

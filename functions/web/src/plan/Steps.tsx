@@ -1,7 +1,7 @@
 import { Table } from '@mantine/core';
 import { keyText } from '../api/key';
 import type { InstanceKey } from '../api/types';
-import { Name } from '../common/Name';
+import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
 
 interface Step {
@@ -19,7 +19,7 @@ export function Steps({ steps }: { steps: Step[] }) {
         {steps.map((step, i) => (
           <Table.Tr key={i}>
             <Table.Td w={40} className="tabular" c="dimmed">{step.stage}</Table.Td>
-            <Table.Td><Name text={step.description || keyText(step.target)} /></Table.Td>
+            <Table.Td><Said text={step.description || keyText(step.target)} /></Table.Td>
           </Table.Tr>
         ))}
       </Table.Tbody>

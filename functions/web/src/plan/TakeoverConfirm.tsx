@@ -1,4 +1,4 @@
-import { Card, Group, Stack, Text, TextInput } from '@mantine/core';
+import { Card, Group, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
 import { keyText } from '../api/key';
 import { paths } from '../api/paths';
@@ -7,6 +7,7 @@ import { ActionButton } from '../common/ActionButton';
 import { ErrorNotice } from '../common/ErrorNotice';
 import { useChange } from '../common/useChange';
 import { useT } from '../i18n/I18n';
+import { TypeName } from './TypeName';
 
 /** Hands the primary's role over, after somebody typed which cluster they mean. */
 export function TakeoverConfirm({ cluster, plan, onStarted }: { cluster: ClusterSummary; plan: RecoveryPlan; onStarted: (uid: string) => void }) {
@@ -15,12 +16,12 @@ export function TakeoverConfirm({ cluster, plan, onStarted }: { cluster: Cluster
   const start = useChange<OperationResource>((run) => onStarted(run.uid));
   const to = keyText(plan.candidate!);
   return (
-    <Card withBorder>
+    <Card withBorder p="sm">
       <Stack component="form" onSubmit={(e) => e.preventDefault()}>
         <Text>{t('plan.typeHelp')}</Text>
-        <TextInput maw={420} label={<bdi className="untrusted">{t('plan.typeName', { name: cluster.alias })}</bdi>} value={typed} onChange={(e) => setTyped(e.currentTarget.value)} autoComplete="off" />
         <ErrorNotice error={start.error} />
-        <Group>
+        <Group align="end" gap="xs">
+          <TypeName name={cluster.alias} value={typed} onChange={setTyped} />
           <ActionButton type="submit" size="sm" role="operator" refusal={plan.blockers[0]?.reason ?? null} disabled={typed !== cluster.alias} loading={start.isPending} onClick={() => start.mutate({ path: paths.cluster(cluster.clusterId, '/takeover'), body: { to, auto: true } })}>
             {t('plan.takeoverNow')}
           </ActionButton>

@@ -1,13 +1,14 @@
-import { Alert, Badge, Group, Stack, Table, Text, Title } from '@mantine/core';
+import { Alert, Badge, Stack, Table, Text, Title } from '@mantine/core';
 import { Link } from 'wouter';
 import { keyText } from '../api/key';
 import { useFindings, useProblemInstances } from '../api/queries';
-import { isBroken } from '../clusters/state';
 import { Loaded } from '../common/Loaded';
-import { findingText } from '../common/finding';
 import { known } from '../common/known';
 import { Name } from '../common/Name';
+import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
+import { CauseAlert } from './CauseAlert';
+import { causesOf } from './causes';
 
 /** Everything that is wrong anywhere, the worst first. */
 export function ProblemsPage() {
@@ -19,12 +20,8 @@ export function ProblemsPage() {
       <Loaded query={useFindings()}>
         {(findings) => findings.length === 0 ? <Alert color="green">{t('problems.none')}</Alert> : (
           <Stack gap="xs">
-            {[...findings].sort((a, b) => Number(isBroken(b.finding)) - Number(isBroken(a.finding))).map(({ finding: f, clusterAlias }) => (
-              <Alert key={f.clusterId + keyText(f.instance) + f.code} p="sm" color={isBroken(f) ? 'red' : f.isDowntimed || f.isSkippable ? 'gray' : 'orange'}
-                title={<Group gap="xs"><Link className="link" href={`/clusters/${encodeURIComponent(f.clusterId)}`}><Name text={clusterAlias} /></Link><Name text={`${findingText(f, t)}: ${keyText(f.instance)}`} />{f.isDowntimed && <Badge color="gray">{t('problems.downtimed')}</Badge>}</Group>}>
-                <Name text={f.description} />
-                <Group mt={4} gap="md"><Link className="link" href={`/clusters/${encodeURIComponent(f.clusterId)}/plan?failed=${encodeURIComponent(keyText(f.instance))}`}>{t('cluster.plan')}</Link></Group>
-              </Alert>
+            {causesOf(findings.map((f) => f.finding), (one) => findings.find((f) => f.finding === one)!.clusterName).map((cause) => (
+              <CauseAlert key={keyText(cause.finding.instance) + cause.finding.code} cause={cause} alias={findings.find((f) => f.finding === cause.finding)?.clusterAlias} />
             ))}
           </Stack>
         )}
@@ -40,7 +37,7 @@ export function ProblemsPage() {
                   <Table.Tr key={keyText(i.key)}>
                     <Table.Td className="mono"><Link className="link" href={`/clusters/${encodeURIComponent(i.clusterId)}?instance=${encodeURIComponent(keyText(i.key))}`}><Name text={keyText(i.key)} /></Link></Table.Td>
                     <Table.Td>{i.problems.map((p) => known('problem', p, t)).join(', ')}{i.downtime && <Badge ml={6} color="gray">{t('problems.downtimed')}</Badge>}</Table.Td>
-                    <Table.Td><Name text={[i.lastCheckError, i.snapshot.replication?.receiverError, i.snapshot.replication?.applierError].filter(Boolean).join('\n')} /></Table.Td>
+                    <Table.Td><Said text={[i.lastCheckError, i.snapshot.replication?.receiverError, i.snapshot.replication?.applierError].filter(Boolean).join('\n')} /></Table.Td>
                   </Table.Tr>
                 ))}
               </Table.Tbody>

@@ -1,5 +1,6 @@
-import { Button, Group, Modal, Stack, Textarea } from '@mantine/core';
+import { Button, Group, Stack, Textarea } from '@mantine/core';
 import { useState } from 'react';
+import { Dialog } from '../common/Dialog';
 import { ErrorNotice } from '../common/ErrorNotice';
 import { useChange } from '../common/useChange';
 import { useT } from '../i18n/I18n';
@@ -10,15 +11,15 @@ export function CommentDialog({ path, onClose }: { path: string; onClose: () => 
   const [comment, setComment] = useState('');
   const send = useChange(onClose);
   return (
-    <Modal opened onClose={onClose} title={t('cluster.acknowledge')} closeButtonProps={{ 'aria-label': t('close') }}>
+    <Dialog onClose={onClose} title={t('cluster.acknowledge')}>
       <Stack>
-        <Textarea label={t('recovery.comment')} required data-autofocus value={comment} onChange={(e) => setComment(e.currentTarget.value)} />
+        <Textarea label={t('recovery.comment')} placeholder={t('recovery.seen')} data-autofocus value={comment} onChange={(e) => setComment(e.currentTarget.value)} />
         <ErrorNotice error={send.error} />
         <Group justify="flex-end">
           <Button variant="default" onClick={onClose}>{t('cancel')}</Button>
-          <Button disabled={!comment.trim()} loading={send.isPending} onClick={() => send.mutate({ path, body: { comment } })}>{t('cluster.acknowledge')}</Button>
+          <Button loading={send.isPending} onClick={() => send.mutate({ path, body: { comment: comment.trim() || t('recovery.seen') } })}>{t('cluster.acknowledge')}</Button>
         </Group>
       </Stack>
-    </Modal>
+    </Dialog>
   );
 }

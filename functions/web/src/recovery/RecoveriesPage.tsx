@@ -6,10 +6,11 @@ import { Loaded } from '../common/Loaded';
 import { Name } from '../common/Name';
 import { Pager } from '../common/Pager';
 import { StatusBadge } from '../common/StatusBadge';
-import { duration } from '../common/time';
 import { useQueryValue } from '../common/useQueryValue';
 import { When } from '../common/When';
 import { useT } from '../i18n/I18n';
+import { LossBadge } from './LossBadge';
+import { took } from './summary';
 
 export function RecoveriesPage() {
   const t = useT();
@@ -28,8 +29,8 @@ export function RecoveriesPage() {
       <Loaded query={query}>
         {({ items, total }) => items.length === 0 ? <Text>{t('list.empty')}</Text> : (
           <div className="scroll-x" tabIndex={0} role="region" aria-label={t('recoveries.title')}>
-            <Table highlightOnHover miw={720}>
-              <Table.Thead><Table.Tr><Table.Th>{t('recovery.started')}</Table.Th><Table.Th>{t('history.cluster')}</Table.Th><Table.Th>{t('recovery.kind')}</Table.Th><Table.Th>{t('recovery.failed')}</Table.Th><Table.Th>{t('recovery.successor')}</Table.Th><Table.Th>{t('recovery.duration')}</Table.Th><Table.Th>{t('recovery.status')}</Table.Th></Table.Tr></Table.Thead>
+            <Table highlightOnHover miw={1100}>
+              <Table.Thead><Table.Tr><Table.Th>{t('recovery.started')}</Table.Th><Table.Th>{t('history.cluster')}</Table.Th><Table.Th>{t('recovery.kind')}</Table.Th><Table.Th>{t('recovery.failed')}</Table.Th><Table.Th>{t('recovery.successor')}</Table.Th><Table.Th>{t('recovery.duration')}</Table.Th><Table.Th>{t('recovery.status')}</Table.Th><Table.Th>{t('loss.title')}</Table.Th><Table.Th>{t('recovery.acknowledgedBy')}</Table.Th></Table.Tr></Table.Thead>
               <Table.Tbody>
                 {items.map((r) => (
                   <Table.Tr key={r.uid}>
@@ -38,8 +39,10 @@ export function RecoveriesPage() {
                     <Table.Td>{t(`kind.${r.kind}`)}</Table.Td>
                     <Table.Td className="mono"><Name text={keyText(r.failed)} /></Table.Td>
                     <Table.Td className="mono">{r.successor ? <Name text={keyText(r.successor)} /> : '–'}</Table.Td>
-                    <Table.Td className="tabular">{r.endedAt ? duration(Date.parse(r.endedAt) - Date.parse(r.startedAt)) : '…'}</Table.Td>
+                    <Table.Td className="tabular">{r.endedAt ? took(r, Date.parse(r.endedAt)) : '…'}</Table.Td>
                     <Table.Td><StatusBadge status={r.status} /></Table.Td>
+                    <Table.Td><LossBadge recovery={r} /></Table.Td>
+                    <Table.Td><Name text={r.acknowledgement?.by ?? '–'} /></Table.Td>
                   </Table.Tr>
                 ))}
               </Table.Tbody>

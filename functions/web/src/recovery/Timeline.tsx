@@ -3,6 +3,7 @@ import { keyText } from '../api/key';
 import type { StepView } from '../api/types';
 import { known } from '../common/known';
 import { Name } from '../common/Name';
+import { Said } from '../common/Said';
 import { duration } from '../common/time';
 import { useNow } from '../common/useNow';
 import { useT } from '../i18n/I18n';
@@ -34,8 +35,8 @@ export function Timeline({ steps, isRunning }: { steps: StepView[]; isRunning: b
                 <Table.Td className="tabular mono" style={{ whiteSpace: 'nowrap' }}>+{duration(Math.max(0, step.offsetMilliseconds))}</Table.Td>
                 <Table.Td>
                   <Text size="sm" fw={600} span title={step.step}><Name text={known('step', step.step, t)} /></Text> {step.target && <span className="mono"><Name text={keyText(step.target)} /></span>}
-                  {step.message && <Text size="xs" c="dimmed"><Name text={step.message} /></Text>}
-                  {step.error && <Text size="xs" c="red" fw={600}><Name text={step.error} /></Text>}
+                  {step.message && <Text size="xs" c="dimmed"><Said text={step.message} /></Text>}
+                  {step.error && <Text size="xs" c="red" fw={600}><Said text={step.error} /></Text>}
                 </Table.Td>
                 <Table.Td className="tabular" style={{ whiteSpace: 'nowrap' }}>
                   {step.durationMilliseconds !== null ? duration(step.durationMilliseconds) : isRunning ? t('recovery.running') : t('recovery.unfinished')}

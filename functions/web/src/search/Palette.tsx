@@ -1,5 +1,5 @@
-import { Modal } from '@mantine/core';
 import { useState } from 'react';
+import { Dialog } from '../common/Dialog';
 import { useT } from '../i18n/I18n';
 import { SearchList } from './SearchList';
 
@@ -7,8 +7,8 @@ export function Palette({ onClose }: { onClose: () => void }) {
   const t = useT();
   const [text, setText] = useState('');
   return (
-    <Modal opened onClose={onClose} size="lg" title={t('search.title')} closeButtonProps={{ 'aria-label': t('close') }}>
+    <Dialog onClose={onClose} size="lg" title={t('search.title')}>
       <SearchList text={text} onText={setText} onDone={onClose} />
-    </Modal>
+    </Dialog>
   );
 }

@@ -1,9 +1,8 @@
 import { Button } from '@mantine/core';
 import { useDisclosure, useHotkeys } from '@mantine/hooks';
-import { lazy, Suspense } from 'react';
 import { useT } from '../i18n/I18n';
-
-const Palette = lazy(async () => ({ default: (await import('./Palette')).Palette }));
+// Not loaded on demand: what is typed meanwhile would be lost.
+import { Palette } from './Palette';
 
 export function SearchBox() {
   const t = useT();
@@ -13,8 +12,8 @@ export function SearchBox() {
   useHotkeys([['/', open]]);
   return (
     <>
-      <Button variant="default" size="compact-md" onClick={open} aria-keyshortcuts="Control+K Meta+K">{t('nav.search')} <kbd className="wide-only" style={{ marginInlineStart: 8, opacity: 0.7, fontSize: 11 }}>⌘K</kbd></Button>
-      {isOpen && <Suspense><Palette onClose={close} /></Suspense>}
+      <Button variant="default" size="compact-md" onClick={open} aria-keyshortcuts="Control+K Meta+K">{t('nav.search')} <kbd className="wide-only" style={{ marginInlineStart: 8, opacity: 0.7, fontSize: 11 }}>{/Mac|iP/.test(navigator.platform) ? '⌘K' : 'Ctrl K'}</kbd></Button>
+      {isOpen && <Palette onClose={close} />}
     </>
   );
 }

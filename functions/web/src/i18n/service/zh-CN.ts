@@ -1,0 +1,10 @@
+import { translator } from './sentences';
+import analysis from './zh-CN-analysis.json';
+import operations from './zh-CN-operations.json';
+import plans from './zh-CN-plans.json';
+import recoveries from './zh-CN-recoveries.json';
+import servers from './zh-CN-servers.json';
+
+export const catalogue: Record<string, string> = { ...analysis, ...operations, ...plans, ...recoveries, ...servers };
+
+export const say = translator(catalogue, '。');
