@@ -10,6 +10,7 @@ namespace Ham4Db.OpenGaussAgent.Fencing;
 internal sealed class FenceGuard(AgentOptions options, IDatabase database, OperationDesk desk, Contacts contacts, TimeProvider time, ILogger<FenceGuard> logger) : BackgroundService
 {
     private bool? _wasPrimary;
+    private int _answeredPid;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -37,7 +38,8 @@ internal sealed class FenceGuard(AgentOptions options, IDatabase database, Opera
         var isPrimary = await IsPrimaryAsync(cancellationToken);
         if (fenced)
         {
-            if (isPrimary == true)
+            // What an earlier process was says nothing of this one, which may be starting as a standby.
+            if (isPrimary == true && Postmaster.Read(options.Database.DataFolder).Process.Pid == _answeredPid)
                 await database.StopHardAsync(cancellationToken);
             return;
         }
@@ -59,7 +61,7 @@ internal sealed class FenceGuard(AgentOptions options, IDatabase database, Opera
                 return _wasPrimary;
             if (instance.Senders.Any(sender => sender.SyncState is SyncState.SyncSync or SyncState.SyncQuorum && sender.State == StreamState.StreamStreaming))
                 contacts.SawStandby();
-            _wasPrimary = instance.Role is Role.Primary or Role.Normal;
+            (_wasPrimary, _answeredPid) = (instance.Role is Role.Primary or Role.Normal, instance.Process.Pid);
         }
         catch (TimeoutException)
         {
