@@ -163,7 +163,7 @@ public sealed class Reaction(string clusterId, WatchServices services)
         if (State.ActiveRecovery is not null) return;
         var now = services.Time.GetUtcNow();
         var requests = RecoveryAnswer.Automatic(findings, services.Options, record.Name, record.Alias)
-            .Where(c => State.Demoted.All(d => d.Key != c.Finding.Instance))
+            .Where(c => State.Demoted.All(d => d.Key != c.Finding.Instance) && !IsOwnDoing(c.Finding, topology))
             .Select(c => Request(c.Kind, c.Finding, record, topology, instances))
             .ToList();
         // One that is held back must not keep another from its turn.
@@ -219,6 +219,11 @@ public sealed class Reaction(string clusterId, WatchServices services)
         await client.Entities.SignalEntityAsync(
             new EntityInstanceId(DurableNames.ClusterEntity, clusterId), ClusterOperations.ReturnRole, left.Uid, cancellation: cancellationToken);
     }
+
+    // openGauss restarts whoever hands a role over. A recovery of that would take the epoch from the work that causes it; a primary that dies during an operation still counts.
+    private bool IsOwnDoing(Finding finding, ClusterTopology topology) =>
+        topology.Members.GetValueOrDefault(finding.Instance)?.Snapshot is { Condition: not null } snapshot
+        && (State.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover } || (State.ActiveOperation is not null && snapshot.IsReplica));
 
     private bool IsHeldBack(RecoveryRequest request, DateTimeOffset now)
     {
@@ -302,7 +307,7 @@ public sealed class Reaction(string clusterId, WatchServices services)
     {
         var now = services.Time.GetUtcNow();
         // Between two primaries there is a moment without one.
-        var seen = findings.Where(f => f.Action != FindingAction.None && !f.IsSkippable && !(f.Code == AnalysisCode.NoWriteablePrimary && State.ActiveRecovery is not null))
+        var seen = findings.Where(f => f.Action != FindingAction.None && !f.IsSkippable && !IsOwnDoing(f, topology) && !(f.Code == AnalysisCode.NoWriteablePrimary && State.ActiveRecovery is not null))
             .Select(f => new Detection(f.Instance, f.Code, f.Description, now)
             {
                 ClusterName = record.Name,

@@ -44,7 +44,9 @@ public sealed class Rejoins(string clusterId, WatchServices services)
     {
         // What it alone has does not stand in the way of one that is set back: that is counted there.
         var setBack = services.Engines.For(member.Key).SetBack;
-        if (!member.Snapshot.IsReplica && !demoted.AwaitsDecision && setBack is not null && setBack.WhyNot(member.Key) is null
+        // A candidate that died while it was promoted was last seen as a replica, and may be a primary on its disk.
+        var mayBePrimary = !member.Snapshot.IsReplica || !member.IsLastCheckValid;
+        if (mayBePrimary && !demoted.AwaitsDecision && setBack is not null && setBack.WhyNot(member.Key) is null
             && (member.IsLastCheckValid || demoted.IsBegun || demoted.ApprovalUid.Length > 0 || setBack.BringsBackWhatIsDown)) return true;
         // It is seen, and kept as it is until somebody has decided.
         if (demoted.AwaitsDecision && (demoted.FilteredBy is not null || member.Snapshot.Condition?.State == ServerState.Fenced)) return false;
