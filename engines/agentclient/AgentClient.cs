@@ -23,6 +23,23 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
     public Task<Instance> DescribeAsync(AgentAddress agent, bool members, TimeSpan timeout, CancellationToken cancellationToken) =>
         CallAsync(agent, timeout, (client, call) => client.DescribeAsync(new DescribeRequest { Members = members }, cancellationToken: call).ResponseAsync, cancellationToken);
 
+    /// <summary>The same, but a database that has been silent for as long as <paramref name="patience"/> is not waited for: the agent says that it does not answer.</summary>
+    public Task<Instance> DescribeAsync(AgentAddress agent, TimeSpan patience, TimeSpan timeout, CancellationToken cancellationToken) =>
+        CallAsync(agent, timeout, (client, call) => client.DescribeAsync(new DescribeRequest { PatienceMs = (uint)patience.TotalMilliseconds }, cancellationToken: call).ResponseAsync, cancellationToken);
+
+    /// <summary>Takes a step with a lease; null from an agent that is too old to know leases.</summary>
+    public async Task<LeaseState?> LeaseAsync(AgentAddress agent, LeaseRequest request, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await CallAsync(agent, timeout, (client, call) => client.LeaseAsync(request, cancellationToken: call).ResponseAsync, cancellationToken);
+        }
+        catch (InstanceOperationException exception) when (exception.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
+        {
+            return null;
+        }
+    }
+
     /// <summary>Begins an action, or tells what became of it when its operation id is known there already: the same id is never done twice.</summary>
     /// <param name="agent">The agent.</param>
     /// <param name="request">What to do; answers when it has ended or after its <c>wait_ms</c>.</param>

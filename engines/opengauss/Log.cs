@@ -20,4 +20,7 @@ internal static partial class Log
 
     [LoggerMessage(4205, LogLevel.Information, "{Key}: its agent cannot tell the cluster's members: {Reason}")]
     public static partial void MembersUnknown(ILogger logger, InstanceKey key, string reason);
+
+    [LoggerMessage(4220, LogLevel.Warning, "The agent beside {Instance} is too old to hold a lock: upgrade it, or managers with separate stores may each promote a primary")]
+    public static partial void NoLeases(ILogger logger, InstanceKey instance);
 }

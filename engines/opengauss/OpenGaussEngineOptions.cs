@@ -6,7 +6,7 @@ public sealed record OpenGaussEngineOptions
     /// <summary>How long an agent's answer is waited for at least, whatever bound a caller gives: an agent that may not connect to its database runs several programs for it, which take longer than a query.</summary>
     public TimeSpan AnswerTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How often an agent is asked for liveness at most; an answer counts for that long.</summary>
+    /// <summary>How long an agent's answer counts for liveness at most; one that was quick to get counts for less.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Bound for an action that starts, stops or promotes.</summary>
@@ -24,7 +24,7 @@ public sealed record OpenGaussEngineOptions
     /// <summary>Whether a former primary that cannot follow the new one is built anew, which discards what it alone has.</summary>
     public bool RebuildsOldPrimary { get; init; }
 
-    /// <summary>How often a state is looked at that a server reaches by itself.</summary>
+    /// <summary>The longest pause between looks at a state that a server reaches by itself.</summary>
     public TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Regular expression whose first group on the host name is the data centre.</summary>

@@ -24,7 +24,7 @@ internal static class FailoverBench
 
     // A hung primary wakes as writable as it was; how long it stays so is measured.
     private static bool IsSafe(RoundResult round) =>
-        round.MostWritable is 1 or null || (round.Fault == "hang" && round.Milliseconds[FailoverRound.WritableAfterWaking] <= 1500);
+        round.MostWritable is 1 or null || (round.Fault == "hang" && round.Milliseconds.GetValueOrDefault(FailoverRound.WritableAfterWaking, double.MaxValue) <= 1500);
 
     private static async Task<RoundResult> RoundAsync(string engine, string fault)
     {

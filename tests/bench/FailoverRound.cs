@@ -78,11 +78,12 @@ internal static class FailoverRound
         return new RoundResult("postgresql", fault, phases, lost.Count, null, "");
     }
 
-    /// <summary>On the stand-in: what its scripts take is in the figures, and openGauss's own times are not.</summary>
+    /// <summary>On real servers where HAM4DB_OPENGAUSS names an installation; on the stand-in the figures are those of its scripts.</summary>
     private static async Task<RoundResult> MeasureOpenGaussAsync(string fault)
     {
         await using var fleet = await OpenGaussFleet.StartAsync(
-            new PostgreSqlTopologyOptions { SynchronousStandbyNames = "ANY 1 (n2, n3)" }, configure: options => options with { AgentAnswerSeconds = 2, LivenessPollMilliseconds = 250 });
+            new PostgreSqlTopologyOptions { Layout = new TopologyLayout([-1, 0, 0]), SynchronousStandbyNames = "ANY 1 (*)" }, configure: options => options with { AgentAnswerSeconds = 2 });
+        await using var checker = new WritableChecker(fleet.Topology.Nodes);
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 200);
         var (phases, recovery, _) = await FailAsync(fleet, writer, Fault(fault, fleet.Topology.Primary.Kill, fleet.Topology.Primary.Hang), fleet.Key(0), fleet.Key(1));
@@ -90,7 +91,7 @@ internal static class FailoverRound
         await writer.StopAsync();
         phases["write outage"] = writer.Outage!.Duration.TotalMilliseconds;
         var lost = await writer.VerifyNoneLostAsync(fleet.Topology.Nodes[fleet.Node(recovery.Successor!.Value)]);
-        return new RoundResult("opengauss", fault, phases, lost.Count, null, "");
+        return new RoundResult("opengauss", fault, phases, lost.Count, checker.MaxSimultaneouslyWritable, "");
     }
 
     private static Action? Fault(string fault, Action kill, Action hang) => fault switch
@@ -117,7 +118,7 @@ internal static class FailoverRound
             throw new InvalidOperationException(string.Join(' ', recovery.Errors));
         }
 
-        var first = await writer.WaitForAsync(w => w.Port == recovery.Successor!.Value.Port);
+        var first = await writer.WaitForAsync(w => (w.Host, w.Port) == (recovery.Successor!.Value.Host, recovery.Successor.Value.Port));
         var utc = RunClock.ToUtc(faultAt);
         if (recovery.NoticedAt is { } noticed) phases["noticed"] = (noticed - utc).TotalMilliseconds;
         phases["opened"] = (recovery.StartedAt - utc).TotalMilliseconds;

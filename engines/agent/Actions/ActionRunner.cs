@@ -7,7 +7,7 @@ using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 namespace Ham4Db.OpenGaussAgent.Actions;
 
 /// <summary>Does what is asked, one action at a time, and goes on when the caller does not wait.</summary>
-internal sealed class ActionRunner(OperationDesk desk, IDatabase database, ILogger<ActionRunner> logger, IHostApplicationLifetime lifetime)
+internal sealed class ActionRunner(OperationDesk desk, LeaseTable leases, IDatabase database, ILogger<ActionRunner> logger, IHostApplicationLifetime lifetime)
 {
     /// <exception cref="RpcException">It is refused; nothing has been done.</exception>
     public async Task<Operation> ActAsync(ActRequest request, string caller, CancellationToken cancellationToken)
@@ -40,6 +40,8 @@ internal sealed class ActionRunner(OperationDesk desk, IDatabase database, ILogg
         // Its answer is on disk: the state has changed since.
         if (desk.Get(request.OperationId) is { Status: not OperationStatus.OperationInterrupted })
             return null;
+        if (request.LeaseId.Length > 0 && !leases.Lasts(request.LeaseId))
+            return new(StatusCode.FailedPrecondition, LeaseTable.RunOut);
         var state = desk.State;
         if (state.HalfBuiltBy is { } id && request.Action is Action.Start or Action.Restart or Action.SetRole)
             return new(StatusCode.FailedPrecondition, $"The build {id} has not ended well, so the data folder cannot be started; build it again.");

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using Ham4Db.OpenGaussAgent.Commands;
@@ -42,6 +43,7 @@ internal sealed class OperationDesk
         }
 
         store.Trim();
+        Rehearse();
     }
 
     public StoredState State
@@ -66,6 +68,21 @@ internal sealed class OperationDesk
             }
         }
     }
+
+    /// <summary>Id of the failover or switchover under way; empty for none.</summary>
+    public string PromotionId
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _running is { Action: Protocol.Action.Failover or Protocol.Action.Switchover } ? _running.OperationId : "";
+            }
+        }
+    }
+
+    /// <summary>How many operations have ended since the agent started.</summary>
+    public int Ended { get; private set; }
 
     private long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -161,6 +178,7 @@ internal sealed class OperationDesk
             Change();
             _store.SaveOperation(id, new(JsonFormatter.Default.Format(_running), _runningRequest, 0, 0));
             _running = null;
+            Ended++;
         }
     }
 
@@ -184,6 +202,17 @@ internal sealed class OperationDesk
                 _changes[id] = change = new(TaskCreationOptions.RunContinuationsAsynchronously);
             return change.Task.WaitAsync(cancellationToken);
         }
+    }
+
+    // An agent's first action is most often a failover, which should not wait for serializers to be made.
+    private static void Rehearse()
+    {
+        var request = new ActRequest { OperationId = "rehearsal", Action = Protocol.Action.Failover };
+        var text = JsonFormatter.Default.Format(new Operation { Action = request.Action, Status = OperationStatus.OperationRunning, Epoch = 1, StartedAtUnixMs = 1, Revision = 1 });
+        var stored = JsonSerializer.Serialize(new StoredOperation(text, Digest(request), 0, 0), StoredJson.Default.StoredOperation);
+        _ = Operation.Parser.ParseJson(JsonSerializer.Deserialize(stored, StoredJson.Default.StoredOperation)!.Operation);
+        _ = JsonSerializer.Serialize(new StoredState(0, null, null), StoredJson.Default.StoredState);
+        _ = RequestCheck.Check(request);
     }
 
     private (Operation Operation, string Request)? Find(string id)
@@ -210,7 +239,7 @@ internal sealed class OperationDesk
     private static string Digest(ActRequest request)
     {
         var asked = request.Clone();
-        (asked.WaitMs, asked.Reason, asked.Epoch) = (0, "", 0);
+        (asked.WaitMs, asked.Reason, asked.Epoch, asked.LeaseId) = (0, "", 0, "");
         return Convert.ToHexStringLower(SHA256.HashData(asked.ToByteArray()));
     }
 }

@@ -32,9 +32,9 @@ internal static class AgentHost
         builder.Services
             .AddSingleton(options).AddSingleton(options.Database).AddSingleton(ports).AddSingleton(TimeProvider.System)
             .AddSingleton<CommandRunner>().AddSingleton<DatabasePrograms>().AddSingleton<LocalSession>().AddSingleton<InstanceDescriber>().AddSingleton<ClusterNames>()
-            .AddSingleton(new StateStore(options.StateFolder)).AddSingleton<OperationDesk>().AddSingleton<ActionRunner>()
+            .AddSingleton(new StateStore(options.StateFolder)).AddSingleton<OperationDesk>().AddSingleton<LeaseTable>().AddSingleton<ActionRunner>()
             .AddSingleton<Contacts>().AddSingleton<AccessGate>().AddSingleton<HttpAnswers>()
-            .AddHostedService<FenceGuard>().AddHostedService<Heartbeat>();
+            .AddHostedService<FenceGuard>().AddHostedService<Heartbeat>().AddHostedService<LoginCheck>();
         if (options.Database.Engine == Engine.Postgresql)
             builder.Services.AddSingleton<IDatabase, PostgreSqlDatabase>();
         else

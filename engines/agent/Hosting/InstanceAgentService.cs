@@ -7,10 +7,17 @@ using Ham4Db.OpenGaussAgent.Protocol;
 namespace Ham4Db.OpenGaussAgent.Hosting;
 
 /// <summary>The service of v2.</summary>
-internal sealed class InstanceAgentService(InstanceDescriber describer, ActionRunner runner, OperationDesk desk, IDatabase database) : InstanceAgent.InstanceAgentBase
+internal sealed class InstanceAgentService(InstanceDescriber describer, ActionRunner runner, OperationDesk desk, LeaseTable leases, IDatabase database) : InstanceAgent.InstanceAgentBase
 {
     public override Task<Instance> Describe(DescribeRequest request, ServerCallContext context) =>
-        describer.DescribeAsync(request.Members, context.CancellationToken);
+        describer.DescribeAsync(request, context.CancellationToken);
+
+    public override Task<LeaseState> Lease(LeaseRequest request, ServerCallContext context)
+    {
+        var state = leases.Apply(request);
+        state.Promotion = desk.PromotionId;
+        return Task.FromResult(state);
+    }
 
     public override Task<Operation> Act(ActRequest request, ServerCallContext context) =>
         runner.ActAsync(request, context.GetHttpContext().Features.Get<Caller>()?.Name ?? "", context.CancellationToken);

@@ -8,32 +8,23 @@ namespace Ham4Db.OpenGaussAgent.Hosting;
 /// <summary>The instance with what the agent itself knows of it. Callers at the same time share one look.</summary>
 internal sealed class InstanceDescriber(AgentOptions options, IDatabase database, OperationDesk desk, TimeProvider time)
 {
+    // A database that is well again answers within it.
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
+
     private readonly Lock _lock = new();
     private Task<Instance>? _look;
+    private int _lookAfter;
+    private long _silentSince;
     private Instance? _last;
     private long _lastAt;
 
-    public async Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken)
+    public Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken) => DescribeAsync(new DescribeRequest { Members = members }, cancellationToken);
+
+    public async Task<Instance> DescribeAsync(DescribeRequest request, CancellationToken cancellationToken)
     {
-        Instance instance;
-        if (members)
-        {
-            instance = await database.DescribeAsync(members: true, cancellationToken);
-        }
-        else
-        {
-            Task<Instance> look;
-            lock (_lock)
-            {
-                // Nobody's going away may end it for the others; it is bounded by the commands' own limits.
-                if (_look is null or { IsCompleted: true })
-                    _look = database.DescribeAsync(members: false, CancellationToken.None);
-                look = _look;
-            }
-
-            instance = (await look.WaitAsync(cancellationToken)).Clone();
-        }
-
+        var instance = request.Members
+            ? await database.DescribeAsync(members: true, cancellationToken)
+            : await ShareAsync(TimeSpan.FromMilliseconds(request.PatienceMs), cancellationToken);
         var state = desk.State;
         instance.Epoch = state.Epoch;
         instance.Fenced = state.FenceReason is not null;
@@ -48,4 +39,40 @@ internal sealed class InstanceDescriber(AgentOptions options, IDatabase database
     /// <summary>For those who may ask often: at most as old as a time.</summary>
     public async Task<Instance> DescribeAsync(TimeSpan age, CancellationToken cancellationToken) =>
         _last is { } last && time.GetElapsedTime(_lastAt) < age ? last : await DescribeAsync(members: false, cancellationToken);
+
+    private async Task<Instance> ShareAsync(TimeSpan patience, CancellationToken cancellationToken)
+    {
+        var (look, silence) = Join();
+        try
+        {
+            var wait = patience == TimeSpan.Zero ? Timeout.InfiniteTimeSpan : patience - silence > Moment ? patience - silence : Moment;
+            return (await look.WaitAsync(wait, time, cancellationToken)).Clone();
+        }
+        catch (TimeoutException)
+        {
+            var instance = InstanceDescription.Begin(options, Postmaster.Read(options.Database.DataFolder), options.Database.Engine, time);
+            (instance.Manager, instance.SystemIdentifier) = (_last?.Manager ?? options.Database.Manager, _last?.SystemIdentifier ?? "");
+            instance.Notes.Add($"The database has not answered for {patience.TotalSeconds:0.#} s or more.");
+            return instance;
+        }
+    }
+
+    private (Task<Instance> Look, TimeSpan Silence) Join()
+    {
+        lock (_lock)
+        {
+            // A look from before an action ended would tell its caller that nothing was done.
+            var isOutdated = _lookAfter != desk.Ended;
+            if (_look is null or { IsCompleted: true } || isOutdated)
+            {
+                if (isOutdated || _look is not { IsCompletedSuccessfully: true, Result: { Answers: false, Process.Alive: true, LoginProblem: "" } })
+                    _silentSince = time.GetTimestamp();
+                _lookAfter = desk.Ended;
+                // Nobody's going away may end it for the others; it is bounded by the commands' own limits.
+                _look = database.DescribeAsync(members: false, CancellationToken.None);
+            }
+
+            return (_look, time.GetElapsedTime(_silentSince));
+        }
+    }
 }

@@ -37,6 +37,9 @@ internal static partial class Log
     [LoggerMessage(25, LogLevel.Warning, "The database is asked by its programs, as it refused a kept connection or what was asked over it: {Message}")]
     public static partial void SessionRefused(ILogger logger, string message);
 
+    [LoggerMessage(26, LogLevel.Error, "{Problem} The reason: {Message}")]
+    public static partial void LoginRefused(ILogger logger, string problem, string message);
+
     [LoggerMessage(30, LogLevel.Information, "Registered with {Server}")]
     public static partial void Registered(ILogger logger, Uri server);
 

@@ -15,8 +15,9 @@ internal static class HardStop
         if (Postmaster.Read(dataFolder).Process is not { Alive: true } process)
             return;
         var started = ProcessTable.Find(process.Pid)?.StartTicks ?? 0;
-        await stop(limit / 2, cancellationToken);
-        // One that is stopped by a signal cannot hear of another but this.
+        // One that is stopped by a signal hears none but SIGKILL.
+        if (process.State != "T")
+            await stop(limit / 2, cancellationToken);
         ProcessTable.Kill(process.Pid, started);
         var until = Environment.TickCount64 + (long)(limit / 2).TotalMilliseconds;
         while (Postmaster.Read(dataFolder).Process.Alive)

@@ -12,11 +12,16 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, ILogger<LocalSession> logger) : IAsyncDisposable
 {
     // Each refused one is a line in the database's log.
-    private static readonly TimeSpan RefusedFor = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RefusedFor = TimeSpan.FromSeconds(30);
 
     private readonly SemaphoreSlim _turn = new(1, 1);
     private NpgsqlConnection? _connection;
     private long? _refusedAt;
+
+    /// <summary>Why the agent cannot log in, and what to do about it; empty when it can, or has not tried.</summary>
+    public string LoginProblem { get; private set; } = "";
+
+    private string User => options.ManagerUser.Length > 0 ? options.ManagerUser : Environment.UserName;
 
     private int Seconds => (int)Math.Ceiling(options.QueryTimeout.TotalSeconds);
 
@@ -77,7 +82,7 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
         {
             Host = options.SocketFolder.Length > 0 ? options.SocketFolder : folder,
             Port = postmaster.Port ?? options.Port,
-            Username = options.ManagerUser.Length > 0 ? options.ManagerUser : Environment.UserName,
+            Username = User,
             Database = "postgres",
             Passfile = options.PassFile.Length > 0 ? options.PassFile : null,
             ApplicationName = "ham4db-agent",
@@ -93,7 +98,14 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
         await using var source = builder.Build();
         try
         {
-            return _connection = await source.OpenConnectionAsync(cancellationToken);
+            var connection = _connection = await source.OpenConnectionAsync(cancellationToken);
+            LoginProblem = "";
+            return connection;
+        }
+        catch (Exception e) when (IsLoginRefusal(e))
+        {
+            NoteLoginRefusal(e);
+            return null;
         }
         catch (Exception e) when (IsFailure(e))
         {
@@ -114,6 +126,7 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
                 sets.Add(await RowSet.ReadAsync(reader, cancellationToken));
             }
             while (await reader.NextResultAsync(cancellationToken));
+            _refusedAt = null;
             return [.. sets];
         }
         catch (Exception e) when (IsFailure(e))
@@ -129,8 +142,27 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
     {
         if (e is not (NotSupportedException or PostgresException { SqlState: ['2', '8', ..] or ['4', '2', ..] }))
             return;
+        if (_refusedAt is null)
+            Log.SessionRefused(logger, e.Message);
         _refusedAt = time.GetTimestamp();
-        Log.SessionRefused(logger, e.Message);
+    }
+
+    // openGauss asks for its own methods under the numbers of SASL, and Npgsql fails at them in many ways: all but what a network or a server's state explains counts.
+    private static bool IsLoginRefusal(Exception e) => e switch
+    {
+        PostgresException refusal => refusal.SqlState is ['2', '8', ..],
+        NpgsqlException { IsTransient: true } or SocketException or IOException or OperationCanceledException or TimeoutException or ObjectDisposedException => false,
+        _ => true,
+    };
+
+    private void NoteLoginRefusal(Exception e)
+    {
+        var problem = options.Engine == Protocol.Engine.Opengauss
+            ? $"The agent cannot log in as {User}. It must run as the system account of openGauss's initial user, with 'local all {User} trust' first in pg_hba.conf."
+            : $"The agent cannot log in as {User}: check the 'local' lines of pg_hba.conf, and Database:PassFile.";
+        if (LoginProblem.Length == 0)
+            Log.LoginRefused(logger, problem, e.Message);
+        (LoginProblem, _refusedAt) = (problem, time.GetTimestamp());
     }
 
     private static bool IsFailure(Exception e) => e is NpgsqlException or SocketException or IOException or NotSupportedException or InvalidOperationException or InvalidCastException;

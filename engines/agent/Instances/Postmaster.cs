@@ -39,7 +39,7 @@ internal sealed record Postmaster(DatabaseProcess Process, long? StartedUnixSeco
             },
             Number(lines, 2),
             (int?)Number(lines, 3),
-            lines.Length > 4 && lines[4].StartsWith('/') ? lines[4].Split(',')[0].Trim() : null);
+            lines.Length > 4 && lines[4].Split(',')[0].Trim() is [not '@', ..] socket ? Path.GetFullPath(Path.Combine(dataFolder, socket)) : null);
     }
 
     private static long? Number(string[] lines, int at) =>

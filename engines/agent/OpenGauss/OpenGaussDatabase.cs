@@ -12,11 +12,14 @@ namespace Ham4Db.OpenGaussAgent.OpenGauss;
 /// <summary>An openGauss instance by gs_ctl, gs_guc, gsql and, for the cluster, gs_om and cm_ctl.</summary>
 internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms programs, LocalSession session, TimeProvider time) : IDatabase
 {
+    private const string Writable = "default_transaction_read_only=off";
+
+    private static readonly TimeSpan RolePause = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan ControlKeptFor = TimeSpan.FromSeconds(10);
 
     private readonly ManagerDetector _manager = new(options.Database, programs, time);
     private readonly OpenGaussLook _look = new(options.Database, programs, session);
-    private string _version = "";
+    private Protocol.Channel? _lastSource;
     private string _systemIdentifier = "";
     private (string Role, long At, ControlData Data)? _control;
 
@@ -31,9 +34,15 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         var (report, facts, lateFrom) = await look;
         if (lateFrom is not null)
             instance.Notes.Add($"{lateFrom} did not answer within {options.Database.QueryTimeout.TotalSeconds:0.#} s.");
+        if (report.Outcome == GsCtlOutcome.NotRunning)
+            instance.Process = Postmaster.Read(programs.DataFolder).Process;
         SetState(instance, report);
+        if (instance is { Answers: true, Role: Role.Primary } or { Receiver: not null, State: State.Normal or State.Catchup })
+            _lastSource = instance.Receiver?.Channel;
+        instance.LastSource = _lastSource;
         SetControlData(instance, await ControlAsync(instance, cancellationToken));
         SetFacts(instance, facts);
+        await SetReceivedAsync(instance, facts?[5], cancellationToken);
         instance.Manager = await manager;
         if (await cluster is { } known)
         {
@@ -42,7 +51,7 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
             instance.Notes.AddRange(known.Notes);
         }
 
-        instance.Version = _version = _version.Length > 0 ? _version : await VersionAsync(cancellationToken);
+        (instance.Version, instance.Dialect, instance.LoginProblem) = (_look.Dialect.Release, _look.Dialect.Name, session.LoginProblem);
         instance.CollectionMs = (uint)watch.ElapsedMilliseconds;
         return instance;
     }
@@ -75,7 +84,8 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
                 await StopAsync(request.StopMode, progress, cancellationToken);
                 break;
             case Action.Restart:
-                await programs.DoAsync("gs_ctl", ["restart", "-D", folder], progress, cancellationToken);
+                // Without a role it takes that of postmaster.opts, which a switchover may have left behind.
+                await programs.DoAsync("gs_ctl", ["restart", "-D", folder, .. ModeOf((await RoleAsync(cancellationToken)).Role)], progress, cancellationToken);
                 break;
             case Action.SetRole:
                 await StopAsync(StopMode.StopFast, progress, cancellationToken);
@@ -94,7 +104,7 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
                 await ReloadAsync("default_transaction_read_only=on", cancellationToken);
                 break;
             case Action.SetWritable:
-                await ReloadAsync("default_transaction_read_only=off", cancellationToken);
+                await ReloadAsync(Writable, cancellationToken);
                 break;
             case Action.Checkpoint:
                 await programs.DoAsync("gsql", _look.SqlArguments(Postmaster.Read(folder), "CHECKPOINT"), progress, cancellationToken);
@@ -124,13 +134,42 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         var before = (await RoleAsync(cancellationToken)).Role;
         if (before == Role.Primary)
             return;
-        await programs.DoAsync("gs_ctl", [verb, "-D", programs.DataFolder], progress, cancellationToken);
-        var after = await RoleAsync(cancellationToken);
         // A cascade standby changes roles with its standby.
         var wanted = before == Role.CascadeStandby && verb == "switchover" ? Role.Standby : Role.Primary;
-        if (after.Role != wanted)
+        if (!await RunUntilRoleAsync(verb, wanted, progress, cancellationToken) && await RoleAsync(cancellationToken) is var after && after.Role != wanted)
             throw new ActionFailedException($"After gs_ctl {verb} the instance calls itself '{after.RoleText}', not '{wanted}'.");
+        // Standbys copy their primary's settings, its last read-only too. Taken back here, as the manager may be gone by now.
+        if (wanted == Role.Primary && await MayBeReadOnlyAsync(cancellationToken))
+            await ReloadAsync(Writable, cancellationToken);
     }
+
+    // gs_ctl only signals the server, looks once a second, and after a switchover three times more: it is ended when the role is there.
+    private async Task<bool> RunUntilRoleAsync(string verb, Role wanted, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        var wasAlive = Postmaster.Read(programs.DataFolder).Process.Alive;
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var program = programs.DoAsync("gs_ctl", [verb, "-D", programs.DataFolder], progress, waiting.Token);
+        while (await Task.WhenAny(program, Task.Delay(RolePause, time, CancellationToken.None)) != program)
+        {
+            if ((wasAlive && !Postmaster.Read(programs.DataFolder).Process.Alive) || await _look.SettledRoleAsync(cancellationToken) == wanted)
+                await waiting.CancelAsync();
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        if (!waiting.IsCancellationRequested)
+        {
+            await program;
+            return false;
+        }
+
+        return Postmaster.Read(programs.DataFolder).Process.Alive ? true : throw new ActionFailedException($"The instance is down, so gs_ctl {verb} cannot make it '{wanted}'.");
+    }
+
+    // The file may have been copied and not yet read.
+    private async Task<bool> MayBeReadOnlyAsync(CancellationToken cancellationToken) =>
+        (await _look.AskAsync(Postmaster.Read(programs.DataFolder), withFacts: true, cancellationToken)).Facts?[2] != "off"
+        || File.ReadLines(Path.Combine(programs.DataFolder, "postgresql.conf"))
+            .Any(line => line.Split([' ', '\t', '=', '\''], StringSplitOptions.RemoveEmptyEntries) is ["default_transaction_read_only", not "off", ..]);
 
     private async Task BuildAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
@@ -170,12 +209,16 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         return programs.Has("gs_om") ? ClusterStatus.Parse((await programs.AskAsync("gs_om", ["-t", "status", "--detail"], cancellationToken)).Output) : null;
     }
 
-    private async Task<string> VersionAsync(CancellationToken cancellationToken)
+    // Without its source a standby no longer says what it has received, and that decides who is promoted.
+    private async Task SetReceivedAsync(Instance instance, string? kept, CancellationToken cancellationToken)
     {
-        // "gs_ctl (openGauss 5.0.0 build a07d57c3) compiled at ..."
-        var text = (await programs.AskAsync("gs_ctl", ["--version"], cancellationToken)).Output;
-        var words = text.Split([' ', '(', ')'], StringSplitOptions.RemoveEmptyEntries);
-        return words.SkipWhile(word => !word.Equals("openGauss", StringComparison.OrdinalIgnoreCase)).Skip(1).FirstOrDefault() ?? "";
+        if (instance is not { Answers: true, Receiver: null, Role: Role.Standby or Role.CascadeStandby or Role.MainStandby })
+            return;
+        instance.Positions ??= new Positions();
+        if ((WalPosition.Parse(kept) ?? await _look.ReadLogEndAsync(cancellationToken)) is { } received)
+            instance.Positions.Received = Math.Max(received, Math.Max(instance.Positions.Received, instance.Positions.Replayed));
+        else
+            instance.Notes.Add("It does not tell what it has received: it may have more than it has replayed.");
     }
 
     private static IEnumerable<string> ModeOf(Role role) => role switch
@@ -242,7 +285,7 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         instance.Positions ??= new Positions();
         if (WalPosition.Parse(fields[0]) is { } received)
         {
-            if (instance.Role == Role.Primary)
+            if (instance.Role is Role.Primary or Role.Normal)
                 instance.Positions.Written = received;
             else if (!instance.Positions.HasReceived || received > instance.Positions.Received)
                 instance.Positions.Received = received;

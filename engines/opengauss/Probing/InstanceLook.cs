@@ -10,6 +10,7 @@ namespace Ham4Db.Engines.OpenGauss.Probing;
 /// <summary>Asks the agent beside an instance, and keeps what is not in every answer.</summary>
 internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory, OpenGaussEngineOptions options, TimeProvider time, ILogger logger)
 {
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MembersKeptFor = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan MembersAskedAgainAfter = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan MembersTimeout = TimeSpan.FromSeconds(30);
@@ -50,7 +51,7 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
     public async Task<bool> UntilAsync(InstanceKey key, Func<Instance, bool> isReached, TimeSpan timeout, CancellationToken cancellationToken, Func<Instance, bool>? isHopeless = null)
     {
         var started = time.GetTimestamp();
-        while (true)
+        for (var pause = FirstPause; ; pause = pause * 1.25 < options.Pause ? pause * 1.25 : options.Pause)
         {
             try
             {
@@ -64,7 +65,7 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
             }
 
             if (time.GetElapsedTime(started) > timeout) return false;
-            await Task.Delay(options.Pause, time, cancellationToken);
+            await Task.Delay(pause, time, cancellationToken);
         }
     }
 
@@ -73,9 +74,18 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
         Words.IsStandby(instance) && instance is { Receiver: not null, State: State.Normal or State.Catchup }
         && (instance.Role == Role.CascadeStandby || new Neighbours(key, Memory(key).Members).SourceOf(instance.Receiver.Channel) == source);
 
-    /// <summary>The same, or what it said a moment ago: an agent runs programs for each answer, and is not to be asked several times a second.</summary>
+    /// <summary>The same, or what it said a moment ago: an agent that runs programs for each answer is not to spend more than a tenth of its time on that.</summary>
     public async Task<Instance> DescribeLatelyAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Memory(key).LastLook is var (instance, at) && time.GetElapsedTime(at) < options.PingInterval ? instance : await DescribeAsync(key, timeout, cancellationToken);
+        Memory(key).LastLook is var (instance, at) && time.GetElapsedTime(at).TotalMilliseconds < Math.Min(options.PingInterval.TotalMilliseconds, 50 + (instance.CollectionMs * 10.0))
+            ? instance
+            : await DescribeAsync(key, timeout, cancellationToken);
+
+    /// <summary>The other instances of its cluster whose agents answered when they were last asked.</summary>
+    public IEnumerable<InstanceKey> ReachableSiblingsOf(InstanceKey key)
+    {
+        var cluster = Memory(key).Cluster;
+        return _memories.Where(other => other.Key != key && other.Value.AgentAnswers && other.Value.Cluster == cluster).Select(other => other.Key);
+    }
 
     /// <summary>Why an instance is not there, though its agent answers; null when it is, or was fenced.</summary>
     public ProbeFailure? WhyNot(InstanceKey key, Instance instance) => instance switch
@@ -83,6 +93,7 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
         { Fenced: true } => null,
         { Process: not { Alive: true }, HalfBuilt: true } => new(ProbeFailureKind.Refused, $"{key} is down, says its agent: a build has not ended well, and it must be built again."),
         { Process: not { Alive: true } } => new(ProbeFailureKind.Refused, $"{key} is down, says its agent: {Words.Describe(instance)}.") { IsDown = true },
+        { Answers: false, LoginProblem.Length: > 0 } => new(ProbeFailureKind.AccessDenied, $"{key}: {Words.Clean(instance.LoginProblem)}"),
         { Answers: false } => new(ProbeFailureKind.Timeout, $"{key} does not answer its agent; its process is in the state {Words.Clean(instance.Process.State)}."),
         _ => null,
     };
@@ -106,7 +117,7 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
     {
         try
         {
-            var instance = await client.DescribeAsync(AgentOf(key), members: false, timeout, cancellationToken);
+            var instance = await client.DescribeAsync(AgentOf(key), patience: timeout * 0.9, timeout, cancellationToken);
             memory.AgentAnswers = true;
             return instance;
         }
@@ -126,13 +137,15 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
         // A whole cluster shares one identifier, and any of its agents can tell its members.
         if (instance.SystemIdentifier.Length > 0) memory.Cluster = _clusters.GetOrAdd(instance.SystemIdentifier, _ => new ClusterMemory());
         var neighbours = new Neighbours(key, memory.Members);
-        var isUnclear = !neighbours.Knows(instance.Receiver?.Channel) || instance.Senders.Any(s => !neighbours.Knows(s.Channel));
+        var isUnclear = !neighbours.Knows(instance.Receiver?.Channel ?? instance.LastSource) || instance.Senders.Any(s => !neighbours.Knows(s.Channel));
         RefreshMembers(key, memory.Cluster, isUnclear);
         // The first time the ports of the others have to be known: who is discovered at the wrong one is not found.
         if (memory.Members.Count == 0 && isUnclear) await memory.Cluster.Asking.WaitAsync(cancellationToken);
         if (isUnclear) neighbours = new Neighbours(key, memory.Members);
         if (Words.Streams(instance) && neighbours.SourceOf(instance.Receiver?.Channel) is { } source) memory.Source = source;
         else if (Words.IsPrimary(instance) && instance.Answers) memory.Source = null;
+        // A manager that begins after the primary's death has never seen it stream.
+        else if (neighbours.SourceOf(instance.LastSource) is { } last) memory.Source = last;
         if (!Words.IsPrimary(instance) || !instance.Answers) return;
         foreach (var sender in instance.Senders)
         {

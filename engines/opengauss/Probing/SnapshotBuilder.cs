@@ -35,7 +35,7 @@ internal sealed class SnapshotBuilder(OpenGaussEngineOptions options, InstanceKe
             ServerId = instance.SystemIdentifier,
             Flavor = ServerFlavor.OpenGauss,
             Version = Words.Clean(instance.Version),
-            VersionComment = $"openGauss, by agent {Words.Clean(instance.AgentVersion)}",
+            VersionComment = $"openGauss, by agent {Words.Clean(instance.AgentVersion)}{(instance.Dialect.Length > 0 ? $" ({Words.Clean(instance.Dialect)})" : "")}",
             StartedAt = instance.HasUptimeSeconds ? DateTimeOffset.FromUnixTimeSeconds((instance.CollectedAtUnixMs / 1000) - instance.UptimeSeconds) : null,
             UptimeSeconds = instance.HasUptimeSeconds ? instance.UptimeSeconds : 0,
             IsReadOnly = !IsWritable,
@@ -60,7 +60,7 @@ internal sealed class SnapshotBuilder(OpenGaussEngineOptions options, InstanceKe
             {
                 State = _state,
                 Role = Words.Clean(instance.RoleText),
-                Words = Words.Describe(instance),
+                Words = Words.Describe(instance) + (instance.LoginProblem.Length > 0 ? $". {Words.Clean(instance.LoginProblem)}" : ""),
                 Timeline = instance.Timeline,
                 IsCascade = instance.Role == Role.CascadeStandby,
                 ManagedBy = Words.ManagerOf(instance),

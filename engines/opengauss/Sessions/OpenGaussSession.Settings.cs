@@ -20,10 +20,12 @@ internal sealed partial class OpenGaussSession
         var instance = await DescribeAsync(cancellationToken);
         if (readOnly)
         {
+            if (instance.Process is { Alive: true } && look.WhyNot(key, instance) is { } silent) throw new InstanceUnreachableException(silent);
             if (Words.IsPrimary(instance) && instance is { Process.Alive: true, Fenced: false } && !(instance.HasReadOnly && instance.ReadOnly)) await ActAsync(AgentAction.SetReadOnly, cancellationToken);
             return;
         }
 
+        if (look.WhyNot(key, instance) is { } failure) throw new InstanceUnreachableException(failure);
         if (instance.Fenced && instance.Process is not { Alive: true })
         {
             await ActAsync(AgentAction.Unfence, cancellationToken);
@@ -34,7 +36,8 @@ internal sealed partial class OpenGaussSession
             await ActAsync(await HandsOverAsync(cancellationToken) ? AgentAction.Switchover : AgentAction.Failover, cancellationToken);
         }
 
-        // What it was told as a primary of earlier days is in its file still.
+        // It is the primary now, however long that took. Older agents leave it as read-only as its predecessor was.
+        if (!Words.IsPrimary(instance)) await EndLeaseAsync();
         instance = await DescribeAsync(cancellationToken);
         if (instance is { HasReadOnly: true, ReadOnly: true }) await ActAsync(AgentAction.SetWritable, cancellationToken);
     }
@@ -50,7 +53,7 @@ internal sealed partial class OpenGaussSession
     /// <remarks>Whom commits wait for is carried over where it is set. Where it is not, or the instance itself is in the list, any standby counts.</remarks>
     public async Task SetSemiSyncSourceAsync(bool enabled, CancellationToken cancellationToken)
     {
-        var instance = await DescribeAsync(cancellationToken);
+        var instance = await DescribeAnsweringAsync(cancellationToken);
         var names = StandbyNames.Parse(instance.SynchronousStandbyNames);
         if (!enabled) return;
         if (names.Count == 0 || (instance.NodeName.Length > 0 && names.Names.Contains(instance.NodeName, StringComparer.OrdinalIgnoreCase)))
@@ -60,7 +63,8 @@ internal sealed partial class OpenGaussSession
     /// <inheritdoc/>
     public async Task SetSemiSyncWaitCountAsync(int count, CancellationToken cancellationToken)
     {
-        var names = StandbyNames.Parse((await DescribeAsync(cancellationToken)).SynchronousStandbyNames);
+        var names = StandbyNames.Parse((await DescribeAnsweringAsync(cancellationToken)).SynchronousStandbyNames);
+        if (names.Count == count) return;
         await SetStandbysAsync((names with { Count = count, Names = names.Names.Count >= count ? names.Names : ["*"] }).ToString(), cancellationToken);
     }
 

@@ -23,7 +23,7 @@ internal sealed partial class OpenGaussSession
     /// <inheritdoc/>
     /// <remarks>
     /// The promotion replays all that there is before it ends well: a little is left to it, and the rest too where replay stands still. What was received last
-    /// may be the first half of a record, which is never replayed.
+    /// may be the first half of a record, which is never replayed. Where the position is not told, all is left to it.
     /// </remarks>
     public Task<bool> WaitForRelayLogAppliedAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -31,7 +31,7 @@ internal sealed partial class OpenGaussSession
         return UntilAsync(
             instance =>
             {
-                if (!Words.IsStandby(instance) || instance.Positions is not { HasReplayed: true } positions) return !Words.IsStandby(instance);
+                if (!Words.IsStandby(instance) || instance.Positions is not { HasReplayed: true } positions) return true;
                 if (!positions.HasReceived || positions.Replayed + LeftToPromotion >= positions.Received) return true;
                 if (positions.Replayed != before) (before, since) = (positions.Replayed, time.GetTimestamp());
                 return time.GetElapsedTime(since) > StandsStillFor;
@@ -41,5 +41,5 @@ internal sealed partial class OpenGaussSession
     }
 
     private Task<bool> WaitForReplayAsync(ulong target, TimeSpan timeout, CancellationToken cancellationToken) => UntilAsync(
-        instance => !Words.IsStandby(instance) || (instance.Positions is { HasReplayed: true } positions && positions.Replayed >= target), timeout, cancellationToken);
+        instance => Words.IsPrimary(instance) || (instance.Positions is { HasReplayed: true } positions && positions.Replayed >= target), timeout, cancellationToken);
 }

@@ -23,21 +23,18 @@ internal sealed partial class OpenGaussSession(
     public void ActFor(string uid, long epoch) => (_uid, _epoch) = (uid, (ulong)epoch);
 
     /// <inheritdoc/>
-    /// <remarks>The agent is the lock: it does one action at a time, and refuses whoever has an older epoch than it has heard of.</remarks>
-    public Task<bool> TryLockAsync(string name, TimeSpan wait, CancellationToken cancellationToken) => Task.FromResult(true);
-
-    /// <inheritdoc/>
     public async Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken)
     {
         var started = Stopwatch.GetTimestamp();
-        var instance = await DescribeAsync(cancellationToken);
-        return look.WhyNot(key, instance) is { } failure
-            ? throw new InstanceUnreachableException(failure)
-            : new SnapshotBuilder(options, key, instance, look.Memory(key)).Build(time.GetUtcNow(), Stopwatch.GetElapsedTime(started));
+        var instance = await DescribeAnsweringAsync(cancellationToken);
+        return new SnapshotBuilder(options, key, instance, look.Memory(key)).Build(time.GetUtcNow(), Stopwatch.GetElapsedTime(started));
     }
 
-    /// <inheritdoc/>
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    private async Task<Instance> DescribeAnsweringAsync(CancellationToken cancellationToken)
+    {
+        var instance = await DescribeAsync(cancellationToken);
+        return look.WhyNot(key, instance) is { } failure ? throw new InstanceUnreachableException(failure) : instance;
+    }
 
     private Task<Instance> DescribeLatelyAsync(CancellationToken cancellationToken) => look.DescribeLatelyAsync(key, options.AnswerTimeout, cancellationToken);
 
@@ -49,7 +46,9 @@ internal sealed partial class OpenGaussSession(
         if (Words.ManagerOf(instance) is { Length: > 0 } manager)
             throw new InstanceOperationException($"{manager} decides over the roles of the cluster of {key}: Ham4Db observes it and changes nothing.");
         request.OperationId = $"{_uid}:{request.Action}:{Guid.NewGuid():N}";
-        request.Epoch = _epoch ?? instance.Epoch;
+        // Epochs of two stores say nothing of each other: under a lease the locks decide who may act.
+        request.Epoch = _lease.Length > 0 ? Math.Max(_epoch ?? 0, instance.Epoch) : _epoch ?? instance.Epoch;
+        request.LeaseId = _lease;
         request.Reason = $"for {_uid}";
         Log.Acting(logger, key, request.Action.ToString(), _uid);
         try

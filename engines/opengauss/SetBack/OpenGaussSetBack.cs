@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Ham4Db.Agents;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
@@ -65,14 +66,14 @@ internal sealed class OpenGaussSetBack(AgentClient client, IAgentDirectory direc
     /// <remarks>One that is fenced may run as a standby to see whether it follows; it is not one yet.</remarks>
     protected override bool IsStandby(Instance instance) => Words.IsStandby(instance) && !instance.Fenced;
 
-    // That a program could not start it is no more than a sign that it cannot.
+    // That a program could not start it is no more than a sign that it cannot. That the agent refused, as when it works for another manager, is none.
     private async Task<bool> FollowsAsItIsAsync(InstanceKey key, InstanceKey source, SetBackOrder order, CancellationToken cancellationToken)
     {
         try
         {
             await ActAsync(key, order, new ActRequest { Action = AgentAction.Start, Role = Role.Standby }, options.ActionTimeout, cancellationToken);
         }
-        catch (InstanceOperationException)
+        catch (InstanceOperationException exception) when (exception.InnerException is not RpcException)
         {
             return false;
         }

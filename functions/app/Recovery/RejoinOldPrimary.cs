@@ -8,7 +8,7 @@ namespace Ham4Db.Functions.Recovery;
 
 /// <summary>Makes a demoted primary a replica of the new one, unless it has transactions that the new one lacks: then they are shown and nothing is changed.</summary>
 public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, RecoveryTimeline timeline, EngineRegistry engines, ReplicationCredentialSource credentials,
-    CommonPlace place, RejoinByPosition byPosition, RejoinBySetBack bySetBack, AgentDirectory agents)
+    CommonPlace place, RejoinByPosition byPosition, RejoinBySetBack bySetBack, AgentDirectory agents, TimeProvider time)
 {
     /// <summary>Bound for the wait for one that is set back on its host, outside a recovery; it goes on, and is waited for again.</summary>
     public static readonly TimeSpan SetBackWait = TimeSpan.FromMinutes(10);
@@ -20,8 +20,12 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
 
     /// <summary>Runs the activity within a planned takeover.</summary>
     [Function(DurableNames.RejoinOldPrimary)]
-    public async Task<RejoinReport> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context) =>
-        await RejoinAsync(input.Ticket, input.Plan!.OldPrimary, input.Plan.Candidate!.Value, input.Request.StartOldPrimary, ShortSetBackWait, context.CancellationToken);
+    public async Task<RejoinReport> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
+    {
+        var old = input.Plan!.OldPrimary;
+        if (old.Engine == DatabaseEngine.OpenGauss) await UntilItFollowsAsync(old, context.CancellationToken);
+        return await RejoinAsync(input.Ticket, old, input.Plan.Candidate!.Value, input.Request.StartOldPrimary, ShortSetBackWait, context.CancellationToken);
+    }
 
     /// <summary>Rejoins an instance.</summary>
     /// <param name="ticket">The recovery that demoted it.</param>
@@ -110,6 +114,14 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
         var lost = (recovery.NoticedAt ?? recovery.StartedAt) - JustBefore;
         // What was restored may have a clock that is behind.
         return recovery.Code == AnalysisCode.OutdatedPrimary || mine.FindStart() >= lost || mine.SeenAt - TimeSpan.FromSeconds(mine.UptimeSeconds) >= lost;
+    }
+
+    // After a switchover it restarts as a standby by itself, and must not be stopped in the middle of that.
+    private async Task UntilItFollowsAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        while (time.GetElapsedTime(started) < ShortSetBackWait && await engines.For(key).ProbeAsync(key, Timeout, cancellationToken) is not { Snapshot.Replication.IsRunning: true })
+            await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellationToken);
     }
 
     private async Task<bool> AnswersAsync(InstanceKey key, CancellationToken cancellationToken) => (await engines.For(key).PingAsync(key, Timeout, cancellationToken)).IsAlive;

@@ -21,7 +21,7 @@ public sealed class OpenGaussStandInTests
 
         var primary = await first.DescribeAsync(members: true);
         Assert.Empty(primary.Notes);
-        Assert.Equal((Role.Primary, State.Normal, Detail.Normal, true, "5.0.0", 3), (primary.Role, primary.State, primary.Detail, primary.Healthy, primary.Version, primary.StaticConnections));
+        Assert.Equal((Role.Primary, State.Normal, Detail.Normal, true, "6.0.2", 3), (primary.Role, primary.State, primary.Detail, primary.Healthy, primary.Version, primary.StaticConnections));
         Assert.Equal(["127.0.0.12", "127.0.0.13"], primary.Senders.Select(sender => sender.Channel.RemoteAddress).Order());
         Assert.All(primary.Senders, sender => Assert.Equal(SyncState.SyncQuorum, sender.SyncState));
         Assert.Equal(("ANY 1 (n2, n3)", false, ClusterManager.ManagerNone), (primary.SynchronousStandbyNames, primary.ReadOnly, primary.Manager));

@@ -86,7 +86,7 @@ public sealed class AgentClientTests : IDisposable
     public async Task What_does_not_answer_in_time_or_is_not_there_is_said_so()
     {
         using var agent = await StartAsync();
-        _programs.Write("gs_ctl", "exec sleep 10");
+        _programs.Write("pg_controldata", "exec sleep 10");
         var late = await Assert.ThrowsAsync<InstanceUnreachableException>(() => _client.DescribeAsync(agent.Address, members: false, TimeSpan.FromSeconds(2), Token));
         Assert.Equal((ProbeFailureKind.Timeout, $"The agent at {agent.Address} did not answer within 2000 ms"), (late.Failure.Kind, late.Message));
         var unknown = await Assert.ThrowsAsync<InstanceUnreachableException>(() => _client.DescribeAsync(new("no-such-host.invalid", 1, UsesTls: false), members: false, Generous, Token));

@@ -28,9 +28,25 @@ public sealed class CandidateTests
     }
 
     [Fact]
+    public async Task A_candidate_that_dies_with_its_agent_while_it_is_promoted_comes_back_as_a_standby()
+    {
+        await using var fleet = await OpenGaussFleet.StartAsync(Three, configure: options => options with { OpenGaussRebuildOldPrimary = true });
+        fleet.Topology.HoldFailovers(true);
+        fleet.Topology.Primary.Kill();
+        await fleet.WaitForAsync("a promotion has begun", () => Task.FromResult(fleet.Topology.ToldToFailOver().Count > 0));
+        var first = fleet.Topology.ToldToFailOver()[0];
+        fleet.Agents[first].Kill();
+        fleet.Topology.Nodes[first].Kill();
+        await fleet.Agents[first].StartAsync();
+        fleet.Topology.HoldFailovers(false);
+        Assert.Equal(3 - first, fleet.Node(await fleet.WaitForSuccessorAsync()));
+        await fleet.WaitForRejoinAsync(first, 3 - first);
+    }
+
+    [Fact]
     public async Task Who_lacks_acknowledged_rows_is_not_promoted_where_none_may_be_lost_and_who_has_them_is_once_it_is_back()
     {
-        await using var fleet = await OpenGaussFleet.StartAsync(Three, configure: options => options with { DataLossPolicy = DataLossPolicy.Require });
+        await using var fleet = await OpenGaussFleet.StartAsync(Three, configure: options => options with { DataLossPolicy = DataLossPolicy.Require, RecoveryPeriodBlockSeconds = 3 }, needsStandIn: true);
         var (behind, ahead) = (fleet.Topology.Nodes[1], fleet.Topology.Nodes[2]);
         await behind.ExecuteAsync("ALTER SYSTEM SET primary_conninfo = ''", Cancelled);
         await behind.ExecuteAsync("SELECT pg_reload_conf()", Cancelled);

@@ -7,7 +7,7 @@ using Ham4Db.Topologies.PostgreSql;
 
 namespace Ham4Db.Engines.OpenGauss.Tests.EndToEnd;
 
-/// <summary>What becomes of a cluster when its primary, or only the agent beside it, goes away; on the stand-in, with the agent's real program.</summary>
+/// <summary>What becomes of a cluster when its primary, or only the agent beside it, goes away; with the agent's real program.</summary>
 public sealed class FailoverTests
 {
     private static readonly PostgreSqlTopologyOptions Synchronous = new() { SynchronousStandbyNames = "ANY 1 (n2, n3)" };
@@ -20,7 +20,8 @@ public sealed class FailoverTests
         // Only the cascade standby is told: the others are found from it.
         await using var fleet = await OpenGaussFleet.StartAsync(Synchronous, seed: 3);
         var cascade = await fleet.MemberAsync(3);
-        Assert.Equal((true, ServerState.Normal, fleet.Key(1)), (cascade.Snapshot.Condition?.IsCascade, cascade.Snapshot.Condition?.State, cascade.Snapshot.Replication?.Source));
+        Assert.Equal((true, ServerState.Normal), (cascade.Snapshot.Condition?.IsCascade, cascade.Snapshot.Condition?.State));
+        Assert.InRange(fleet.Node(cascade.Snapshot.Replication!.Source), 1, 2);
         var cluster = Assert.Single(await fleet.Store.GetClustersAsync(Cancelled));
         Assert.Equal((DurabilityClass.Synchronous, "orders"), (cluster.Durability, cluster.Alias));
         await using var writer = fleet.StartWriter();
@@ -105,6 +106,7 @@ public sealed class FailoverTests
 
         await writer.StopAsync();
         Assert.Empty(await writer.VerifyNoneLostAsync(fleet.Topology.Primary, Cancelled));
+        Assert.DoesNotContain(fleet.Log.All, line => line.Contains(nameof(AnalysisCode.DeadPrimary), StringComparison.Ordinal));
     }
 
     [Fact]

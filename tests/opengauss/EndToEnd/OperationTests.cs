@@ -22,6 +22,9 @@ public sealed class OperationTests
         await fleet.WaitForSourceAsync(2, 0);
         await PutAsync(fleet, 2, "build", "/standby");
         await fleet.WaitForSourceAsync(2, 0);
+
+        // From here on a standby that is down is recovered, unless an operation restarts it.
+        await fleet.RestartHostAsync(options => options with { RecoverIntermediateMasterClusterFilters = ["*"] });
         await PutAsync(fleet, 3, "restart");
         await fleet.WaitForSourceAsync(3, 1, 2);
         Assert.Equal(["stop", "start standby", "build standby"], (await File.ReadAllLinesAsync(fleet.Topology.Calls(2), Cancelled)).Select(line => string.Join(' ', line.Split(' ')[..2]).Trim()));
@@ -30,6 +33,7 @@ public sealed class OperationTests
         await fleet.WaitForSourceAsync(3, 0);
         await fleet.WaitForAsync("both have each other's role", async () =>
             (await fleet.MemberAsync(3)).Snapshot.Condition is { IsCascade: false } && new[] { await fleet.MemberAsync(1), await fleet.MemberAsync(2) }.Count(m => m.Snapshot.Condition is { IsCascade: true }) == 1);
+        Assert.True((await fleet.StateAsync()).LastRecovery is null, await fleet.DescribeAsync());
     }
 
     private static async Task<string> PutAsync(OpenGaussFleet fleet, int node, string what, string rest = "", string code = "OK")

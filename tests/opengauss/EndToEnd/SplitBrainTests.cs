@@ -15,7 +15,7 @@ public sealed class SplitBrainTests
     public async Task Two_primaries_are_shown_while_signs_disagree_and_the_one_that_nothing_speaks_for_is_stopped_and_rejoins()
     {
         await using var fleet = await OpenGaussFleet.StartAsync(
-            new() { Layout = new TopologyLayout([-1, 0, 0]) }, configure: options => options with { OpenGaussRebuildOldPrimary = true });
+            new() { Layout = new TopologyLayout([-1, 0, 0]) }, configure: options => options with { OpenGaussRebuildOldPrimary = true }, needsStandIn: true);
         var (old, usurper) = (fleet.Topology.Primary, fleet.Topology.Nodes[2]);
         await usurper.ExecuteAsync("SELECT pg_promote(true, 60)", Cancelled);
         await usurper.ExecuteAsync("INSERT INTO writes SELECT g, 'of the second' FROM generate_series(1, 1000) g", Cancelled);

@@ -16,7 +16,7 @@ public sealed class StandbyTests
     {
         await using var fleet = await OpenGaussFleet.StartAsync(new(), configure: options => options with { RecoverIntermediateMasterClusterFilters = ["*"] });
         var (feeding, other, cascade) = (fleet.Topology.Nodes[1], fleet.Topology.Nodes[2], fleet.Topology.Nodes[3]);
-        foreach (var (node, code, source, role) in new[] { (3, AnalysisCode.DeadCascadeStandby, 1, "cascade_standby"), (1, AnalysisCode.DeadStandby, 0, "standby") })
+        foreach (var (node, code, source, role) in new[] { (3, AnalysisCode.DeadCascadeStandby, new[] { 1, 2 }, "cascade_standby"), (1, AnalysisCode.DeadStandby, [0], "standby") })
         {
             fleet.Topology.Nodes[node].Kill();
             await fleet.WaitForAsync($"node {node} was started", async () =>

@@ -25,7 +25,8 @@ internal sealed class AgentProgram : IDisposable
 
     /// <summary>Starts one that asks for the token, or for certificates where these are given, and returns when it listens.</summary>
     public static async Task<AgentProgram> StartAsync(
-        string name, string stateFolder, string dataFolder, string binFolder, int databasePort, string host = "127.0.0.1", int port = 0, string authority = "", string certificate = "", string key = "")
+        string name, string stateFolder, string dataFolder, string binFolder, int databasePort, string host = "127.0.0.1", int port = 0, string authority = "", string certificate = "", string key = "",
+        string user = OpenGaussTopology.ManagerUser)
     {
         var access = new JsonObject();
         if (authority.Length > 0) access["ClientAuthorityFile"] = authority;
@@ -39,7 +40,7 @@ internal sealed class AgentProgram : IDisposable
             ["ListenAddress"] = host,
             ["Port"] = port,
             ["StateFolder"] = stateFolder,
-            ["Database"] = new JsonObject { ["DataFolder"] = dataFolder, ["BinFolder"] = binFolder, ["Port"] = databasePort, ["ManagerUser"] = OpenGaussTopology.ManagerUser, ["QueryTimeoutSeconds"] = 20 },
+            ["Database"] = new JsonObject { ["DataFolder"] = dataFolder, ["BinFolder"] = binFolder, ["Port"] = databasePort, ["ManagerUser"] = user, ["QueryTimeoutSeconds"] = 20 },
             ["Access"] = access,
         };
         Directory.CreateDirectory(Path.GetDirectoryName(stateFolder)!);

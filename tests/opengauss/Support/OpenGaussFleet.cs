@@ -12,10 +12,10 @@ using Ham4Db.Topologies.PostgreSql;
 
 namespace Ham4Db.Engines.OpenGauss.Tests.Support;
 
-/// <summary>A stand-in cluster with the agent's own program beside each node, watched by the whole app.</summary>
+/// <summary>A cluster, real where <c>HAM4DB_OPENGAUSS</c> names an installation and else the stand-in, with the agent's own program beside each node, watched by the whole app.</summary>
 internal sealed class OpenGaussFleet : WatchedApp
 {
-    public static readonly TimeSpan Generous = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan Generous = TimeSpan.FromMinutes(2);
 
     private OpenGaussFleet(OpenGaussTopology topology, IReadOnlyList<AgentProgram> agents, int seed, Func<Ham4DbOptions, Ham4DbOptions>? configure)
         : base(defaults =>
@@ -24,10 +24,9 @@ internal sealed class OpenGaussFleet : WatchedApp
             {
                 AgentPort = agents[0].Address.Port,
                 AgentToken = AgentProgram.Token,
-                // The machine of the tests is busy, and each answer takes several programs.
-                AgentAnswerSeconds = 20,
-                InstancePollSeconds = 2,
-                LivenessPollMilliseconds = 1000,
+                // The machine of the tests is busy.
+                AgentAnswerSeconds = 5,
+                InstancePollSeconds = 1,
                 DiscoverySeeds = [$"opengauss:{topology.Nodes[seed].Host}:{topology.Nodes[seed].Port}"],
             };
             return configure?.Invoke(options) ?? options;
@@ -42,20 +41,24 @@ internal sealed class OpenGaussFleet : WatchedApp
     /// <param name="seed">The node that is told; all others are found from it.</param>
     /// <param name="hasManager">openGauss's own manager answers.</param>
     /// <param name="configure">Changes the configuration.</param>
+    /// <param name="needsStandIn">The test makes its fault by PostgreSQL's means.</param>
     public static async Task<OpenGaussFleet> StartAsync(
-        PostgreSqlTopologyOptions topology, int seed = 0, bool hasManager = false, Func<Ham4DbOptions, Ham4DbOptions>? configure = null)
+        PostgreSqlTopologyOptions topology, int seed = 0, bool hasManager = false, Func<Ham4DbOptions, Ham4DbOptions>? configure = null, bool needsStandIn = false)
     {
-        var servers = await OpenGaussTopology.StartAsync(topology, hasManager);
+        var servers = OpenGaussTopology.Installation is { } home && !hasManager && !needsStandIn
+            ? await OpenGaussTopology.StartRealAsync(home, topology)
+            : await OpenGaussTopology.StartAsync(topology, hasManager);
         List<AgentProgram> agents = [];
         OpenGaussFleet? fleet = null;
         try
         {
-            foreach (var node in servers.Nodes)
-            {
-                agents.Add(await AgentProgram.StartAsync(
-                    node.Name, Path.Combine(node.Folder, "agent"), node.DataFolder, servers.ProgramFolder, node.Port, node.Host, agents.Count > 0 ? agents[0].Address.Port : 0));
-            }
-
+            var port = FreePorts.Choose(inARow: 2);
+            List<Task<AgentProgram>> starts = [.. servers.Nodes.Select(node => AgentProgram.StartAsync(
+                node.Name, Path.Combine(node.Folder, "agent"), node.DataFolder, servers.ProgramFolder, node.Port, node.Host, port, user: servers.AgentUser))];
+            // Those that started are to be ended, also where one did not.
+            var all = await Task.WhenAny(Task.WhenAll(starts));
+            agents.AddRange(await Task.WhenAll(starts.Where(start => start.IsCompletedSuccessfully)));
+            await all;
             fleet = new OpenGaussFleet(servers, agents, seed, configure);
             await fleet.StartHostAsync();
             await fleet.WaitForAsync("all instances are discovered and well", async () =>
@@ -84,7 +87,7 @@ internal sealed class OpenGaussFleet : WatchedApp
     public async Task<ClusterMember> MemberAsync(int node) => (await MembersAsync()).Single(m => m.Key == Key(node));
 
     /// <summary>A client that writes wherever the app says the primary is.</summary>
-    public WriterProbe StartWriter() => new(FindPrimaryAsync, WriterOptions.PostgreSql);
+    public WriterProbe StartWriter() => new(FindPrimaryAsync, Topology.Writer);
 
     /// <summary>Asks for a planned takeover and waits for its end.</summary>
     public async Task<RecoveryOutcome> HandOverAsync(int node)

@@ -1,27 +1,43 @@
 using Ham4Db.Topologies.PostgreSql;
+using Npgsql;
 
 namespace Ham4Db.Topologies.OpenGauss;
 
 /// <summary>
 /// A stand-in for an openGauss cluster: real PostgreSQL servers that stream from each other, with programs named gs_ctl, gs_om, cm_ctl, gs_guc
 /// and gsql that answer in openGauss's formats from live data and carry out what they are told. Nodes below another standby are cascade standbys.
+/// <see cref="StartRealAsync"/> gives the same with real servers.
 /// </summary>
 public sealed class OpenGaussTopology : IAsyncDisposable
 {
     /// <summary>The database's account with openGauss's functions, those that PostgreSQL has under the same name among them.</summary>
     public const string ManagerUser = "omm";
 
-    private OpenGaussTopology(PostgreSqlTopology servers) => Servers = servers;
+    private readonly IAsyncDisposable _servers;
+    private readonly string _folder;
 
-    /// <summary>What is under it.</summary>
-    public PostgreSqlTopology Servers { get; }
+    private OpenGaussTopology(IAsyncDisposable servers, string folder, IReadOnlyList<PostgreSqlNode> nodes) => (_servers, _folder, Nodes) = (servers, folder, nodes);
 
-    public IReadOnlyList<PostgreSqlNode> Nodes => Servers.Nodes;
+    /// <summary>The installation of openGauss that <c>HAM4DB_OPENGAUSS</c> names; null for none.</summary>
+    public static string? Installation => Environment.GetEnvironmentVariable("HAM4DB_OPENGAUSS") is { Length: > 0 } home ? Path.GetFullPath(home) : null;
+
+    /// <summary>Its servers are openGauss's own.</summary>
+    public bool IsReal => _servers is RealCluster;
+
+    /// <summary>Whom agents log in as. openGauss trusts its initial user only, and only from the system's account of that name.</summary>
+    public string AgentUser => IsReal ? Environment.UserName : ManagerUser;
+
+    /// <summary>How a client writes to it.</summary>
+    public WriterOptions Writer => IsReal
+        ? WriterOptions.PostgreSql with { Connection = (host, port) => new NpgsqlConnection(RealNode.ConnectionStringFor(host, port)) }
+        : WriterOptions.PostgreSql;
+
+    public IReadOnlyList<PostgreSqlNode> Nodes { get; }
 
     public PostgreSqlNode Primary => Nodes[0];
 
     /// <summary>Where openGauss's programs are: an agent's BinFolder.</summary>
-    public string ProgramFolder => Path.Combine(Servers.Folder, "og");
+    public string ProgramFolder => Path.Combine(_folder, "og");
 
     /// <summary>The file in which each change that gs_ctl made to a node is a line; there from the first one on.</summary>
     public string Calls(int node) => Path.Combine(Nodes[node].Folder, "calls");
@@ -33,10 +49,13 @@ public sealed class OpenGaussTopology : IAsyncDisposable
     public static async Task<OpenGaussTopology> StartAsync(PostgreSqlTopologyOptions options, bool hasManager = false, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var topology = new OpenGaussTopology(await PostgreSqlTopology.StartAsync(options with { SeparateAddresses = true }, cancellationToken));
+        var servers = await PostgreSqlTopology.StartAsync(options with { SeparateAddresses = true }, cancellationToken);
+        var topology = new OpenGaussTopology(servers, servers.Folder, servers.Nodes);
         try
         {
-            await topology.WriteProgramsAsync(hasManager, cancellationToken);
+            await topology.DescribeNodesAsync(options.Layout, cancellationToken);
+            await topology.WriteProgramsAsync(program => hasManager || program != "cm_ctl", cancellationToken);
+            topology.CallItself("openGauss-lite 6.0.2");
             await topology.CreateFunctionsAsync(cancellationToken);
             return topology;
         }
@@ -46,6 +65,49 @@ public sealed class OpenGaussTopology : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>Starts real servers of an installation.</summary>
+    /// <exception cref="TopologyException">They do not start.</exception>
+    public static async Task<OpenGaussTopology> StartRealAsync(string installation, PostgreSqlTopologyOptions options, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        if (!File.Exists(Path.Combine(installation, "bin/gaussdb")))
+            throw new TopologyException($"{installation} is no installation of openGauss: it has no bin/gaussdb.");
+        var servers = new RealCluster(installation, await PostgreSqlInstallation.AccountAsync(cancellationToken), options);
+        var topology = new OpenGaussTopology(servers, servers.Folder, servers.Nodes);
+        try
+        {
+            await topology.WriteProgramsAsync(program => program == "faults.sh", cancellationToken);
+            await servers.StartAsync(cancellationToken);
+            return topology;
+        }
+        catch
+        {
+            await topology.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Runs one of openGauss's programs, as a person would.</summary>
+    /// <exception cref="TopologyException">It failed.</exception>
+    public Task<string> RunAsync(string program, params string[] arguments) => Shell.RunAsync(Path.Combine(ProgramFolder, program), arguments, CancellationToken.None);
+
+    /// <summary>Its programs tell this edition and release.</summary>
+    public void CallItself(string release) => File.WriteAllText(Path.Combine(ProgramFolder, "release"), release);
+
+    /// <summary>While they are held, failovers begin and do not get on.</summary>
+    public void HoldFailovers(bool hold)
+    {
+        var file = Path.Combine(_folder, "hold-failover");
+        if (hold)
+            File.WriteAllText(file, "");
+        else
+            File.Delete(file);
+    }
+
+    /// <summary>The nodes that were told to take over by a failover.</summary>
+    public IReadOnlyList<int> ToldToFailOver() =>
+        [.. Enumerable.Range(0, Nodes.Count).Where(node => File.Exists(Calls(node)) && File.ReadAllText(Calls(node)).Contains("failover", StringComparison.Ordinal))];
 
     /// <summary>The node says this of itself, whatever its state is: for states that PostgreSQL cannot reach.</summary>
     /// <param name="node">Whose.</param>
@@ -65,7 +127,7 @@ public sealed class OpenGaussTopology : IAsyncDisposable
     /// <returns>The file that holds that node's name from then on.</returns>
     public string FailFirstFailover()
     {
-        var file = Path.Combine(Servers.Folder, "fail-first");
+        var file = Path.Combine(_folder, "fail-first");
         File.WriteAllText(file, "");
         return file;
     }
@@ -81,20 +143,26 @@ public sealed class OpenGaussTopology : IAsyncDisposable
             File.WriteAllText(file, $"{seconds}\n");
     }
 
-    public ValueTask DisposeAsync() => Servers.DisposeAsync();
+    public ValueTask DisposeAsync() => _servers.DisposeAsync();
 
     private async Task CreateFunctionsAsync(CancellationToken cancellationToken)
     {
         await using var stream = typeof(OpenGaussTopology).Assembly.GetManifestResourceStream("openGauss.sql")!;
         using var reader = new StreamReader(stream);
         await Primary.ExecuteAsync(await reader.ReadToEndAsync(cancellationToken), cancellationToken);
+        // An agent that comes too early is refused, and stays away for a while.
+        foreach (var node in Nodes)
+        {
+            while (!await node.QueryAsync<bool>("SELECT to_regrole('omm') IS NOT NULL", cancellationToken))
+                await Task.Delay(10, cancellationToken);
+        }
     }
 
-    private async Task WriteProgramsAsync(bool hasManager, CancellationToken cancellationToken)
+    private async Task DescribeNodesAsync(TopologyLayout layout, CancellationToken cancellationToken)
     {
         for (var i = 0; i < Nodes.Count; i++)
         {
-            var cascade = Servers.Options.Layout.SourceOf[i] > 0;
+            var cascade = layout.SourceOf[i] > 0;
             await File.WriteAllTextAsync(
                 Path.Combine(Nodes[i].Folder, "node.env"),
                 $"""
@@ -104,6 +172,7 @@ public sealed class OpenGaussTopology : IAsyncDisposable
                 id={6001 + i}
                 configured={(i == 0 ? 'P' : cascade ? 'C' : 'S')}
                 cascade={(cascade ? 1 : 0)}
+                started_as={(cascade ? "cascade_standby" : "standby")}
                 replication_user={PostgreSqlAccounts.ReplicationUser}
                 replication_password={PostgreSqlAccounts.ReplicationPassword}
                 manager_password={PostgreSqlAccounts.ManagerPassword}
@@ -111,13 +180,16 @@ public sealed class OpenGaussTopology : IAsyncDisposable
                 """,
                 cancellationToken);
         }
+    }
 
+    private async Task WriteProgramsAsync(Func<string, bool> isWanted, CancellationToken cancellationToken)
+    {
         Directory.CreateDirectory(ProgramFolder);
         var assembly = typeof(OpenGaussTopology).Assembly;
         foreach (var resource in assembly.GetManifestResourceNames().Where(name => name.StartsWith("openGauss/", StringComparison.Ordinal)))
         {
             var program = Path.GetFileName(resource);
-            if (program == "cm_ctl" && !hasManager)
+            if (!isWanted(program))
                 continue;
             var path = Path.Combine(ProgramFolder, program);
             await using (var file = File.Create(path))

@@ -62,7 +62,7 @@ internal sealed partial record PostgreSqlInstallation(int Major, string BinFolde
         .Select(folder => (int?)int.Parse(Path.GetFileName(folder), CultureInfo.InvariantCulture))
         .Max();
 
-    private static async Task<string> AccountAsync(CancellationToken cancellationToken) =>
+    internal static async Task<string> AccountAsync(CancellationToken cancellationToken) =>
         AccountPattern.IsMatch(await File.ReadAllTextAsync("/etc/passwd", cancellationToken)) ? "postgres" : "65534";
 
     [GeneratedRegex("^postgres:", RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]

@@ -6,7 +6,7 @@ using Npgsql;
 namespace Ham4Db.Topologies.PostgreSql;
 
 /// <summary>One real PostgreSQL server of a topology, with the faults that can be done to it and the manager's access to it.</summary>
-public sealed class PostgreSqlNode : IDatabaseServer
+public class PostgreSqlNode : IDatabaseServer
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
     private readonly PostgreSqlInstallation _installation;
@@ -62,7 +62,7 @@ public sealed class PostgreSqlNode : IDatabaseServer
     public bool IsRunning => Pid is not null;
 
     /// <summary>The manager's connection string, for Npgsql and without a pool.</summary>
-    public string ConnectionString => new NpgsqlConnectionStringBuilder
+    public virtual string ConnectionString => new NpgsqlConnectionStringBuilder
     {
         Host = Host,
         Port = Port,
@@ -102,7 +102,7 @@ public sealed class PostgreSqlNode : IDatabaseServer
     public void Resume() => ProcessTree.Signal(Pid ?? throw new InvalidOperationException($"{Name} does not run."), ServerLauncher.SignalContinue);
 
     /// <summary>An orderly (fast) shutdown.</summary>
-    public async Task StopAsync(CancellationToken cancellationToken = default)
+    public virtual async Task StopAsync(CancellationToken cancellationToken = default)
     {
         if (IsRunning)
             await RunAsync("pg_ctl", ["-D", DataFolder, "-m", "fast", "-w", "-t", "60", "stop"], cancellationToken);
@@ -171,7 +171,7 @@ public sealed class PostgreSqlNode : IDatabaseServer
     }
 
     /// <summary>Starts it and returns when it answers.</summary>
-    public async Task StartAsync(CancellationToken cancellationToken = default)
+    public virtual async Task StartAsync(CancellationToken cancellationToken = default)
     {
         using var launched = await ServerLauncher.StartAsync(
             [

@@ -9,7 +9,7 @@ namespace Ham4Db.Topologies.PostgreSql;
 public sealed class PostgreSqlTopology : IAsyncDisposable
 {
     // Whoever started a server (an agent, a program of the stand-in): its data folder is its working directory.
-    private const string KillServers = """
+    internal const string KillServers = """
         for f in "$1"/*/data/postmaster.pid; do
           p=$(head -n 1 "$f" 2>/dev/null) || continue
           case $(readlink "/proc/$p/cwd") in "$1"/*) kill -9 "$p" $(cat "/proc/$p/task/$p/children");; esac

@@ -1,0 +1,20 @@
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+
+namespace Ham4Db.OpenGaussAgent.Hosting;
+
+/// <summary>Logs in at the start, so that whoever installs the agent reads of a refusal before any manager asks.</summary>
+internal sealed class LoginCheck(DatabaseOptions options, LocalSession session) : BackgroundService
+{
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            await session.AskAsync(Postmaster.Read(options.DataFolder), "SELECT 1", stoppingToken);
+        }
+        catch (TimeoutException)
+        {
+            // Each look tells that it hangs.
+        }
+    }
+}
