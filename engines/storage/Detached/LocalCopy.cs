@@ -14,8 +14,8 @@ internal sealed class LocalCopy(SqliteTableStore local, CopiedTables tables, Fun
     private long? _position;
     private bool _isCleared;
 
-    /// <summary>Whether everything has been copied once.</summary>
-    public bool IsWhole => _position is not null;
+    /// <summary>Whether everything has been copied once. It stays so while it is copied again: a store that has just come back may go again.</summary>
+    public bool IsWhole { get; private set; }
 
     /// <summary>Whether an earlier process has left a copy.</summary>
     public async Task<bool> HasRowsAsync()
@@ -57,6 +57,7 @@ internal sealed class LocalCopy(SqliteTableStore local, CopiedTables tables, Fun
     public async Task FollowAsync(ITableStore shared, CancellationToken ct)
     {
         var feed = (IChangeFeed)shared;
+        await ClearAsync(ct);
         var own = (await WriteNotedAsync()).Where(row => _all.Contains(row.Table)).ToHashSet();
         while (_position is { } position && await feed.ReadAsync(position, ChangesAtOnce, ct) is { } changes)
         {
@@ -66,11 +67,10 @@ internal sealed class LocalCopy(SqliteTableStore local, CopiedTables tables, Fun
             own = [];
         }
 
-        await ClearAsync(ct);
         // Its position comes first: what is read after it is at least as new.
         var start = await feed.GetPositionAsync(ct);
         foreach (var table in tables.All) await CopyAsync(shared, table, ct);
-        _position = start;
+        (_position, IsWhole) = (start, true);
     }
 
     // What an earlier process kept of its own is of no use any more.

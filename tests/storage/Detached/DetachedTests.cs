@@ -91,15 +91,28 @@ public sealed class DetachedTests : IAsyncLifetime
         Assert.Equal(["one", "three", "two"], merged["rules"]!.AsObject().Select(rule => rule.Key).Order());
     }
 
+    [Fact]
+    public async Task A_store_that_is_back_for_a_moment_is_left_again()
+    {
+        await WriteAsync(_shared, "decisions", "a", """{"epoch":1}""");
+        var link = new InterruptedStore(_shared);
+        await using var store = Open(link, "copy");
+        await UntilAsync("the copy is whole", () => IsCopiedAsync(link, store, "a"));
+        link.Flaps = true;
+        await UntilAsync("it is back", () => Task.FromResult(store.Detached is null));
+        await UntilAsync("the copy is used again", () => IsCopiedAsync(link, store, "a"));
+    }
+
     private DetachableTableStore Open(InterruptedStore link, string copy) =>
         new(() => link.IsDown ? throw new StoreUnavailableException("The store is down.") : link, Path.Combine(_folder.Path, copy + ".db"), Tables, _notices.Add, exception => throw exception, TimeProvider.System);
 
-    // Takes the store away and looks whether the copy has the row; gives it back where it does not.
+    // Takes the store away and looks whether the copy has the row.
     private static async Task<bool> IsCopiedAsync(InterruptedStore link, DetachableTableStore store, string row)
     {
-        if (store.Detached is null)
+        if (!link.IsDown)
         {
-            await Task.Delay(600, Token);
+            var rounds = link.Rounds;
+            await UntilAsync("a whole round was copied", () => Task.FromResult(link.Rounds >= rounds + 2));
             link.IsDown = true;
         }
 

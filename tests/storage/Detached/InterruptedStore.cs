@@ -7,6 +7,12 @@ internal sealed class InterruptedStore(SqliteTableStore store) : ITableStore, IC
 {
     public bool IsDown { get; set; }
 
+    /// <summary>How often it was asked for its changes: once for each round of a copy.</summary>
+    public int Rounds { get; private set; }
+
+    /// <summary>It tells its position once more, though it is down.</summary>
+    public bool Flaps { get; set; }
+
     public bool IsImmediate => true;
 
     public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) => Reached().GetAsync(table, partitionKey, rowKey, ct);
@@ -20,9 +26,18 @@ internal sealed class InterruptedStore(SqliteTableStore store) : ITableStore, IC
 
     public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) => Reached().WriteBatchAsync(table, writes, ct);
 
-    public ValueTask<long> GetPositionAsync(CancellationToken ct) => Reached().GetPositionAsync(ct);
+    public ValueTask<long> GetPositionAsync(CancellationToken ct)
+    {
+        if (!Flaps) return Reached().GetPositionAsync(ct);
+        Flaps = false;
+        return store.GetPositionAsync(ct);
+    }
 
-    public ValueTask<IReadOnlyList<RowChange>?> ReadAsync(long after, int limit, CancellationToken ct) => Reached().ReadAsync(after, limit, ct);
+    public ValueTask<IReadOnlyList<RowChange>?> ReadAsync(long after, int limit, CancellationToken ct)
+    {
+        Rounds++;
+        return Reached().ReadAsync(after, limit, ct);
+    }
 
     private SqliteTableStore Reached() => IsDown ? throw new StoreUnavailableException("The store is down.") : store;
 }
