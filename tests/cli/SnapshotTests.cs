@@ -77,6 +77,20 @@ public sealed class SnapshotTests : IDisposable
         Assert.Equal((ExitCodes.Usage, $"{file} is a snapshot of version 9, and this program reads version 1. Read it with the program that wrote it, or take it again.\n"), (run.ExitCode, run.Error));
     }
 
+    [Theory]
+    [InlineData("utf-8", true)]
+    [InlineData("utf-16", true)]
+    [InlineData("latin1", false)]
+    public async Task A_file_that_an_editor_has_saved_is_read_or_its_encoding_is_told(string encoding, bool isRead)
+    {
+        var file = Path.Combine(_folder, "edited.json");
+        var text = "// for the ticket\r\n" + SnapshotText.Write(Sample()).Replace("shop", "zürich", StringComparison.Ordinal)[..^1] + ", /* end */ }";
+        await File.WriteAllTextAsync(file, text, System.Text.Encoding.GetEncoding(encoding), TestContext.Current.CancellationToken);
+        var run = await CliRun.OfAsync(["topology", "zürich", "--snapshot", file]);
+        Assert.Equal(isRead ? ExitCodes.Ok : ExitCodes.Usage, run.ExitCode);
+        Assert.Contains(isRead ? "db-b.example.com" : "line 2 is not encoded as UTF-8", run.Output + run.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Names_are_hidden_and_decisions_stay()
     {

@@ -206,6 +206,7 @@ internal sealed class OptionRules(Func<string, string?> environment, string work
         var unset = new List<string>();
         var variables = new VariableExpansion(environment);
         var client = ClientCredentials.Parse(File.ReadLines(path));
+        foreach (var (line, text) in client.Warnings) report.Warn($"{path}:{line}", key, text);
         var read = (User: variables.Expand(client.User, unset), Password: variables.Expand(client.Password, unset));
         if (unset.Count > 0) Fail(key, $"The file of {key} uses the environment variable {unset[0]}, which is not set.");
         else if ((client.User + client.Password).Contains('\uFFFD')) Fail(key, $"{key} names \"{path}\", whose user or password is not encoded as UTF-8. Save the file as UTF-8.");

@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Cli.Client;
 
@@ -41,7 +42,7 @@ internal sealed record ApiCredentials(AuthenticationHeaderValue? Header)
     {
         try
         {
-            return File.ReadAllText(path).Trim() is { Length: > 0 } secret ? secret : throw new CliException(ExitCodes.Usage, $"{option}: '{path}' is empty.");
+            return TextFile.Read(path).Trim() is { Length: > 0 } secret ? secret : throw new CliException(ExitCodes.Usage, $"{option}: '{path}' is empty.");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Ham4Db.Cli.Client;
 using Ham4Db.Functions.Api.Operations;
 using Ham4Db.Functions.Api.Snapshots;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Cli.Snapshots;
 
@@ -22,7 +23,7 @@ internal static class SnapshotOption
     {
         try
         {
-            var text = answer(new SnapshotFleet(SnapshotText.Read(await File.ReadAllTextAsync(path, cancellationToken))));
+            var text = answer(new SnapshotFleet(SnapshotText.Read(await Task.Run(() => TextFile.Read(path), cancellationToken))));
             using var document = JsonDocument.Parse(text);
             return new ApiAnswer(HttpStatusCode.OK, text, document.RootElement.Clone());
         }

@@ -15,11 +15,33 @@ public sealed class ForeignFileTests : IDisposable
     [InlineData(""" 'it\'s # mine' """, "it's # mine")]
     [InlineData(""" pa\\ss\word # of the team """, """pa\ss\word""")]
     [InlineData(""" "half """, "\"half")]
-    public void A_password_of_a_my_cnf_file_may_have_quotes_and_backslashes(string written, string expected)
+    [InlineData(""" "half # x """, "\"half # x")]
+    [InlineData(""" "a"b" """, "a\"b")]
+    [InlineData(""" a"b#c"d """, "a\"b#c\"d")]
+    [InlineData(""" "a\\" # c """, "a\\")]
+    [InlineData("\ta;b\t# c", "a;b")]
+    [InlineData("old\n[CLIENT ]\nloose-password=new", "new")]
+    [InlineData("a#b", "a", 3)]
+    [InlineData(@"a\sb\tc", "a b\tc", 3)]
+    [InlineData("a\n!include more.cnf", "a", 4)]
+    public void A_password_of_a_my_cnf_file_is_what_my_print_defaults_makes_of_it(string written, string expected, int? warnedLine = null)
     {
         _folder.Write("work/my.cnf", $"[client]\nuser=orchestrator\npassword={written}\n");
-        Assert.Equal(expected, _folder.LoadText("""{ "MySQLTopologyCredentialsConfigFile": "my.cnf" }""").Options.MySQLTopologyPassword);
+        var loaded = _folder.LoadText("""{ "MySQLTopologyCredentialsConfigFile": "my.cnf" }""");
+        Assert.Equal(expected, loaded.Options.MySQLTopologyPassword);
+        Assert.Equal($"{warnedLine}", string.Concat(loaded.Notes.SelectMany(note => note.Place.Split("my.cnf:").Skip(1))));
     }
+
+    [Theory]
+    [InlineData(@"^\Qdb.1\E$", "db.1", "dbx1")]
+    [InlineData(@"^\Qa+", "a+", "aa")]
+    [InlineData(@"^\\Q.", @"\Qx", ".")]
+    [InlineData(@"^\pL+\PL$", "db1", "dbx")]
+    [InlineData(@"^\x{41}$", "A", "x")]
+    [InlineData("^[[:graph:]]+$", "db-1", "db 1")]
+    [InlineData("^[[:^digit:]]+$", "db-ü", "db1")]
+    public void Patterns_mean_what_they_mean_in_Go(string pattern, string matching, string other) =>
+        Assert.Equal((true, false), (Patterns.IsMatch(pattern, matching), Patterns.IsMatch(pattern, other)));
 
     [Theory]
     [InlineData("password=pässword", true)]

@@ -7,7 +7,8 @@ namespace Ham4Db.Functions.Api.Snapshots;
 internal static class SnapshotText
 {
     // A file may have been edited or cut: what is not there must not be met later, in the midst of the analysis.
-    private static readonly JsonSerializerOptions Strict = new(V2Json.Options) { RespectNullableAnnotations = true, Converters = { new KeySetConverter() } };
+    private static readonly JsonSerializerOptions Strict = new(V2Json.Options) { RespectNullableAnnotations = true, ReadCommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true, Converters = { new KeySetConverter() } };
+    private static readonly JsonDocumentOptions Edited = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
     /// <summary>The text of a snapshot.</summary>
     public static string Write(FleetSnapshot snapshot) => JsonSerializer.Serialize(snapshot, V2Json.Options);
@@ -18,7 +19,7 @@ internal static class SnapshotText
     {
         try
         {
-            using var document = JsonDocument.Parse(text);
+            using var document = JsonDocument.Parse(text, Edited);
             CheckVersion(document.RootElement);
             return Check(document.Deserialize<FleetSnapshot>(Strict)!);
         }
