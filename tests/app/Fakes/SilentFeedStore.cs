@@ -5,7 +5,7 @@ namespace Ham4Db.Functions.Tests.Fakes;
 /// <summary>A store that says of itself that it tells every change at once, and tells none.</summary>
 internal sealed class SilentFeedStore(ITableStore store) : ITableStore, IChangeFeed
 {
-    public bool IsImmediate => true;
+    public bool IsImmediate { get; init; } = true;
 
     public ValueTask<long> GetPositionAsync(CancellationToken ct) => ValueTask.FromResult(1L);
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using Ham4Db.Functions.Api.Operations;
 using Ham4Db.Functions.Api.Reading;
+using Ham4Db.Functions.Api.V2.Versions;
 
 namespace Ham4Db.Functions.Api.Legacy;
 
@@ -32,6 +33,13 @@ internal sealed class LegacyBodies(FleetModel model)
     {
         if (await model.ReadAsync(call.Cancellation) is not { } moment || moment.Find(view.Record.ClusterId) is not { } cluster) return null;
         return LegacyAnswer.Made(cluster.Body(kind, v => Json(make(v).Body)), moment.VersionOf(cluster));
+    }
+
+    /// <summary>An answer that was read from the store, with what it says as its version.</summary>
+    public static LegacyAnswer Versioned(LegacyAnswer answer)
+    {
+        var body = Json(answer.Body);
+        return LegacyAnswer.Made(body, VersionTag.OfBody(body));
     }
 
     private static byte[] Part<T>(ClusterMoment cluster, string kind, Func<ClusterView, IReadOnlyList<T>> part) => cluster.Body(kind, v => JsonBodies.Elements(part(v), LegacyJson.Options));

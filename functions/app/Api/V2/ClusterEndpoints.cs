@@ -6,6 +6,7 @@ using Ham4Db.Functions.Api.Operations;
 using Ham4Db.Functions.Api.Reading;
 using Ham4Db.Functions.Api.Topology;
 using Ham4Db.Functions.Api.V2.Resources;
+using Ham4Db.Functions.Api.V2.Versions;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Microsoft.AspNetCore.Http;
@@ -23,7 +24,7 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
         var moment = await model.ReadAsync(cancellationToken);
         var global = moment?.Image.Switch ?? await store.GetGlobalSwitchAsync(cancellationToken);
         return (IResult?)All<ClusterSummary>(moment, context, $"v2-clusters-{global.AreRecoveriesDisabled}", view => [ClusterSummary.Of(view, global)])
-            ?? Listing.Of<ClusterSummary>(context, [.. (await V2Scope.ViewsAsync(reader, lookup, cluster: null, context, cancellationToken)).Select(view => ClusterSummary.Of(view, global))]);
+            ?? Versioned(Listing.Of<ClusterSummary>(context, [.. (await V2Scope.ViewsAsync(reader, lookup, cluster: null, context, cancellationToken)).Select(view => ClusterSummary.Of(view, global))]).Value);
     }
 
     public async Task<IResult> GetAsync(string id, HttpContext context, CancellationToken cancellationToken)
@@ -35,7 +36,7 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
             return Answer(cluster.Body($"v2-cluster-{global.AreRecoveriesDisabled}", v => Json(ClusterDetail.Of(v, global))), moment.VersionOf(cluster));
         }
 
-        return TypedResults.Json(ClusterDetail.Of(view, await store.GetGlobalSwitchAsync(cancellationToken)), V2Json.Options);
+        return Versioned(ClusterDetail.Of(view, await store.GetGlobalSwitchAsync(cancellationToken)));
     }
 
     public async Task<IResult> InstancesAsync(string? cluster, string? role, string? problem, HttpContext context, CancellationToken cancellationToken)
@@ -46,7 +47,7 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
             : throw OperationException.Invalid($"'{role}' is no role; use one of {string.Join(", ", Enum.GetNames<InstanceRole>().Select(JsonNamingPolicy.CamelCase.ConvertName))}.");
         var views = await V2Scope.ViewsAsync(reader, lookup, cluster, context, cancellationToken);
         var instances = views.SelectMany(view => view.Instances).Where(i => Matches(problem, i)).Select(InstanceView.Of).Where(i => wanted is null || i.Role == wanted);
-        return Listing.Of<InstanceView>(context, [.. instances]);
+        return Versioned(Listing.Of<InstanceView>(context, [.. instances]).Value);
     }
 
     public async Task<IResult> InstanceAsync(string instance, HttpContext context, CancellationToken cancellationToken) =>
@@ -59,7 +60,7 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
         var shows = string.Equals(all, "true", StringComparison.OrdinalIgnoreCase);
         var findings = views.SelectMany(FindingView.Of).Where(f => shows || IsWrong(f));
         if (!string.IsNullOrEmpty(code)) findings = findings.Where(f => string.Equals(f.Finding.Code.ToString(), code, StringComparison.OrdinalIgnoreCase));
-        return Listing.Of<FindingView>(context, [.. findings]);
+        return Versioned(Listing.Of<FindingView>(context, [.. findings]).Value);
     }
 
     public async Task<IResult> TopologyAsync(string id, string? format, HttpContext context, CancellationToken cancellationToken)
@@ -69,7 +70,7 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
             return Answer(cluster.Body("v2-topology", v => Json(TopologyView.Of(v))), moment.VersionOf(cluster));
         return format switch
         {
-            null or "" or "json" => TypedResults.Json(TopologyView.Of(view), V2Json.Options),
+            null or "" or "json" => Versioned(TopologyView.Of(view)),
             "text" => TypedResults.Text(TopologyText.Render(view, tabulated: false) + "\n"),
             _ => throw OperationException.Invalid($"'{format}' is no format; use json or text."),
         };
@@ -91,6 +92,13 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
     private static byte[] Json<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, V2Json.Options);
 
     private static BodyAnswer Answer(byte[] body, string tag) => new(body, "application/json; charset=utf-8", tag);
+
+    // Where no position of the store stands for an answer, as on Azure Tables, what it says is its version.
+    private static BodyAnswer Versioned<T>(T value)
+    {
+        var body = Json(value);
+        return Answer(body, VersionTag.OfBody(body));
+    }
 
     // What most ask for, all of it as it is, is made once for all who ask and may see all.
     private async Task<IResult?> AllAsync<T>(HttpContext context, string kind, Func<ClusterView, IReadOnlyList<T>> part, CancellationToken cancellationToken) =>

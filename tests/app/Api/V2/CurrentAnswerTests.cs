@@ -2,6 +2,8 @@ using System.Net;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Ham4Db.Functions.Tests.Configuration;
+using Ham4Db.Functions.Tests.Fakes;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Tests.Api.V2;
@@ -39,6 +41,26 @@ public sealed class CurrentAnswerTests
         Assert.Equal(HttpStatusCode.OK, changed.Status);
         Assert.NotEqual(first.Headers["ETag"], changed.Headers["ETag"]);
         if (!path.Contains("clusters", StringComparison.Ordinal) || path.Contains("shop", StringComparison.Ordinal)) Assert.NotEqual(first.Text, changed.Text);
+    }
+
+    [Fact]
+    public async Task Answers_have_versions_too_where_the_store_does_not_tell_its_changes()
+    {
+        using var folder = new ConfigurationFolder();
+        await using var tables = new SqliteTableStore(Path.Combine(folder.Working, "fleet.db"));
+        await using var host = await ApiHost.StartAsync(options => options with { InstancePollSeconds = Period }, tables: new SilentFeedStore(tables) { IsImmediate = false });
+        await host.AddClusterAsync("db", alias: "shop");
+        foreach (var path in (string[])["v2/clusters", "v2/clusters/shop", "v2/instances", "v2/analysis", "clusters-info", "cluster/shop", "all-instances", "topology/shop", "replication-analysis"])
+        {
+            // Some tell ages in seconds, and a second may end between two questions.
+            List<HttpStatusCode> answers = [];
+            for (var i = 0; i < 4; i++) answers.Add((await host.GetAsync("/api/" + path, ("If-None-Match", (await host.GetAsync("/api/" + path)).Headers["ETag"]))).Status);
+            Assert.True(answers.Contains(HttpStatusCode.NotModified), path);
+        }
+
+        var before = (await host.GetAsync("/api/v2/clusters")).Headers["ETag"];
+        await host.AddClusterAsync("other", alias: "stock");
+        Assert.Equal(2, (await host.GetAsync("/api/v2/clusters", ("If-None-Match", before))).Raw.GetArrayLength());
     }
 
     [Fact]

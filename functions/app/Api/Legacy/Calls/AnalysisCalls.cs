@@ -10,7 +10,7 @@ internal sealed class AnalysisCalls(CallTargets targets, LegacyBodies bodies)
     public async Task<LegacyAnswer> ListAsync(LegacyCall call)
     {
         if (!call.Has("hint") && await bodies.AllAsync(call, "analysis", view => AnalysisMapper.Map(view).ToList(), Message) is { } all) return all;
-        return LegacyAnswer.Ok(Message, (await targets.ViewsAsync(call)).SelectMany(AnalysisMapper.Map).ToList());
+        return LegacyBodies.Versioned(LegacyAnswer.Ok(Message, (await targets.ViewsAsync(call)).SelectMany(AnalysisMapper.Map).ToList()));
     }
 
     public async Task<LegacyAnswer> ForInstanceAsync(LegacyCall call)

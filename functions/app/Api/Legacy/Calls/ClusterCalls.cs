@@ -14,14 +14,14 @@ internal sealed class ClusterCalls(CallTargets targets, LegacyBodies bodies, Fle
 
     public async Task<LegacyAnswer> InfosAsync(LegacyCall call) =>
         await bodies.AllAsync<LegacyClusterInfo>(call, "clusters-info", view => [LegacyClusterInfo.Of(view, options)])
-        ?? LegacyAnswer.Raw((await reader.ReadAllAsync(call.Engine, call.Cancellation)).Select(view => LegacyClusterInfo.Of(view, options)).ToList());
+        ?? LegacyBodies.Versioned(LegacyAnswer.Raw((await reader.ReadAllAsync(call.Engine, call.Cancellation)).Select(view => LegacyClusterInfo.Of(view, options)).ToList()));
 
     public async Task<LegacyAnswer> InfoAsync(LegacyCall call) => LegacyAnswer.Raw(LegacyClusterInfo.Of(await targets.ViewAsync(call), options));
 
     public async Task<LegacyAnswer> InstancesAsync(LegacyCall call)
     {
         var view = await targets.ViewAsync(call);
-        return await bodies.OneAsync(view, call, InstanceMapper.Kind, InstanceMapper.MapAll) ?? InstanceMapper.List(view.Instances);
+        return await bodies.OneAsync(view, call, InstanceMapper.Kind, InstanceMapper.MapAll) ?? LegacyBodies.Versioned(InstanceMapper.List(view.Instances));
     }
 
     public async Task<LegacyAnswer> PrimariesAsync(LegacyCall call) => InstanceMapper.List(
@@ -38,7 +38,7 @@ internal sealed class ClusterCalls(CallTargets targets, LegacyBodies bodies, Fle
     public async Task<LegacyAnswer> TopologyAsync(LegacyCall call)
     {
         var view = await targets.ViewAsync(call);
-        return await bodies.OneAsync(view, call, "topology", v => Drawn(v, tabulated: false)) ?? Drawn(view, tabulated: false);
+        return await bodies.OneAsync(view, call, "topology", v => Drawn(v, tabulated: false)) ?? LegacyBodies.Versioned(Drawn(view, tabulated: false));
     }
 
     public async Task<LegacyAnswer> TabulatedAsync(LegacyCall call) => Drawn(await targets.ViewAsync(call), tabulated: true);

@@ -55,7 +55,7 @@ internal sealed class InstanceCalls(CallTargets targets, LegacyBodies bodies, In
         return InstanceMapper.List(source.Cluster.Topology.ReplicasOf(source.Key).Select(r => new KnownInstance(source.Cluster, r)));
     }
 
-    public async Task<LegacyAnswer> AllAsync(LegacyCall call) => await bodies.AllAsync(call, InstanceMapper.Kind, InstanceMapper.MapAll) ?? InstanceMapper.List(await AllInstancesAsync(call));
+    public async Task<LegacyAnswer> AllAsync(LegacyCall call) => await bodies.AllAsync(call, InstanceMapper.Kind, InstanceMapper.MapAll) ?? LegacyBodies.Versioned(InstanceMapper.List(await AllInstancesAsync(call)));
 
     public async Task<LegacyAnswer> SearchAsync(LegacyCall call)
     {

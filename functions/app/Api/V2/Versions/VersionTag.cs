@@ -12,7 +12,10 @@ internal static class VersionTag
     private const string Any = "*";
 
     /// <summary>Version of something small, by what it says.</summary>
-    public static string Of<T>(T value) => $"\"{Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(value, FleetJson.Options)).AsSpan(0, 8))}\"";
+    public static string Of<T>(T value) => OfBody(JsonSerializer.SerializeToUtf8Bytes(value, FleetJson.Options));
+
+    /// <summary>Version of an answer that is written already.</summary>
+    public static string OfBody(byte[] body) => $"\"{Convert.ToHexStringLower(SHA256.HashData(body).AsSpan(0, 8))}\"";
 
     /// <summary>Answers with a resource, or with 304 where the caller has this version.</summary>
     public static IResult Answer<T>(HttpContext context, string tag, T resource)
