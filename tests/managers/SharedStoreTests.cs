@@ -49,7 +49,7 @@ public sealed class SharedStoreTests
     public async Task The_store_is_lost_and_with_it_a_primary_which_is_replaced_once_and_told_of_when_the_store_is_back()
     {
         var store = new PostgreSqlStoreServer();
-        await using var house = await House.StartAsync(store, count: 2);
+        await using var house = await House.StartAsync(store, count: 3);
         await using var writer = new WriterProbe(house.FindPrimaryAsync);
         await house.UntilAsync("rows are written", () => Task.FromResult(writer.Acknowledged.Count > 10));
 
@@ -64,9 +64,9 @@ public sealed class SharedStoreTests
         await house.UntilWholeAsync();
 
         await store.Node.StartAsync(Cancelled);
-        await house.UntilAsync("both tell of the one recovery", async () => (await Task.WhenAll(house.Managers.Select(m => m.TryGetAsync("api/v2/recoveries"))))
+        await house.UntilAsync("all tell of the one recovery", async () => (await Task.WhenAll(house.Managers.Select(m => m.TryGetAsync("api/v2/recoveries"))))
             .All(all => all is { } recoveries && recoveries.EnumerateArray().Count(r => r.GetProperty("status").GetString() == "succeeded") == 1));
-        await house.UntilAsync("both are ready", async () => (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200));
+        await house.UntilAsync("all are ready", async () => (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200));
         await house.UntilWholeAsync();
         await writer.StopAsync();
         await house.UntilAsync("every server has every row that was acknowledged", async () => (await Task.WhenAll(house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled)))).All(lost => lost.Count == 0));
@@ -76,7 +76,7 @@ public sealed class SharedStoreTests
     [Fact]
     public async Task The_store_lies_on_the_servers_that_are_watched_and_their_primary_is_replaced_all_the_same()
     {
-        await using var house = await House.StartAsync(store: null, count: 2);
+        await using var house = await House.StartAsync(store: null, count: 3);
         await using var writer = new WriterProbe(house.FindPrimaryAsync);
         await house.UntilAsync("rows are written", () => Task.FromResult(writer.Acknowledged.Count > 10));
         var old = await house.PrimaryAsync();
@@ -86,7 +86,7 @@ public sealed class SharedStoreTests
         await house.UntilAsync("the store is used again", async () => (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200));
         await old.RestartAsync(cancellationToken: Cancelled);
         await house.UntilWholeAsync();
-        await house.UntilAsync("both tell of the recovery", async () => (await Task.WhenAll(house.Managers.Select(m => m.TryGetAsync("api/v2/recoveries"))))
+        await house.UntilAsync("all tell of the recovery", async () => (await Task.WhenAll(house.Managers.Select(m => m.TryGetAsync("api/v2/recoveries"))))
             .All(all => all is { } recoveries && recoveries.EnumerateArray().Any(r => r.GetProperty("status").GetString() == "succeeded")));
         await writer.StopAsync();
         await house.UntilAsync("every server has every row that was acknowledged", async () => (await Task.WhenAll(house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled)))).All(lost => lost.Count == 0));
@@ -94,7 +94,7 @@ public sealed class SharedStoreTests
     }
 
     [Fact]
-    public async Task A_manager_that_is_cut_off_from_the_databases_or_from_the_store_leaves_the_next_failover_to_the_other()
+    public async Task A_manager_that_is_cut_off_from_the_databases_or_from_the_store_leaves_the_next_failover_to_the_others()
     {
         Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));
         await using var house = await House.StartApartAsync();
@@ -105,7 +105,7 @@ public sealed class SharedStoreTests
         var blind = await house.FindProberAsync();
         var since = RunClock.Now;
         for (var server = 0; server < house.Topology.Servers.Count; server++) await network.CutAsync(house.HostOf(blind), server, Cancelled);
-        await house.UntilAsync("the other one probes", async () => await house.FindProberAsync() != blind);
+        await house.UntilAsync("another one probes", async () => await house.FindProberAsync() != blind);
         Output($"cut off from the databases: another manager probes after {(RunClock.Now - since).TotalSeconds:F1} s");
         var old = await house.PrimaryAsync();
         old.Kill();
@@ -117,7 +117,8 @@ public sealed class SharedStoreTests
 
         var alone = await house.FindProberAsync();
         await network.CutFromManagerAsync(house.HostOf(alone), Cancelled);
-        await house.UntilAsync("the other one probes", async () => await house.FindProberAsync() != alone);
+        foreach (var other in house.Managers.Where(manager => manager != alone)) await network.CutAsync(house.HostOf(alone), house.HostOf(other), Cancelled);
+        await house.UntilAsync("another one probes", async () => await house.FindProberAsync() != alone);
         old = await house.PrimaryAsync();
         old.Kill();
         outage = await RecoverAsync(house, writer, old, recoveries: null);
@@ -125,7 +126,7 @@ public sealed class SharedStoreTests
         await network.HealAsync(Cancelled);
         await old.RestartAsync(cancellationToken: Cancelled);
         await house.UntilWholeAsync();
-        await house.UntilAsync("both are ready", async () => (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200));
+        await house.UntilAsync("all are ready", async () => (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200));
         await house.UntilWholeAsync();
         await writer.StopAsync();
         await house.UntilAsync("every server has every row that was acknowledged", async () => (await Task.WhenAll(house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled)))).All(lost => lost.Count == 0));

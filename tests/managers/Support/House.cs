@@ -50,11 +50,11 @@ internal sealed class House : IAsyncDisposable
         }
     }
 
-    /// <summary>The same with each server and each of two managers on a host of its own, and the store on another.</summary>
+    /// <summary>The same with each server and each of three managers on a host of its own, and the store on another.</summary>
     public static async Task<House> StartApartAsync()
     {
         var layout = TopologyLayout.ThreeNodes;
-        var house = new House(await Topology.StartAsync(new TopologyOptions { Layout = layout, UseNetworkNamespaces = true, SpareHosts = 2 }), store: null);
+        var house = new House(await Topology.StartAsync(new TopologyOptions { Layout = layout, UseNetworkNamespaces = true, SpareHosts = 3 }), store: null);
         try
         {
             var network = house.Topology.Network!;
@@ -66,7 +66,7 @@ internal sealed class House : IAsyncDisposable
             });
             await house._hostStore.Primary.ExecuteAsync(Account);
             var address = $"mysql://store:secret@{network.HostAddress}:{house._hostStore.Primary.Port}/ham4db";
-            for (var host = layout.SourceOf.Count; host < layout.SourceOf.Count + 2; host++)
+            for (var host = layout.SourceOf.Count; host < layout.SourceOf.Count + 3; host++)
                 house.Managers.Add(new ManagerProcess(Path.Combine(house._folder, $"{host}"), network.AddressOf(host), house.Settings(address), ["ip", "netns", "exec", network.NamespaceOf(host)]));
             await house.StartManagersAsync();
             return house;
