@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Ham4Db.Bench.Rivals;
+using Ham4Db.Topologies;
 
 namespace Ham4Db.Bench;
 
@@ -11,6 +13,15 @@ internal static class FailoverBench
         var rounds = int.Parse(BenchArguments.Find(args, "--rounds") ?? "5");
         string[] engines = BenchArguments.Find(args, "--engine") is { } engine ? [engine] : ["mariadb", "mysql", "postgresql", "opengauss"];
         string[] faults = BenchArguments.Find(args, "--fault") is { } fault ? [fault] : ["kill", "hang", "takeover"];
+        if (BenchArguments.Find(args, "--rival") is { } rival)
+        {
+            if (BenchArguments.Find(args, "--service") is { } service) Contender.Service = [service];
+            if (engines[0] is "mariadb" or "mysql")
+                return await RivalBench.RunAsync(rival, Enum.Parse<ServerFlavor>(engines[0], ignoreCase: true), faults, int.Parse(BenchArguments.Find(args, "--managers") ?? "1"), rounds);
+            await Console.Error.WriteLineAsync("A rival speaks orchestrator's API, which knows only --engine mariadb and mysql.");
+            return 2;
+        }
+
         List<RoundResult> results = [];
         foreach (var (one, two) in engines.SelectMany(e => faults.Select(f => (e, f))))
         {

@@ -1,0 +1,134 @@
+using System.Diagnostics;
+using System.Net.Http.Json;
+using System.Text.Json;
+using Ham4Db.Topologies;
+
+namespace Ham4Db.Bench.Rivals;
+
+/// <summary>The managers of one product, each a process: Ham4Db, or any program that reads orchestrator's configuration and speaks its API.</summary>
+/// <param name="rival">A shell's command in which {config} stands for the configuration file; null for Ham4Db.</param>
+/// <param name="servers">What they watch.</param>
+internal sealed class Contender(string? rival, Topology servers) : IAsyncDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-rival-").FullName;
+    private readonly HttpClient _http = new();
+    private readonly List<(string Api, Process Process)> _managers = [];
+    private Topology? _store;
+
+    /// <summary>How Ham4Db is started.</summary>
+    public static string[] Service { get; set; } = ["dotnet", Path.Combine(AppContext.BaseDirectory, "ham4db.dll")];
+
+    /// <summary>The managers, and the database that they share.</summary>
+    public IEnumerable<int> ProcessIds => _managers.Select(manager => manager.Process.Id).Concat(_store?.Servers.Select(server => server.Pid) ?? []);
+
+    /// <summary>Returns when each of them knows all servers, and one leads.</summary>
+    public async Task StartAsync(int count, CancellationToken cancellationToken)
+    {
+        if (rival is null && count > 1)
+        {
+            _store = await Topology.StartAsync(new TopologyOptions { Layout = new([-1]), SemiSync = false }, cancellationToken);
+            await _store.Primary.ExecuteAsync("CREATE DATABASE ham4db; CREATE USER store@'%' IDENTIFIED BY 'secret'; GRANT ALL ON ham4db.* TO store@'%'", cancellationToken);
+        }
+
+        var peers = Enumerable.Range(0, count).Select(_ => FreeAddress()).ToList();
+        foreach (var peer in peers)
+        {
+            var (folder, address) = (Directory.CreateDirectory(Path.Combine(_folder, $"{_managers.Count}")).FullName, FreeAddress());
+            var file = Path.Combine(folder, "conf.json");
+            await File.WriteAllTextAsync(file, JsonSerializer.Serialize(Common(address).Concat(rival is null ? Own(folder) : OfRival(folder, peer, peers)).ToDictionary()), cancellationToken);
+            string[] command = rival is null ? [.. Service, "up", "--config", file] : ["sh", "-c", "exec " + rival.Replace("{config}", file, StringComparison.Ordinal)];
+            _managers.Add(($"http://{address}/api/", await CompanionProcess.StartAsync(command, Path.Combine(folder, "log"))));
+        }
+
+        foreach (var (api, process) in _managers)
+        {
+            while (await TryGetAsync(api + "all-instances") is not { ValueKind: JsonValueKind.Array } all || all.GetArrayLength() < servers.Servers.Count)
+            {
+                if (process.HasExited) throw new InvalidOperationException($"A manager ended at its start: {File.ReadLines(Path.Combine(_folder, "0", "log")).LastOrDefault()}");
+                foreach (var server in servers.Servers) await TryGetAsync($"{api}discover/{server.Host}/{server.Port}");
+                await Task.Delay(500, cancellationToken);
+            }
+        }
+
+        while ((await Task.WhenAll(_managers.Select(manager => TryGetAsync(manager.Api + "leader-check")))).All(answer => answer is null)) await Task.Delay(500, cancellationToken);
+    }
+
+    /// <summary>The one that would replace the primary: the rival's leader, and of ours the one that probes the cluster.</summary>
+    public async Task<Process> FindInChargeAsync()
+    {
+        foreach (var (api, process) in _managers)
+        {
+            if (await TryGetAsync(api + (rival is null ? "v2/work" : "leader-check")) is not { } answer) continue;
+            if (rival is not null || answer.GetProperty("probers")[0].GetProperty("process").ValueEquals(answer.GetProperty("process").GetString())) return process;
+        }
+
+        throw new InvalidOperationException("No manager is in charge.");
+    }
+
+    public async Task TakeOverAsync(DatabaseServer successor, CancellationToken cancellationToken)
+    {
+        using var answer = await _http.GetAsync($"{_managers[0].Api}graceful-master-takeover-auto/{servers.Primary.Host}/{servers.Primary.Port}/{successor.Host}/{successor.Port}", cancellationToken);
+        if (!answer.IsSuccessStatusCode) throw new InvalidOperationException((await answer.Content.ReadFromJsonAsync<JsonElement>(cancellationToken)).GetProperty("Message").GetString());
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var (_, process) in _managers)
+        {
+            process.Kill(entireProcessTree: true);
+            await process.WaitForExitAsync();
+            process.Dispose();
+        }
+
+        if (_store is not null) await _store.DisposeAsync();
+        _http.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private static string FreeAddress() => $"127.0.0.1:{FreePorts.Choose()}";
+
+    private Dictionary<string, object> Common(string address) => new()
+    {
+        ["ListenAddress"] = address,
+        ["HTTPAdvertise"] = $"http://{address}",
+        ["MySQLTopologyUser"] = servers.ManagerUser,
+        ["MySQLTopologyPassword"] = servers.ManagerPassword,
+        ["ReplicationCredentialsQuery"] = $"SELECT '{servers.ReplicationUser}', '{servers.ReplicationPassword}'",
+        ["RecoverMasterClusterFilters"] = new[] { "*" },
+    };
+
+    private Dictionary<string, object> Own(string folder)
+    {
+        Dictionary<string, object> settings = new() { ["DataFolder"] = Path.Combine(folder, "data") };
+        if (_store is not null) settings["Storage"] = $"mysql://store:secret@127.0.0.1:{_store.Primary.Port}/ham4db";
+        return settings;
+    }
+
+    // Its quickest poll, and no promotion before what was received is applied.
+    private static Dictionary<string, object> OfRival(string folder, string peer, List<string> peers) => new()
+    {
+        ["InstancePollSeconds"] = 1,
+        ["DelayMasterPromotionIfSQLThreadNotUpToDate"] = true,
+        ["DiscoverByShowSlaveHosts"] = true,
+        ["HostnameResolveMethod"] = "none",
+        ["MySQLHostnameResolveMethod"] = "none",
+        ["BackendDB"] = "sqlite",
+        ["SQLite3DataFile"] = Path.Combine(folder, "backend.db"),
+        ["RaftEnabled"] = peers.Count > 1,
+        ["RaftDataDir"] = folder,
+        ["RaftBind"] = peer,
+        ["RaftNodes"] = peers,
+    };
+
+    private async Task<JsonElement?> TryGetAsync(string address)
+    {
+        try
+        {
+            return await _http.GetFromJsonAsync<JsonElement>(address);
+        }
+        catch (Exception exception) when (exception is HttpRequestException or JsonException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+using System.Diagnostics;
+using Ham4Db.Topologies;
+using MySqlConnector;
+
+namespace Ham4Db.Bench.Rivals;
+
+/// <summary>Ham4Db and a rival in turn, each round on five new servers. The client asks the servers who takes writes, so that no product's API counts.</summary>
+internal static class RivalBench
+{
+    // orchestrator recovers nothing in its first seconds, and .NET compiles in them.
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan Watching = TimeSpan.FromSeconds(10);
+
+    /// <param name="rival">Its command.</param>
+    /// <param name="flavor">The servers.</param>
+    /// <param name="faults">kill, hang or takeover.</param>
+    /// <param name="managers">Of several, the one in charge dies with the primary.</param>
+    /// <param name="rounds">For each fault and product.</param>
+    public static async Task<int> RunAsync(string rival, ServerFlavor flavor, IEnumerable<string> faults, int managers, int rounds)
+    {
+        var code = 0;
+        foreach (var fault in faults)
+        {
+            List<(string? Command, string Name, double Value)> figures = [];
+            foreach (var command in Enumerable.Range(0, rounds).SelectMany(_ => new[] { null, rival }))
+            {
+                try
+                {
+                    figures.AddRange((await MeasureAsync(command, flavor, fault, managers)).Select(figure => (command, figure.Key, figure.Value)));
+                }
+                catch (Exception exception) when (exception is InvalidOperationException or OperationCanceledException)
+                {
+                    Console.WriteLine($"A round of {command ?? "Ham4Db"} failed: {exception.Message}");
+                    code = 1;
+                }
+            }
+
+            Console.WriteLine($"{$"{flavor}, {fault}, managers: {managers}",-36}{"Ham4Db",-32}{"rival",-32}rival / Ham4Db");
+            foreach (var row in figures.GroupBy(figure => figure.Name))
+            {
+                var (ours, theirs) = (Statistics.Of(row.Where(f => f.Command is null).Select(f => f.Value)), Statistics.Of(row.Where(f => f.Command is not null).Select(f => f.Value)));
+                Console.WriteLine($"  {row.Key,-34}{Cell(ours),-32}{Cell(theirs),-32}{(ours.Median > 0 ? $"{theirs.Median / ours.Median:F1}" : "")}");
+            }
+        }
+
+        return code;
+    }
+
+    private static string Cell(Statistics figures) => $"{figures.Median:F0} ({figures.Min:F0} to {figures.Max:F0}; {figures.Count})";
+
+    private static async Task<Dictionary<string, double>> MeasureAsync(string? rival, ServerFlavor flavor, string fault, int managers)
+    {
+        await using var servers = await Topology.StartAsync(new TopologyOptions { Flavor = flavor });
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        await using var contender = new Contender(rival, servers);
+        await contender.StartAsync(managers, limit.Token);
+        var hasFailed = false;
+        var replicas = await Task.WhenAll(servers.Servers.Skip(1).Select(async server => (Server: server, Connection: await server.OpenAsync(limit.Token))));
+        await using var writer = new WriterProbe(async ending => hasFailed ? await FindWritableAsync(replicas, ending) : (servers.Primary.Host, servers.Primary.Port));
+        await Task.Delay(Settling + TimeSpan.FromSeconds(Random.Shared.NextDouble()), limit.Token);
+        var figures = managers > 1 ? await MeasureCostAsync(contender) : [];
+
+        if (managers > 1 && fault != "takeover") (await contender.FindInChargeAsync()).Kill();
+        hasFailed = true;
+        var faultAt = RunClock.Now;
+        if (fault == "kill") servers.Primary.Kill();
+        else if (fault == "hang") servers.Primary.Hang();
+        else await contender.TakeOverAsync(servers.Servers[1], limit.Token);
+        if (fault == "takeover") figures["whole call, ms"] = (RunClock.Now - faultAt).TotalMilliseconds;
+        var first = await writer.WaitForAsync(write => write.Port != servers.Primary.Port, limit.Token);
+        await writer.StopAsync();
+        figures["without writes, ms"] = (first.AcknowledgedAt - writer.Acknowledged.Last(write => write.Port == servers.Primary.Port).AcknowledgedAt).TotalMilliseconds;
+        figures["lost rows"] = (await writer.VerifyNoneLostAsync(servers.Servers.Single(server => server.Port == first.Port), limit.Token)).Count;
+        foreach (var (_, connection) in replicas) await connection.DisposeAsync();
+        return figures;
+    }
+
+    private static async Task<(string Host, int Port)> FindWritableAsync((DatabaseServer Server, MySqlConnection Connection)[] replicas, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            foreach (var (server, connection) in replicas)
+            {
+                await using var question = new MySqlCommand("SELECT 1 FROM DUAL WHERE NOT @@global.read_only", connection);
+                if (await question.ExecuteScalarAsync(CancellationToken.None) is not null) return (server.Host, server.Port);
+            }
+
+            await Task.Delay(4, cancellationToken);
+        }
+    }
+
+    private static async Task<Dictionary<string, double>> MeasureCostAsync(Contender contender)
+    {
+        var before = Sum(process => process.TotalProcessorTime.TotalMilliseconds);
+        await Task.Delay(Watching);
+        return new()
+        {
+            ["CPU of all, ms a second"] = (Sum(process => process.TotalProcessorTime.TotalMilliseconds) - before) / Watching.TotalSeconds,
+            ["memory of all, MB"] = Sum(process => process.WorkingSet64 / 1e6),
+        };
+
+        double Sum(Func<Process, double> figure) => contender.ProcessIds.Sum(id =>
+        {
+            using var process = Process.GetProcessById(id);
+            return figure(process);
+        });
+    }
+}
