@@ -3,13 +3,13 @@
 # The last line is "N passed, N failed", with ", N skipped" behind it when something was; the exit code is 0 only if nothing failed.
 set -uo pipefail
 cd "$(dirname "$0")"
-all=(format core runtime storage scaleout managers mysql agent opengauss postgresql app cli endtoend durability faults web infra)
+all=(format core runtime storage scaleout managers mysql agent opengauss postgresql app cli endtoend durability faults web infra packages)
 results=artifacts/tests
 limit=1800 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
 lanes=2    # suites at a time: those with servers wait most of their time
 # The three that start many database servers are not run beside each other: those would not answer in time.
-order=(endtoend app mysql agent opengauss postgresql managers web cli storage scaleout faults format runtime core infra durability)
+order=(endtoend packages app mysql agent opengauss postgresql managers web cli storage scaleout faults format runtime core infra durability)
 passed=0 failed=0 skipped=0
 
 main() {
@@ -39,7 +39,7 @@ main() {
 # Database servers are no matter of this: the tests fetch and unpack them themselves.
 prepare() {
   local missing=() need
-  for need in ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux npm:npm chromium:chromium sqlite3:sqlite3; do
+  for need in ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux npm:npm chromium:chromium sqlite3:sqlite3 rpmbuild:rpm jq:jq mmdebstrap:mmdebstrap; do
     command -v "${need%:*}" >/dev/null || missing+=("${need#*:}")
   done
   if [ ${#missing[@]} -gt 0 ]; then

@@ -7,7 +7,7 @@ namespace Ham4Db.Topologies;
 /// apt runs with lists, cache and package status of its own (an empty status makes it resolve the whole closure),
 /// so it needs no root and the system's package database stays as it is.
 /// </summary>
-internal static partial class DebianArchive
+public static partial class DebianArchive
 {
     private const string Keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
@@ -65,8 +65,8 @@ internal static partial class DebianArchive
         RemoveFolder(work);
     }
 
-    // apt itself knows which archive serves this release, whatever form its sources are written in.
-    private static async Task<(string Archive, string Release)> FindArchiveAsync(string name, CancellationToken cancellationToken)
+    /// <summary>Asks apt which archive serves this release, whatever form its sources are written in.</summary>
+    public static async Task<(string Archive, string Release)> FindArchiveAsync(string name, CancellationToken cancellationToken)
     {
         if (!File.Exists(Keyring) || !File.Exists("/etc/os-release"))
             throw new TopologyException($"{name} is not installed, and it can be fetched on Debian only. Install it and try again.");

@@ -1,0 +1,75 @@
+#!/usr/bin/env bash
+# Builds .deb, .rpm and tarball of the service and of the agent, the .NET tool, their SBOMs and checksums. packaging/build.sh <folder> [runtime identifier]
+# One commit and one SDK give the same bytes each time. Exit 2: wrong usage. Exit 3: a tool is missing.
+set -euo pipefail
+. "$(dirname "$0")/common.sh"
+need npm 'Node 20'
+need dpkg-deb "Debian's package dpkg"
+need rpmbuild "Debian's package rpm"
+need jq "Debian's package jq"
+umask 022
+SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || stat -c %Y Directory.Build.props)}
+export SOURCE_DATE_EPOCH LC_ALL=C.UTF-8 TZ=UTC
+version=$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' Directory.Build.props)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+main() {
+  mkdir -p "$folder"
+  functions/web/build.sh >&2
+  compile pack functions/cli tool -o "$folder"
+  for name in ham4db ham4db-agent; do
+    usr=$work/$name/usr
+    "lay_out_$name"
+    put "share/doc/$name/copyright" <LICENSE
+    cp "$usr/share/doc/$name/sbom.cdx.json" "$folder/$name-$version-$runtime.cdx.json"
+    packaging/wrap.sh "$name" "$version" "$runtime" "$work/$name" "$folder"
+  done
+  cd "$folder"
+  sha256sum -- *.deb *.rpm *.tar.gz *.nupkg *.cdx.json | tee SHA256SUMS
+}
+
+lay_out_ham4db() {
+  compile publish functions/cli folder -r "$runtime" -o "$usr/lib/ham4db"
+  find "$usr/lib/ham4db" -type f -exec chmod 0644 {} +
+  chmod 0755 "$usr"/lib/ham4db/{ham4db,createdump}
+  put bin/ham4db-backup 0755 <packaging/backup.sh
+  ln -s ../lib/ham4db/ham4db "$usr/bin/ham4db"
+  put lib/systemd/system/ham4db.service <packaging/ham4db.service
+  put share/ham4db/ham4db.conf.json < <(sed '/Copy this file/d' ham4db.conf.sample.json)
+  put share/ham4db/ham4db.env <packaging/ham4db/ham4db.env
+  install -D -m 0644 -t "$usr/share/doc/ham4db" docs/*.md docs/grafana.json
+  ask completion bash | put share/bash-completion/completions/ham4db
+  ask completion fish | put share/fish/vendor_completions.d/ham4db.fish
+  # Debian's zsh looks into the first, others into the second.
+  for place in vendor-completions site-functions; do
+    { echo '#compdef ham4db'; ask completion zsh; echo '_ham4db "$@"'; } | put "share/zsh/$place/_ham4db"
+  done
+  ask --help | sed 's/\\/\\e/g; s/-/\\-/g; s/^/\\\&/' >"$work/help"
+  sed -e "/^@HELP@/{r $work/help" -e 'd}' packaging/ham4db/ham4db.1 | gzip -9n | put share/man/man1/ham4db.1.gz
+  ln -s ham4db.1.gz "$usr/share/man/man1/ham4db-backup.1.gz"
+  sbom "$usr/lib/ham4db/ham4db.deps.json" functions/web/package-lock.json
+}
+
+lay_out_ham4db-agent() {
+  compile publish engines/agent file -r "$runtime" -o "$work/agent"
+  put bin/ham4db-agent 0755 <"$work/agent/ham4db-agent"
+  put lib/systemd/system/ham4db-agent.service <engines/agent/ham4db-agent.service
+  put lib/systemd/system/ham4db-agent.service.d/group.conf <packaging/ham4db-agent/group.conf
+  put share/ham4db-agent/agent.json <packaging/ham4db-agent/agent.json
+  put share/doc/ham4db-agent/agent.md <docs/agent.md
+  put share/bash-completion/completions/ham4db-agent <<<"complete -o default -W '--check --config --version' ham4db-agent"
+  gzip -9n <packaging/ham4db-agent/ham4db-agent.1 | put share/man/man1/ham4db-agent.1.gz
+  sbom ".build/packaging/bin/Ham4Db.OpenGaussAgent/release_$runtime/ham4db-agent.deps.json"
+}
+
+# put PATH [MODE]: standard input becomes this file below usr
+put() { install -D -m "${2:-0644}" /dev/stdin "$usr/$1"; }
+
+# The tool's build runs here, whichever processor the packages are for.
+ask() { dotnet .build/packaging/bin/Ham4Db.Cli/release/ham4db.dll "$@"; }
+
+# sbom DEPS-JSON [PACKAGE-LOCK]
+sbom() { jq --slurp --arg name "$name" --arg version "$version" --from-file packaging/sbom.jq "$@" | put "share/doc/$name/sbom.cdx.json"; }
+
+main

@@ -1,0 +1,27 @@
+# What a package does on a machine, the same for .deb and .rpm. Each may run twice, and none touches a database.
+systemd() { [ ! -d /run/systemd/system ] || systemctl "$@" || true; }
+
+# give FILE MODE GROUP: a sample becomes the configuration where there is none. One that is there is its owner's: no upgrade changes it, or asks about it.
+give() {
+  [ -d /etc/ham4db ] || install -d -m 0755 /etc/ham4db
+  [ -e "/etc/ham4db/$1" ] || [ -L "/etc/ham4db/$1" ] || install -m "$2" -g "$3" "/usr/share/$name/$1" "/etc/ham4db/$1"
+}
+
+# What did not run is not started: it has to be configured first.
+installed() {
+  getent group "$name" >/dev/null || groupadd --system "$name"
+  configure
+  systemd daemon-reload
+  systemd try-restart "$name.service"
+}
+
+removing() { systemd disable --now "$name.service"; }
+
+removed() { systemd daemon-reload; }
+
+purged() {
+  unconfigure
+  rm -rf "/var/lib/${name:?}" "/var/cache/$name" || true
+  rmdir /etc/ham4db 2>/dev/null || true
+  groupdel "$name" 2>/dev/null || true
+}
