@@ -69,11 +69,13 @@ public sealed class ShardBoard(FleetStore store, IShardQueue queue, ThisManager 
             seen = _seen[lease.Shard] = new Seen(lease.Term, lease.Beat, time.GetTimestamp(), AskedAt: null);
         // The lead may have been handed to this manager.
         var isNewHere = self.IsOneOfSeveral && lease.Beat == 0 && lease.Owner == ThisManager.Name && seen.AskedAt is null;
-        if (lease.Owner.Length > 0 && !isNewHere && time.GetElapsedTime(seen.Since) < Dead) return;
+        var left = lease.Owner.Length == 0 || isNewHere ? TimeSpan.Zero : Dead - time.GetElapsedTime(seen.Since);
+        // A look that comes a moment early would cost a second: its message waits instead, and a sign of life makes it void. Azure's queues count whole seconds.
+        if (left > (self.IsOneOfSeveral ? LookEvery / 2 : TimeSpan.Zero)) return;
         if (seen.AskedAt is { } asked && time.GetElapsedTime(asked) < AskAgain) return;
         if (lease.Owner.Length > 0 && !isNewHere && seen.AskedAt is null) ShardLog.OwnerSilent(logger, lease.Shard, lease.Owner, Dead.TotalSeconds);
         _seen[lease.Shard] = seen with { AskedAt = time.GetTimestamp() };
-        await queue.SendAsync(new ShardMessage(lease.Shard, Count, lease.Term, lease.Beat), TimeSpan.Zero, cancellationToken);
+        await queue.SendAsync(new ShardMessage(lease.Shard, Count, lease.Term, lease.Beat), left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken);
     }
 
     private sealed record Seen(long Term, long Beat, long Since, long? AskedAt);

@@ -72,7 +72,7 @@ public sealed class ShardProbing(
             var found = await store.GetShardLeasesAsync(board.Count, cancellationToken);
             var (lease, version) = found.Where(row => row.Lease.Shard == message.Shard).DefaultIfEmpty((FleetStore.NoLease(message.Shard), null)).First();
             if (!message.Fits(lease) || managers.IsForOthers(message.Shard)) return null;
-            if (!ShardBalance.Takes([.. found.Select(row => row.Lease)], ThisProcess, message, managers.IsShared ? managers.Living.Count : null))
+            if (!ShardBalance.Takes([.. found.Select(row => row.Lease)], ThisProcess, message, managers.IsShared ? managers.Living.Count(manager => manager.Name != lease.Owner) : null))
             {
                 if (!message.IsOffer || message.Passes < ShardBalance.MostPasses) await queue.SendAsync(message with { Passes = message.Passes + 1 }, PassAfter, cancellationToken);
                 return null;

@@ -59,6 +59,22 @@ public sealed class ShardBoardTests : IDisposable
     }
 
     [Fact]
+    public async Task Among_managers_a_lease_is_asked_for_the_moment_it_ends()
+    {
+        var board = new ShardBoard(_store, _queue, new ThisManager(isOneOfSeveral: true), new Ham4DbOptions { ProbeShards = 2 }, _time, NullLogger<ShardBoard>.Instance);
+        foreach (var shard in (int[])[0, 1]) await SaveAsync(new ShardLease(shard, "you", Term: 3, Beat: 9, default), version: null);
+        for (var look = 0; look < 4; look++)
+        {
+            Assert.Empty(_queue.Take());
+            board.Look(Token);
+            await board.Looked;
+            _time.Advance(TimeSpan.FromMilliseconds(990));
+        }
+
+        Assert.Equal((2, TimeSpan.FromMilliseconds(30)), (_queue.Take().Count, _queue.LastDelay));
+    }
+
+    [Fact]
     public async Task Of_two_that_take_the_same_lease_one_has_it()
     {
         var lease = new ShardLease(0, "you", Term: 1, Beat: 1, default);
@@ -81,9 +97,12 @@ public sealed class ShardBoardTests : IDisposable
     {
         private readonly ConcurrentQueue<ShardMessage> _sent = new();
 
+        public TimeSpan LastDelay { get; private set; }
+
         public Task SendAsync(ShardMessage message, TimeSpan after, CancellationToken cancellationToken)
         {
             _sent.Enqueue(message);
+            LastDelay = after;
             return Task.CompletedTask;
         }
 
