@@ -25,7 +25,9 @@ internal static class SnapshotText
         }
         catch (JsonException exception)
         {
-            throw new SnapshotException($"is broken: {exception.Message}", exception);
+            // The message of a converter does not say where.
+            var place = exception.Path is { } path && !exception.Message.Contains(path, StringComparison.Ordinal) ? $" Path: {path}." : "";
+            throw new SnapshotException($"is broken: {exception.Message}{place}", exception);
         }
     }
 
@@ -35,7 +37,7 @@ internal static class SnapshotText
             || format.GetString() != FleetSnapshot.FormatName || !json.TryGetProperty("version", out var version))
             throw new SnapshotException("is no snapshot; 'ham4db snapshot > file' writes one.");
         if (version.ValueKind != JsonValueKind.Number || !version.TryGetInt32(out var number) || number != FleetSnapshot.CurrentVersion)
-            throw new SnapshotException($"is a snapshot of version {version}, and this program reads version {FleetSnapshot.CurrentVersion}. Read it with the program that wrote it, or take it again.");
+            throw new SnapshotException($"is a snapshot of version {version.GetRawText()}, and this program reads version {FleetSnapshot.CurrentVersion}. Read it with the program that wrote it, or take it again.");
     }
 
     private static FleetSnapshot Check(FleetSnapshot snapshot)
