@@ -6,13 +6,13 @@ internal static partial class ManagerLog
     [LoggerMessage(1070, LogLevel.Information, "Manager {Name} at {Address} shares the store")]
     public static partial void Seen(ILogger logger, string name, string address);
 
-    [LoggerMessage(1071, LogLevel.Warning, "Manager {Name} at {Address} has given no sign of life for {Seconds} s: others go on with what it did")]
+    [LoggerMessage(1071, LogLevel.Warning, "Manager {Name} at {Address} has sent no heartbeat for {Seconds} s: other managers take over its clusters")]
     public static partial void Silent(ILogger logger, string name, string address, double seconds);
 
-    [LoggerMessage(1072, LogLevel.Warning, "The managers that share the store could not be looked at; the next second tries again")]
+    [LoggerMessage(1072, LogLevel.Warning, "The managers' heartbeats could not be read or written; retrying in a second")]
     public static partial void NotHeard(ILogger logger, Exception exception);
 
-    [LoggerMessage(1073, LogLevel.Warning, "Manager {Name} is gone; this one goes on with its recovery {Uid} of {Cluster}")]
+    [LoggerMessage(1073, LogLevel.Warning, "Manager {Name} is gone; this manager resumes its recovery {Uid} of {Cluster}")]
     public static partial void GoesOn(ILogger logger, string name, string uid, string cluster);
 
     [LoggerMessage(1074, LogLevel.Error, "The store that the managers share cannot be reached: {Problem} This manager goes on with the copy that it has. A recovery begins only where it can lock a majority of the cluster's servers")]
@@ -21,6 +21,6 @@ internal static partial class ManagerLog
     [LoggerMessage(1075, LogLevel.Warning, "The store that the managers share is back; what was decided meanwhile is in it")]
     public static partial void Attached(ILogger logger);
 
-    [LoggerMessage(1076, LogLevel.Error, "The copy of the shared store could not be kept up to date; it is made anew")]
+    [LoggerMessage(1076, LogLevel.Error, "The copy of the shared store could not be updated; copying it again")]
     public static partial void CopyFailed(ILogger logger, Exception exception);
 }
