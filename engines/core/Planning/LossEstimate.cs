@@ -5,6 +5,9 @@ namespace Ham4Db.Core.Planning;
 /// <summary>Says what a plan would lose, and what cannot be known.</summary>
 static class LossEstimate
 {
+    // Milliseconds: a semi-synchronous primary that gives up sooner may do so before it is replaced and its clients have left.
+    const long ShortestSafeTimeout = 60_000;
+
     // The instances of a cluster are looked at together.
     static readonly TimeSpan OneLook = TimeSpan.FromSeconds(1);
 
@@ -79,6 +82,8 @@ static class LossEstimate
         if (durability == DurabilityClass.Asynchronous)
             return ($"{old.Key} replicated asynchronously: commits after {old.Snapshot.SeenAt:u} that reached no replica are lost, and their number cannot be known.", false);
         if (WhyUncertain(context) is { } why) return ($"{why}: acknowledged transactions may be lost.", false);
+        if (old.Snapshot.SemiSync.TimeoutMilliseconds is > 0 and < ShortestSafeTimeout and var timeout)
+            return ($"{old.Key} stops waiting for replicas after {timeout} ms: if it lives on cut off from them, what it acknowledges then is lost.", false);
         return candidate.MissingFromReachable?.IsEmpty ?? (candidate.Residue == 0 && LogPositions.Received(context, candidate.Member) is not null)
             ? ($"{old.Key} waited for replicas at its last check ({old.Snapshot.SeenAt:u}): no transaction acknowledged in that mode is lost.", true)
             : ($"{old.Key} waited for replicas at its last check ({old.Snapshot.SeenAt:u}), but not for {candidate.Key} alone: acknowledged transactions may be lost.", false);

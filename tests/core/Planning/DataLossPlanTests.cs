@@ -226,9 +226,11 @@ public class DataLossPlanTests
     [InlineData(true, 1, 0, LossVerdict.None)]
     [InlineData(true, 2, 1, LossVerdict.None)]
     [InlineData(true, 1, 1, LossVerdict.Possible)]
-    public void Zero_loss_is_claimed_only_where_it_is_promised(bool active, int wait, int lost, LossVerdict verdict)
+    [InlineData(true, 1, 0, LossVerdict.Possible, 10_000)]
+    public void Zero_loss_is_claimed_only_where_it_is_promised(bool active, int wait, int lost, LossVerdict verdict, int timeout = 60_000)
     {
         var fleet = TestFleet.Oracle().SemiSync(1, active, wait, 3).Dead(1).Snapshot([2, 3, 4], s => s with { SemiSync = new SemiSyncStatus { ReplicaEnabled = true } });
+        fleet.Snapshot([1], s => s with { SemiSync = s.SemiSync with { TimeoutMilliseconds = timeout } });
         if (lost > 0) fleet.Invalid(4);
         var loss = Plan(fleet).Loss;
         Assert.Equal(verdict, loss.Verdict);
