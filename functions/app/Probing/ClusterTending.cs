@@ -9,6 +9,7 @@ namespace Ham4Db.Functions.Probing;
 public sealed class ClusterTending(Discovery discovery, FleetStore store, Ham4DbOptions options, TimeProvider time, ILogger<ClusterTending> logger)
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan FirstRetryAfter = TimeSpan.FromSeconds(5);
 
     private static readonly IReadOnlyDictionary<string, string> NoNames = new Dictionary<string, string>();
 
@@ -162,7 +163,10 @@ public sealed class ClusterTending(Discovery discovery, FleetStore store, Ham4Db
 
         await Task.WhenAll(found.Where(n => !_retryAt.TryGetValue(n.Key, out var at) || at <= steady).Select(async neighbour =>
         {
-            if (!await discovery.DiscoverNeighbourAsync(clusterId, neighbour, directory, cancellationToken)) _retryAt[neighbour.Key] = time.GetSteadyNow() + RetryAfter;
+            if (await discovery.DiscoverNeighbourAsync(clusterId, neighbour, directory, cancellationToken)) return;
+            // A server that streams may have an agent that is still starting.
+            var isSoon = neighbour.Key.Engine == DatabaseEngine.OpenGauss && !_retryAt.ContainsKey(neighbour.Key);
+            _retryAt[neighbour.Key] = time.GetSteadyNow() + (isSoon ? FirstRetryAfter : RetryAfter);
         }));
     }
 
