@@ -16,6 +16,7 @@ internal static class FailoverBench
         if (BenchArguments.Find(args, "--rival") is { } rival)
         {
             if (BenchArguments.Find(args, "--service") is { } service) Contender.Service = [service];
+            if (BenchArguments.Find(args, "--settle") is { } seconds) RivalBench.Settling = TimeSpan.FromSeconds(int.Parse(seconds));
             if (engines[0] is "mariadb" or "mysql")
                 return await RivalBench.RunAsync(rival, Enum.Parse<ServerFlavor>(engines[0], ignoreCase: true), faults, int.Parse(BenchArguments.Find(args, "--managers") ?? "1"), rounds);
             await Console.Error.WriteLineAsync("A rival speaks orchestrator's API, which knows only --engine mariadb and mysql.");

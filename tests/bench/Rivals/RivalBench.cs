@@ -7,9 +7,10 @@ namespace Ham4Db.Bench.Rivals;
 /// <summary>Ham4Db and a rival in turn, each round on five new servers. The client asks the servers who takes writes, so that no product's API counts.</summary>
 internal static class RivalBench
 {
-    // orchestrator recovers nothing in its first seconds, and .NET compiles in them.
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan Watching = TimeSpan.FromSeconds(10);
+
+    /// <summary>From discovery to the fault. orchestrator recovers nothing in its first seconds; .NET optimises its code for about a minute.</summary>
+    public static TimeSpan Settling { get; set; } = TimeSpan.FromSeconds(6);
 
     /// <param name="rival">Its command.</param>
     /// <param name="flavor">The servers.</param>
@@ -51,7 +52,7 @@ internal static class RivalBench
     private static async Task<Dictionary<string, double>> MeasureAsync(string? rival, ServerFlavor flavor, string fault, int managers)
     {
         await using var servers = await Topology.StartAsync(new TopologyOptions { Flavor = flavor });
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        using var limit = new CancellationTokenSource(Settling + TimeSpan.FromMinutes(2));
         await using var contender = new Contender(rival, servers);
         await contender.StartAsync(managers, limit.Token);
         var hasFailed = false;
