@@ -65,6 +65,8 @@ public sealed class OwnDiskTests
         await fleet.AssertNoRecoveryAsync(LongEnough);
 
         await fleet.EndHostAsync();
+        Assert.Contains("cannot be written", (await Assert.ThrowsAsync<Runtime.Hosting.RuntimeStartupException>(() => fleet.StartHostAsync(Cancelled))).Message, StringComparison.Ordinal);
+        await fleet.EndHostAsync();
         await disk.RepairAsync(Cancelled);
         await fleet.StartHostAsync(Cancelled);
         await fleet.AssertSucceededAsync(await fleet.WaitForRecoveryAsync(TimeSpan.FromSeconds(90)));

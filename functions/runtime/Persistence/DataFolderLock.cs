@@ -59,11 +59,11 @@ internal static class DataFolderLock
 
     private static bool IsHeldByAnother(string path)
     {
-        // A lock refuses the exclusive open only; a folder or disk that cannot be written has no such file or refuses both.
+        // A lock refuses readers too; a read-only disk does not.
         try
         {
             using var shared = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            return true;
+            return false;
         }
         catch (IOException)
         {
