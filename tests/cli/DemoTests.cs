@@ -8,10 +8,10 @@ public sealed class DemoTests
 {
     private const int Servers = 5;
 
-    [Fact]
-    public async Task A_killed_primary_is_replaced_and_rejoins_and_the_result_is_one_JSON_document()
+    [Theory, InlineData("1"), InlineData("3")]
+    public async Task A_killed_primary_is_replaced_and_rejoins_and_the_result_is_one_JSON_document(string managers)
     {
-        await using var demo = new DemoProcess("--once", "--json", "--listen", "127.0.0.1:0");
+        await using var demo = new DemoProcess("--once", "--json", "--managers", managers, "--listen", "127.0.0.1:0");
         var run = await demo.WaitForExitAsync();
 
         Assert.True(run.ExitCode == ExitCodes.Ok, run.Error + run.Output);
@@ -24,7 +24,8 @@ public sealed class DemoTests
         Assert.InRange(report.GetProperty("writeOutageMilliseconds").GetDouble(), 1, 60_000);
         var timeline = report.GetProperty("timeline").EnumerateArray().ToList();
         string[] moments = ["fault", "noticed", "decided", "promoted", "first write accepted", "all re-pointed", "old primary restarted", "old primary read-only"];
-        Assert.Superset(moments.ToHashSet(), timeline.Select(entry => entry.GetProperty("event").GetString()!).ToHashSet());
+        // A manager that takes over finds the primary dead by its first probe, before it asks whether it lives.
+        Assert.Superset(moments.Where(moment => managers == "1" || moment != "noticed").ToHashSet(), timeline.Select(entry => entry.GetProperty("event").GetString()!).ToHashSet());
         var offsets = timeline.Select(entry => entry.GetProperty("atMilliseconds").GetDouble()).ToList();
         Assert.Equal(offsets.Order(), offsets);
         await demo.WaitUntilGoneAsync();

@@ -39,6 +39,8 @@ internal sealed class DemoManagers : IAsyncDisposable
             await server.ExecuteAsync($"CREATE DATABASE {Schema}; CREATE USER {Account}@'%' IDENTIFIED BY '{password}'; GRANT ALL ON {Schema}.* TO {Account}@'%'", cancellationToken);
             progress.Report($"Starting {count} managers");
             var shared = options with { Storage = $"mysql://{Account}:{password}@{server.Host}:{server.Port}/{Schema}" };
+            // They are processes of their own, which could not tell what port they were given.
+            if (shared.ListenAddress is [.. var host, ':', '0']) shared = shared with { ListenAddress = $"{host}:{FreePorts.Choose()}" };
             for (var i = 1; i <= count; i++) await managers.LaunchAsync(i == 1 ? shared : shared with { ListenAddress = $"127.0.0.1:{FreePorts.Choose()}" }, Path.Combine(options.DataFolder, $"manager-{i}"));
             managers.Addresses = [.. managers._running.Select(manager => manager.Address)];
             await Task.WhenAll(managers.Addresses.Select(address => UntilItServesAsync(address, cancellationToken)));
