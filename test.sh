@@ -9,7 +9,8 @@ limit=1800 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
 lanes=2    # suites at a time: those with servers wait most of their time
 # The three that start many database servers are not run beside each other: those would not answer in time.
-order=(endtoend packages app mysql agent opengauss postgresql managers web cli storage scaleout faults format runtime core infra durability)
+# Nor is packages beside endtoend: its mount namespaces would keep alive a disk that endtoend unmounts.
+order=(endtoend app mysql agent opengauss postgresql managers web cli packages storage scaleout faults format runtime core infra durability)
 passed=0 failed=0 skipped=0
 
 main() {

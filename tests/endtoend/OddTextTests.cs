@@ -117,12 +117,13 @@ public sealed partial class OddTextTests
     {
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{consul.Port}") };
         var (path, primary) = ($"/v1/kv/{string.Join('/', $"{fleet.Options.KVClusterMasterPrefix}/{Seen}".Trim('/').Split('/').Select(Uri.EscapeDataString))}?raw", "");
+        // A new cluster gets its key by the upkeep, once a minute.
         await fleet.WaitForAsync("the new primary is published", async () =>
         {
             var (host, port) = await fleet.FindPrimaryAsync(Cancelled);
             using var response = await http.GetAsync(path, Cancelled);
             return response.IsSuccessStatusCode && (primary = await response.Content.ReadAsStringAsync(Cancelled)) == $"{host}:{port}";
-        });
+        }, TimeSpan.FromSeconds(90));
         Assert.NotEqual($"{fleet.Key(0)}", primary);
     }
 

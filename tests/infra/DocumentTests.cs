@@ -5,7 +5,7 @@ namespace Ham4Db.Infra.Tests;
 /// <summary>Pages lead to what is there, and the two about deploying say what is there.</summary>
 public sealed partial class DocumentTests(Compiled compiled)
 {
-    public static TheoryData<string> Pages { get; } = ["azure.md", "selfhosted.md"];
+    public static TheoryData<string> Pages { get; } = ["azure.md", "packages.md"];
 
     public static TheoryData<string> AllPages { get; } =
     [

@@ -61,7 +61,12 @@ public sealed class DatabaseServer : IDatabaseServer
     }
 
     /// <summary>SIGSTOP: connections are still accepted by the kernel, and nothing ever answers.</summary>
-    public void Hang() => ServerLauncher.Signal(Process, ServerLauncher.SignalStop);
+    public void Hang()
+    {
+        ServerLauncher.Signal(Process, ServerLauncher.SignalStop);
+        // Its threads go on answering until one of them has had a processor to take the signal.
+        SpinWait.SpinUntil(() => PostgreSql.ProcessTree.State(Pid) is 'T' or 'Z' or null, TimeSpan.FromSeconds(1));
+    }
 
     /// <summary>SIGCONT.</summary>
     public void Resume() => ServerLauncher.Signal(Process, ServerLauncher.SignalContinue);

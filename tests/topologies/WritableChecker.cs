@@ -60,6 +60,7 @@ public sealed class WritableChecker : IAsyncDisposable
     private async Task WatchAsync(IDatabaseServer server)
     {
         DbConnection? connection = null;
+        var question = Task.FromResult(false);
         while (!_stop.IsCancellationRequested)
         {
             var next = RunClock.Now + Interval;
@@ -67,14 +68,14 @@ public sealed class WritableChecker : IAsyncDisposable
             {
                 connection ??= server.Listens ? await WhileSilentAsync(server, server.ConnectAsync(_stop.Token)) : null;
                 if (connection is not null)
-                    await ReadAsync(server, connection);
+                    await ReadAsync(server, RunClock.Now, question = server.IsWritableAsync(connection));
             }
             // The client throws more than its own exceptions when a server vanishes, and a checker that ends early would see nothing.
             catch (Exception)
             {
                 Close(server);
                 if (connection is not null)
-                    await connection.DisposeAsync();
+                    _ = DropAsync(connection, question);
                 connection = null;
             }
 
@@ -87,10 +88,16 @@ public sealed class WritableChecker : IAsyncDisposable
             await connection.DisposeAsync();
     }
 
-    private async Task ReadAsync(IDatabaseServer server, DbConnection connection)
+    // A connection is for one caller at a time: closed under a question that still runs, it may never return.
+    private static async Task DropAsync(DbConnection connection, Task question)
     {
-        var asked = RunClock.Now;
-        var isWritable = await WhileSilentAsync(server, server.IsWritableAsync(connection));
+        await question.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await connection.DisposeAsync();
+    }
+
+    private async Task ReadAsync(IDatabaseServer server, TimeSpan asked, Task<bool> question)
+    {
+        var isWritable = await WhileSilentAsync(server, question);
         var answered = RunClock.Now;
         if (isWritable)
             Extend(server, asked, answered);

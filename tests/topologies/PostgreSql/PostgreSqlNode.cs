@@ -96,6 +96,8 @@ public class PostgreSqlNode : IDatabaseServer
         do
             ProcessTree.Signal(pid, ServerLauncher.SignalStop);
         while (!ProcessTree.Members(pid).All(process => ProcessTree.State(process) is 'T' or 'Z' or null));
+        // It may have started one between the last list and its own stop.
+        ProcessTree.Signal(pid, ServerLauncher.SignalStop);
     }
 
     /// <summary>SIGCONT to every process of the server.</summary>

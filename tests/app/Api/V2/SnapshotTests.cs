@@ -86,7 +86,7 @@ public sealed class SnapshotTests
         Assert.Contains("is broken", Refused(""), StringComparison.Ordinal);
         Assert.Contains("is broken", Refused(good[..(good.Length / 2)]), StringComparison.Ordinal);
         Assert.Contains("is a snapshot of version 2, and this program reads version 1", Refused(Changed(json => json["version"] = 2)), StringComparison.Ordinal);
-        Assert.Contains("of version x", Refused(Changed(json => json["version"] = "x")), StringComparison.Ordinal);
+        Assert.Contains("of version \"x\"", Refused(Changed(json => json["version"] = "x")), StringComparison.Ordinal);
         Assert.Contains("is broken", Refused(Changed(json => json["clusters"] = null)), StringComparison.Ordinal);
         Assert.Contains("is broken", Refused(Changed(json => json["clusters"]![0] = null)), StringComparison.Ordinal);
         Assert.Contains("is broken", Refused(Changed(json => Members(json)[0] = null)), StringComparison.Ordinal);
