@@ -10,7 +10,7 @@ namespace Ham4Db.Agents;
 /// <param name="engine">The engine whose agents are spoken to.</param>
 /// <param name="client">Speaks to agents.</param>
 /// <param name="directory">Knows where they are.</param>
-public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDirectory directory) : ISetBack
+public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDirectory directory) : IStandbyRebuilder
 {
     private const int MostBuilds = 1000;
 

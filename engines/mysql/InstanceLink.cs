@@ -19,7 +19,7 @@ internal sealed class InstanceLink(InstanceKey key, ConnectionOpener opener, MyS
     public InstanceMemory Memory { get; } = new();
 
     /// <summary>The connections of liveness.</summary>
-    public LivenessLink Liveness { get; } = new(key, opener, options, logger);
+    public HeartbeatConnections Liveness { get; } = new(key, opener, options, logger);
 
     /// <summary>Takes the kept connection of full probes, if it is idle.</summary>
     public ServerConnection? TakeProbe() => Interlocked.Exchange(ref _probe, null);

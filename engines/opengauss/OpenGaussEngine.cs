@@ -48,7 +48,7 @@ public sealed class OpenGaussEngine : IDatabaseEngine
     public bool FenceStops => true;
 
     /// <inheritdoc/>
-    public ISetBack SetBack { get; }
+    public IStandbyRebuilder SetBack { get; }
 
     /// <inheritdoc/>
     public IInstanceControl Control { get; }

@@ -15,7 +15,7 @@ internal sealed class InstanceLink(InstanceKey key, ConnectionOpener opener, Pos
     public InstanceKey Key => key;
 
     /// <summary>Liveness questions.</summary>
-    public LivenessLink Liveness { get; } = new(key, opener, options, logger);
+    public HeartbeatConnections Liveness { get; } = new(key, opener, options, logger);
 
     /// <summary>What was learnt.</summary>
     public InstanceMemory Memory { get; } = new();

@@ -17,7 +17,7 @@ namespace Ham4Db.Engines.PostgreSql;
 /// <param name="logger">Receives event ids 4100 to 4199.</param>
 /// <param name="setBack">Sets former primaries back; null where nothing can.</param>
 /// <param name="control">Starts and stops whole instances; null where no agents are known.</param>
-public sealed class PostgreSqlEngine(PostgreSqlEngineOptions options, TimeProvider timeProvider, ILogger<PostgreSqlEngine> logger, ISetBack? setBack = null, IInstanceControl? control = null) : IDatabaseEngine, IDisposable
+public sealed class PostgreSqlEngine(PostgreSqlEngineOptions options, TimeProvider timeProvider, ILogger<PostgreSqlEngine> logger, IStandbyRebuilder? setBack = null, IInstanceControl? control = null) : IDatabaseEngine, IDisposable
 {
     /// <summary>Port where an address names none.</summary>
     public const int StandardPort = 5432;
@@ -34,7 +34,7 @@ public sealed class PostgreSqlEngine(PostgreSqlEngineOptions options, TimeProvid
     public int DefaultPort => StandardPort;
 
     /// <inheritdoc/>
-    public ISetBack? SetBack
+    public IStandbyRebuilder? SetBack
     {
         get
         {

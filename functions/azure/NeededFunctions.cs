@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Probing.Shards;
+using Ham4Db.Functions.Managers.Leases;
 using Microsoft.Azure.Functions.Worker.Core.FunctionMetadata;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,7 +1,7 @@
 using Azure.Identity;
 using Azure.Storage.Queues;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Probing.Shards;
+using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.Store;
 using Microsoft.Extensions.Configuration;
 
 namespace Ham4Db.Functions.Hosting;

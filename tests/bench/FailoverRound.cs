@@ -4,7 +4,6 @@ using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
 using Ham4Db.Engines.PostgreSql.Tests.Support;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Topologies;

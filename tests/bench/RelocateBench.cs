@@ -4,7 +4,6 @@ using Ham4Db.Core.Operations;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Recovery;
 using Ham4Db.Topologies;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 

@@ -2,6 +2,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 using Ham4Db.Topologies;
 

@@ -39,7 +39,7 @@ public sealed partial class RunbookTests
     [InlineData("https://ha.example:3000/", "", "https://ha.example:3000/ui/runbook#deadprimary")]
     [InlineData("http://ann:secret@ha.example", "/db", "http://ha.example/db/ui/runbook#deadprimary")]
     public void Its_address_is_below_the_advertised_one(string advertised, string prefix, string expected) =>
-        Assert.Equal(expected, Functions.Alerts.Runbook.Url(AnalysisCode.DeadPrimary, new() { HTTPAdvertise = advertised, URLPrefix = prefix }));
+        Assert.Equal(expected, Functions.Webhooks.Runbook.Url(AnalysisCode.DeadPrimary, new() { HTTPAdvertise = advertised, URLPrefix = prefix }));
 
     [GeneratedRegex(@"^### (?<code>.+)\n(?<text>(?:(?!#).*\n)*)", RegexOptions.Multiline | RegexOptions.CultureInvariant, 10_000)]
     private static partial Regex Section();

@@ -2,7 +2,8 @@ using Ham4Db.Cli.Tests.Support;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.Snapshots;
 using Ham4Db.Functions.Clusters;
 
@@ -114,7 +115,7 @@ public sealed class SnapshotTests : IDisposable
             Assert.Equal(("db-c.example.com", "host-4"), (before.Candidate?.Host, after.Candidate?.Host));
         }
 
-        static RecoveryPlan Fails(ClusterView view) => WhatIf.Fails(view, view.Topology.Primary!.Key);
+        static RecoveryPlan Fails(ClusterView view) => RecoveryPreview.Fails(view, view.Topology.Primary!.Key);
     }
 
     /// <summary>Names stand in many places besides the addresses of members.</summary>

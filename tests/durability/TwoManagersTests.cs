@@ -1,6 +1,8 @@
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Durability.Tests.Support;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Triggers;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 
 namespace Ham4Db.Durability.Tests;
@@ -147,7 +149,7 @@ public sealed class TwoManagersTests
         var primary = rig.Topology.Primary;
         await using var operatorSession = await primary.OpenAsync(Cancelled);
         await using var command = operatorSession.CreateCommand();
-        command.CommandText = $"SELECT GET_LOCK('{new RecoveryTicket(rig.ClusterId, "", 0).LockName}', 0)";
+        command.CommandText = $"SELECT GET_LOCK('{new FencingToken(rig.ClusterId, "", 0).LockName}', 0)";
         Assert.Equal(1, Convert.ToInt32(await command.ExecuteScalarAsync(Cancelled)));
 
         rig.Manager.Recover(await rig.TakeoverAsync());
@@ -163,7 +165,7 @@ public sealed class TwoManagersTests
         await using var another = elsewhere.CreateCommand();
         another.CommandText = command.CommandText;
         Assert.Equal(1, Convert.ToInt32(await another.ExecuteScalarAsync(Cancelled)));
-        command.CommandText = $"SELECT RELEASE_LOCK('{new RecoveryTicket(rig.ClusterId, "", 0).LockName}')";
+        command.CommandText = $"SELECT RELEASE_LOCK('{new FencingToken(rig.ClusterId, "", 0).LockName}')";
         await command.ExecuteScalarAsync(Cancelled);
         rig.Manager.Recover(await rig.TakeoverAsync());
         await rig.UntilAsync("it has answered", () => Task.FromResult(rig.Manager.Outcome is not null));

@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;
@@ -66,7 +66,7 @@ public sealed class ConstraintTests
         Assert.Contains(nameof(fleet.Options.PreventCrossRegionMasterFailover), Assert.Single(region.Errors), StringComparison.Ordinal);
         var request = await fleet.TakeoverRequestAsync(designated: null) with { ChooseSuccessor = false };
         var id = Functions.Recovery.RecoverCluster.InstanceId(fleet.ClusterId);
-        Assert.True(await Functions.Recovery.DurableStart.TryAsync(fleet.Client, nameof(Functions.Recovery.RecoverCluster), request, id, Cancelled));
+        Assert.True(await Functions.Hosting.DurableStart.TryAsync(fleet.Client, nameof(Functions.Recovery.RecoverCluster), request, id, Cancelled));
         var noTarget = await fleet.OutcomeAsync(id);
         Assert.Contains("target instance is not indicated", Assert.Single(noTarget.Errors), StringComparison.Ordinal);
         Assert.Empty(await fleet.Store.GetStepsAsync(region.Uid, Cancelled));

@@ -2,9 +2,9 @@ using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,5 +1,5 @@
 using System.Reflection;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Monitoring;
 
 namespace Ham4Db.Infra.Tests;
 

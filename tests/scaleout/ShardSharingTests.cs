@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Probing.Shards;
+using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.Store;
 using Ham4Db.ScaleOut.Tests.Support;
 using Ham4Db.Simulation;
 using Ham4Db.Storage;

@@ -2,10 +2,12 @@ using System.Text.RegularExpressions;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Alerts.Events;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Inventory.Tags;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Webhooks.Events;
 using Ham4Db.Web.Tests.Support;
 using Microsoft.Playwright;
 

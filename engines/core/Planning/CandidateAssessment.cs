@@ -10,7 +10,7 @@ sealed record CandidateAssessment
     const long ManyBytes = 64 << 20;
 
     public required ClusterMember Member { get; init; }
-    public required Succession Context { get; init; }
+    public required FailoverContext Context { get; init; }
     public required InstanceTransactions Transactions { get; init; }
 
     /// <summary>How it gets what reachable siblings have and it lacks; null where GTIDs do not tell what it has.</summary>
@@ -83,7 +83,7 @@ sealed record CandidateAssessment
         }
     }
 
-    public static CandidateAssessment Of(Succession context, ClusterMember member)
+    public static CandidateAssessment Of(FailoverContext context, ClusterMember member)
     {
         var assessment = new CandidateAssessment { Context = context, Member = member, Transactions = context.TransactionsOf(member) };
         assessment = assessment.Transactions.Held is { } held && KnowsWhatItHolds(member.Snapshot) ? assessment.WithGtids(held) : assessment.WithCoordinates();

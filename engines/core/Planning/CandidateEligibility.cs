@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Planning;
 static class CandidateEligibility
 {
     /// <summary>The first reason that forbids it, in words; null when there is none.</summary>
-    public static string? WhyNot(Succession context, ClusterMember member)
+    public static string? WhyNot(FailoverContext context, ClusterMember member)
     {
         var (snapshot, replication) = (member.Snapshot, member.Snapshot.Replication);
         if (context.Topology.CanonicalKey(member.Key) is var key && key != member.Key) return $"It is another address of {key}.";
@@ -37,7 +37,7 @@ static class CandidateEligibility
     }
 
     /// <summary>The sentence that clients of planned takeovers look for.</summary>
-    public static string NotDirect(Succession context, ClusterMember member) =>
+    public static string NotDirect(FailoverContext context, ClusterMember member) =>
         $"The designated instance {member.Key} must be directly replicating from the primary {context.Old.Key}.";
 
     // A cascade standby changes places with its standby first; what a server does not say plainly is not taken for well.

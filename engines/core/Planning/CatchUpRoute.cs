@@ -9,7 +9,7 @@ namespace Ham4Db.Core.Planning;
 sealed record CatchUpRoute(IReadOnlyList<(InstanceKey Source, GtidSet Reached)> Stops, GtidSet Reached)
 {
     /// <summary>Goes to whoever has most of what is lacking, until nothing is lacking or nobody has more.</summary>
-    public static CatchUpRoute Find(Succession context, ClusterMember candidate, GtidSet held, GtidSet wanted)
+    public static CatchUpRoute Find(FailoverContext context, ClusterMember candidate, GtidSet held, GtidSet wanted)
     {
         List<(InstanceKey Source, GtidSet Reached)> stops = [];
         var unobtainable = wanted.CountBeyond(held.Union(context.Offered(held.Kind)));
@@ -22,7 +22,7 @@ sealed record CatchUpRoute(IReadOnlyList<(InstanceKey Source, GtidSet Reached)> 
         return new CatchUpRoute(stops, held);
     }
 
-    static (InstanceKey Source, GtidSet Reached)? BestStop(Succession context, ClusterMember candidate, GtidSet held, GtidSet wanted, long unobtainable)
+    static (InstanceKey Source, GtidSet Reached)? BestStop(FailoverContext context, ClusterMember candidate, GtidSet held, GtidSet wanted, long unobtainable)
     {
         var (best, least) = (((InstanceKey Source, GtidSet Reached)?)null, wanted.CountBeyond(held));
         if (least == unobtainable) return null;
@@ -38,7 +38,7 @@ sealed record CatchUpRoute(IReadOnlyList<(InstanceKey Source, GtidSet Reached)> 
         return best;
     }
 
-    static bool CanServe(Succession context, ClusterMember candidate, GtidSet held, ClusterMember sibling, GtidSet offer) =>
+    static bool CanServe(FailoverContext context, ClusterMember candidate, GtidSet held, ClusterMember sibling, GtidSet offer) =>
         candidate.Snapshot.Replication?.UsesGtid == true
         && ReplicationCompatibility.CanReplicateFrom(candidate, sibling, context.Policy).Can
         && ReplicationCompatibility.WhyNotByGtid(held, sibling.Key, offer, context.TransactionsOf(sibling).Purged) is null;

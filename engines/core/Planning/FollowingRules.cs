@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Planning;
 static class FollowingRules
 {
     /// <summary>The first reason against it, as a sentence; null when it can.</summary>
-    public static string? WhyNot(Succession context, ClusterMember replica, CandidateAssessment candidate)
+    public static string? WhyNot(FailoverContext context, ClusterMember replica, CandidateAssessment candidate)
     {
         if (!replica.IsLastCheckValid) return $"It cannot be reached, so that it stays without a source until it is back.";
         var reason = WhyNotReachable(context, replica, candidate);
@@ -14,12 +14,12 @@ static class FollowingRules
     }
 
     /// <summary>Whether the replica cannot follow because it has more than the candidate would have: a loss, and no flaw of the candidate's settings.</summary>
-    public static bool IsAhead(Succession context, ClusterMember replica, CandidateAssessment candidate) =>
+    public static bool IsAhead(FailoverContext context, ClusterMember replica, CandidateAssessment candidate) =>
         // By positions, one that is left behind is that whether it has more or less.
         !candidate.UsesPositions
             && candidate.Route?.Reached is { } offered && context.TransactionsOf(replica).Sound is { } sound && sound.Kind == offered.Kind && !offered.Contains(sound);
 
-    static string? WhyNotReachable(Succession context, ClusterMember replica, CandidateAssessment candidate)
+    static string? WhyNotReachable(FailoverContext context, ClusterMember replica, CandidateAssessment candidate)
     {
         if (ReplicationCompatibility.CanReplicateFrom(replica, candidate.Member, context.Policy) is (false, var reason)) return reason;
         if (candidate.UsesPositions) return LogPositions.WayOf(context, replica, candidate.Reaching) is (null, var unplaced) ? unplaced : null;

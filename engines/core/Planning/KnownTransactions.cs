@@ -14,7 +14,7 @@ sealed class KnownTransactions
     readonly GtidSet[] _from;
     readonly List<(DateTimeOffset SeenAt, GtidSet Set)> _lost = [];
 
-    public KnownTransactions(Succession context, GtidKind kind)
+    public KnownTransactions(FailoverContext context, GtidKind kind)
     {
         _places = Places(context);
         var none = GtidSet.Empty(kind);
@@ -50,7 +50,7 @@ sealed class KnownTransactions
     public GtidSet OnLostBefore(ClusterMember candidate) => _lost.FindLast(l => l.SeenAt <= candidate.Snapshot.SeenAt).Set;
 
     // The tree comes nearest tier first, so that a source has its place before its replicas.
-    static Dictionary<InstanceKey, (int From, int To)> Places(Succession context)
+    static Dictionary<InstanceKey, (int From, int To)> Places(FailoverContext context)
     {
         InstanceKey SourceOf(ClusterMember member) => context.Topology.SourceOf(member.Key)!.Key;
 

@@ -6,11 +6,11 @@ namespace Ham4Db.Core.Planning;
 static class LogPositions
 {
     /// <summary>Up to where an instance has received the old primary's log; null where its coordinates count in the log of another.</summary>
-    public static BinlogCoordinates? Received(Succession context, ClusterMember member) =>
+    public static BinlogCoordinates? Received(FailoverContext context, ClusterMember member) =>
         context.IsDirect(member) && member.Snapshot.Replication is { Read.IsEmpty: false } status ? status.Read : null;
 
     /// <summary>How a replica finds its place in the log of a candidate, or in words why it cannot.</summary>
-    public static (Positioning? Way, string Reason) WayOf(Succession context, ClusterMember replica, ClusterMember candidate)
+    public static (Positioning? Way, string Reason) WayOf(FailoverContext context, ClusterMember replica, ClusterMember candidate)
     {
         if (replica.Snapshot.Replication?.UsesGtid == true) return (null, $"it uses GTID and {candidate.Key} does not");
         // Writes have stopped by then, and both wait for the last of them.
@@ -25,11 +25,11 @@ static class LogPositions
     }
 
     /// <summary>Whether an instance has received more of the old primary's log than another.</summary>
-    public static bool IsAhead(Succession context, ClusterMember member, ClusterMember other) =>
+    public static bool IsAhead(FailoverContext context, ClusterMember member, ClusterMember other) =>
         !IsMoving(member, other) && Received(context, member) is { } own && Received(context, other) is { } theirs && own.CompareTo(theirs) > 0;
 
     /// <summary>Who is known to have had more of the old primary's log than a candidate has received; null for nobody.</summary>
-    public static LogPart? Missing(Succession context, ClusterMember candidate)
+    public static LogPart? Missing(FailoverContext context, ClusterMember candidate)
     {
         if (Received(context, candidate) is not { } own) return null;
         var ahead = context.Tree.Where(m => m.Key != candidate.Key && WasSeen(m, candidate) && IsAhead(context, m, candidate))
@@ -42,7 +42,7 @@ static class LogPositions
     /// How many instances, the old primary among them, are known to have had more of its log than a candidate has received. Of a deeper tier that is not
     /// known: every direct replica may have had more.
     /// </summary>
-    public static int CountAhead(Succession context, ClusterMember candidate)
+    public static int CountAhead(FailoverContext context, ClusterMember candidate)
     {
         var others = context.Tree.Where(m => m.Key != candidate.Key && WasSeen(m, candidate));
         return Received(context, candidate) is { } own
@@ -51,18 +51,18 @@ static class LogPositions
     }
 
     /// <summary>The one with most of the old primary's log among those that a candidate can fetch it from; null for nobody.</summary>
-    public static ClusterMember? FindDonor(Succession context, ClusterMember candidate) => !candidate.Snapshot.UsesPseudoGtid
+    public static ClusterMember? FindDonor(FailoverContext context, ClusterMember candidate) => !candidate.Snapshot.UsesPseudoGtid
         ? null
         : context.Tree.Where(m => m.Key != candidate.Key && IsAhead(context, m, candidate) && CanGive(context, m, candidate))
             .OrderByDescending(m => Received(context, m)!.Value).ThenBy(m => m.Key).FirstOrDefault();
 
     // It has to log what it applies, apply all that it has received, and write events that can be compared.
-    static bool CanGive(Succession context, ClusterMember donor, ClusterMember candidate) =>
+    static bool CanGive(FailoverContext context, ClusterMember donor, ClusterMember candidate) =>
         donor is { IsLastCheckValid: true, InMaintenance: false, Snapshot: { LogBin: true, LogReplicaUpdates: true, IsBinlogServer: false, UsesPseudoGtid: true, Replication: { Applier: ReplicationThreadState.Running, DelaySeconds: 0, UsesGtid: false } } }
         && string.Equals(donor.Snapshot.BinlogFormat, candidate.Snapshot.BinlogFormat, StringComparison.OrdinalIgnoreCase)
         && ReplicationCompatibility.CanReplicateFrom(candidate, donor, context.Policy).Can;
 
-    static bool IsLevel(Succession context, ClusterMember replica, ClusterMember candidate) =>
+    static bool IsLevel(FailoverContext context, ClusterMember replica, ClusterMember candidate) =>
         Received(context, replica) is { } own && Received(context, candidate) is { } theirs && (IsMoving(replica, candidate) || own.CompareTo(theirs) == 0);
 
     // While receivers run, snapshots of different moments differ though both get the same.
@@ -72,7 +72,7 @@ static class LogPositions
     // What was seen on a lost instance later than the candidate, the candidate may have received since.
     static bool WasSeen(ClusterMember member, ClusterMember candidate) => member.IsLastCheckValid || member.Snapshot.SeenAt <= candidate.Snapshot.SeenAt;
 
-    static bool IsPassedBy(Succession context, ClusterMember candidate, BinlogCoordinates received) =>
+    static bool IsPassedBy(FailoverContext context, ClusterMember candidate, BinlogCoordinates received) =>
         context.Old.Snapshot.SeenAt <= candidate.Snapshot.SeenAt
         && candidate.Snapshot.Replication?.Receiver != ReplicationThreadState.Running
         && context.Old.Snapshot.BinlogPosition.CompareTo(received) > 0;

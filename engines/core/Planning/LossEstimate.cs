@@ -62,7 +62,7 @@ static class LossEstimate
     /// Why those that remain may not have all that was acknowledged by a primary whose commits wait for replicas, without a full stop; null when one of them has.
     /// A replica that was lost before the primary was last seen has acknowledged nothing since, and what was there by then is known.
     /// </summary>
-    public static string? WhyUncertain(Succession context)
+    public static string? WhyUncertain(FailoverContext context)
     {
         var old = context.Old;
         if (ClusterTopology.DurabilityOf(old.Snapshot) == DurabilityClass.Asynchronous || old.Snapshot.GroupName.Length > 0) return null;

@@ -89,11 +89,11 @@ static class PlanSteps
     }
 
     /// <summary>Whoever was or may still be a writable primary: the lost one, those that lost the role before, and co-primaries that cannot be reached.</summary>
-    static IEnumerable<PlanStep> Fences(Succession context) => context.Topology.Members.Values
+    static IEnumerable<PlanStep> Fences(FailoverContext context) => context.Topology.Members.Values
         .Where(m => context.Topology.CanonicalKey(m.Key) == m.Key && NeedsFence(context, m))
         .Select(m => new PlanStep(1, PlanStepKind.FenceOldPrimary, m.Key, null, $"Ask {m.Key} to be read-only, if it can be reached."));
 
-    static bool NeedsFence(Succession context, ClusterMember member)
+    static bool NeedsFence(FailoverContext context, ClusterMember member)
     {
         if (member.Key == context.Old.Key) return context.Kind == RecoveryKind.DeadPrimary;
         // Nobody who is healthy waits for one that does not answer.

@@ -19,7 +19,7 @@ public static partial class RecoveryPlanner
         if (IsGroupMember(old)) return Refuse(plan, topology, GroupDecides(old));
         if (ManagedElsewhere(topology) is { } managed) return Refuse(plan, topology, managed);
 
-        var context = new Succession(RecoveryKind.DeadPrimary, topology, old, policy);
+        var context = new FailoverContext(RecoveryKind.DeadPrimary, topology, old, policy);
         IReadOnlyList<InstanceKey> writable = [.. OtherWritablePrimaries(context), .. context.WritableCoPrimaries.Count > 1 ? context.WritableCoPrimaries.Select(m => m.Key) : []];
         if (writable.Count > 0)
             plan = plan with { Blockers = [new(BlockerCode.SeveralPrimaries, $"Already writable as primary: {string.Join(", ", writable)}. Make them read-only or replicas first.")] };

@@ -19,7 +19,7 @@ public static partial class RecoveryPlanner
         if (!primary.IsLastCheckValid)
             return Refuse(plan, topology, new(BlockerCode.PrimaryUnreachable, $"{primary.Key} cannot be reached: it cannot hand its role over. A failover can take it away."));
 
-        var context = new Succession(RecoveryKind.PlannedTakeover, topology, primary, policy);
+        var context = new FailoverContext(RecoveryKind.PlannedTakeover, topology, primary, policy);
         IReadOnlyList<InstanceKey> writable = [.. OtherWritablePrimaries(context), .. context.WritableCoPrimaries.Select(m => m.Key)];
         if (writable.Count > 0)
             return Refuse(plan, topology, new(BlockerCode.SeveralPrimaries, $"Besides {primary.Key} these are writable as primary: {string.Join(", ", writable)}. Make them read-only or replicas first."));

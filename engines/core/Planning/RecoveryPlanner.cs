@@ -28,7 +28,7 @@ public static partial class RecoveryPlanner
     /// When everybody is out because of errant transactions, those are put up with rather than a cluster without a primary: most are a monitoring agent's, and
     /// change nothing. Only a policy that allows no loss leaves that to a person.
     /// </summary>
-    static RecoveryPlan Choose(RecoveryPlan plan, Succession context, InstanceKey? requested)
+    static RecoveryPlan Choose(RecoveryPlan plan, FailoverContext context, InstanceKey? requested)
     {
         var others = context.Topology.Members.Values.Where(m => m.Key != context.Old.Key).ToList();
         var reasons = others.ToDictionary(m => m.Key, m => CandidateEligibility.WhyNot(context, m));
@@ -36,7 +36,7 @@ public static partial class RecoveryPlanner
             others.Where(m => reasons[m.Key] is null).Select(m => CandidateAssessment.Of(context, m)), context.Policy.DataLoss);
 
         if (order.Count == 0 && context is { AcceptsErrant: false, Kind: RecoveryKind.DeadPrimary } && (context.Policy.DataLoss != DataLossPolicy.Require || context.Policy.IsForced))
-            return Choose(plan, new Succession(context.Kind, context.Topology, context.Old, context.Policy) { AcceptsErrant = true }, requested);
+            return Choose(plan, new FailoverContext(context.Kind, context.Topology, context.Old, context.Policy) { AcceptsErrant = true }, requested);
 
         var byKey = order.ToDictionary(c => c.Key);
         var chosen = order.FirstOrDefault(c => requested is null || c.Key == requested);
@@ -94,7 +94,7 @@ public static partial class RecoveryPlanner
             yield return new CandidateVerdict(old.Key, false, false, $"It cannot follow {chosen.Key}: {reason}.");
     }
 
-    static IEnumerable<PlanBlocker> NobodyChosen(RecoveryPlan plan, Succession context, InstanceKey? requested)
+    static IEnumerable<PlanBlocker> NobodyChosen(RecoveryPlan plan, FailoverContext context, InstanceKey? requested)
     {
         if (plan.Blockers.Any(b => b.Code == BlockerCode.NotADirectReplica)) yield break;
         if (requested is not { } key)
@@ -127,7 +127,7 @@ public static partial class RecoveryPlanner
     };
 
     /// <summary>Other primaries, also of a circle apart, that are reachable and accept writes. Demoted ones are fenced instead, and a detached replica serves nobody.</summary>
-    static IReadOnlyList<InstanceKey> OtherWritablePrimaries(Succession context) =>
+    static IReadOnlyList<InstanceKey> OtherWritablePrimaries(FailoverContext context) =>
     [
         .. context.Topology.Members.Values
             .Where(m => m is { IsLastCheckValid: true, IsDemoted: false, Snapshot: { IsReadOnly: false, Replication: null or { IsDetached: false } } })

@@ -28,7 +28,7 @@ public interface IDatabaseEngine
     Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>How former primaries are set back where that takes more than a connection; null where pointing them at another source is enough.</summary>
-    ISetBack? SetBack => null;
+    IStandbyRebuilder? SetBack => null;
 
     /// <summary>Starts, stops and builds whole instances, by a program on their hosts; null where there is none.</summary>
     IInstanceControl? Control => null;

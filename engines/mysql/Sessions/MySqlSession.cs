@@ -48,7 +48,7 @@ internal sealed partial class MySqlSession(InstanceKey key, ServerConnection con
         var switching = RunAsync("making it read-only", ReadOnlySwitch.On(Dialect, options.UseSuperReadOnly), cancellationToken);
         try
         {
-            await StuckCommits.HelpAsync(switching, () => opener.OpenAsync(Key, options.ConnectTimeout, cancellationToken), options.OperationTimeout, cancellationToken);
+            await SemiSyncUnblocker.HelpAsync(switching, () => opener.OpenAsync(Key, options.ConnectTimeout, cancellationToken), options.OperationTimeout, cancellationToken);
         }
         catch (Exception exception) when (exception is MySqlException or InstanceUnreachableException)
         {

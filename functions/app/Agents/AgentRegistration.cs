@@ -1,9 +1,9 @@
 using System.Net;
 using Ham4Db.Functions.Api;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Agents;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory.Hosts;
 
 namespace Ham4Db.Functions.Agents;
 

@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Api.V2;
+using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Api.V2.Endpoints;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Api;
@@ -9,8 +9,8 @@ internal static class AlertsApiRegistration
 {
     /// <summary>Registers webhooks, alerts and the checks of load balancers.</summary>
     public static IServiceCollection AddAlertsApi(this IServiceCollection services) => services
-        .AddSingleton<Webhooks>()
-        .AddSingleton<WebhookResources>()
-        .AddSingleton<AlertResources>()
-        .AddSingleton<RoleResources>();
+        .AddSingleton<WebhookService>()
+        .AddSingleton<WebhookEndpoints>()
+        .AddSingleton<AlertEndpoints>()
+        .AddSingleton<RoleEndpoints>();
 }

@@ -1,9 +1,8 @@
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Api.Legacy;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Api.V2;
-using Ham4Db.Functions.Api.V2.Problems;
+using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Storage;
 using Microsoft.AspNetCore.Http;
 

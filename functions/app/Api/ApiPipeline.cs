@@ -16,7 +16,7 @@ public sealed class ApiPipeline
     private readonly RequestDelegate _run;
     private readonly IEndpointRouteBuilder _routes;
 
-    internal ApiPipeline(LegacyFace legacy, V2Face v2, HealthEndpoints health, MetricsEndpoint metrics, WebEndpoints web, ApiErrors errors, AccessControl access, Ham4DbOptions options)
+    internal ApiPipeline(LegacyEndpoints legacy, V2Endpoints v2, HealthEndpoints health, MetricsEndpoint metrics, WebEndpoints web, ApiErrors errors, AccessControl access, Ham4DbOptions options)
     {
         // This application is never started: it only routes. What is worth a log entry goes to the host's log.
         var builder = WebApplication.CreateSlimBuilder();

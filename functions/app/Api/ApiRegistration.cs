@@ -2,16 +2,15 @@ using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Api.Health;
 using Ham4Db.Functions.Api.Legacy;
 using Ham4Db.Functions.Api.Legacy.Calls;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Api.Reading;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.Snapshots;
 using Ham4Db.Functions.Api.V2;
-using Ham4Db.Functions.Api.V2.Agents;
-using Ham4Db.Functions.Api.V2.Calls;
-using Ham4Db.Functions.Api.V2.Documentation;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Api.V2.Endpoints;
 using Ham4Db.Functions.Api.V2.Events;
-using Ham4Db.Functions.Api.V2.Operations;
-using Ham4Db.Functions.Api.V2.Resources;
+using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Telemetry;
 using Ham4Db.Functions.Web;
@@ -36,7 +35,7 @@ public static class ApiRegistration
         .AddSingleton<Recoveries>()
         .AddSingleton<RecoveryHistory>()
         .AddSingleton<Decisions>()
-        .AddSingleton<OperationRuns>()
+        .AddSingleton<OperationRunner>()
         .AddSingleton<TopologyOperations>()
         .AddSingleton<Maintenance>()
         .AddSingleton<Tags>()
@@ -51,7 +50,7 @@ public static class ApiRegistration
         .AddSingleton<RelocationCalls>()
         .AddSingleton<PseudoGtidCalls>()
         .AddSingleton<BinlogReader>()
-        .AddSingleton<ErrantReports>()
+        .AddSingleton<ErrantReporter>()
         .AddSingleton<InstanceOperationCalls>()
         .AddSingleton<RecoveryScope>()
         .AddSingleton<InstanceCalls>()
@@ -69,7 +68,7 @@ public static class ApiRegistration
         .AddSingleton<NamingCalls>()
         .AddSingleton<ConfigurationCalls>()
         .AddSingleton<LegacyTable>()
-        .AddSingleton<LegacyFace>()
+        .AddSingleton<LegacyEndpoints>()
         .AddSingleton<ClusterEndpoints>()
         .AddSingleton<SnapshotEndpoint>()
         .AddSingleton<RecoveryEndpoints>()
@@ -85,18 +84,18 @@ public static class ApiRegistration
         .AddSingleton<TagEndpoints>()
         .AddSingleton<PoolEndpoints>()
         .AddSingleton<ChangeFilter>()
-        .AddSingleton<OnceFilter>()
+        .AddSingleton<IdempotencyFilter>()
         .AddSingleton<ConfigurationEndpoints>()
         .AddSingleton<InstanceEndpoints>()
         .AddSingleton<MeEndpoint>()
         .AddSingleton<AgentDetails>()
         .AddSingleton<AgentCalls>()
-        .AddSingleton<AgentResources>()
-        .AddSingleton<RejoinResources>()
-        .AddSingleton<MeasurementResources>()
+        .AddSingleton<AgentEndpoints>()
+        .AddSingleton<RejoinEndpoints>()
+        .AddSingleton<MeasurementEndpoints>()
         .AddSingleton<WorkQueues>()
-        .AddSingleton<WorkResources>()
-        .AddSingleton<V2Face>()
+        .AddSingleton<WorkEndpoints>()
+        .AddSingleton<V2Endpoints>()
         .AddSingleton<HealthEndpoints>()
         .AddSingleton<FleetGauges>()
         .AddSingleton<MetricsEndpoint>()
@@ -108,8 +107,8 @@ public static class ApiRegistration
         .AddSingleton<AccessControl>()
         .AddSingleton<ApiErrors>()
         .AddSingleton(provider => new ApiPipeline(
-            provider.GetRequiredService<LegacyFace>(),
-            provider.GetRequiredService<V2Face>(),
+            provider.GetRequiredService<LegacyEndpoints>(),
+            provider.GetRequiredService<V2Endpoints>(),
             provider.GetRequiredService<HealthEndpoints>(),
             provider.GetRequiredService<MetricsEndpoint>(),
             provider.GetRequiredService<WebEndpoints>(),

@@ -1,6 +1,6 @@
 using System.Net;
 using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.Services;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 

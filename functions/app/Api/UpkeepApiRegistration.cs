@@ -1,6 +1,6 @@
 using Ham4Db.Functions.Api.Legacy.Calls;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Api.V2;
+using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Api.V2.Endpoints;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Api;

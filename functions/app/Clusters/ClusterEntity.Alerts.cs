@@ -1,7 +1,7 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Alerts.Events;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.Clusters;
 
@@ -11,7 +11,7 @@ public sealed partial class ClusterEntity
     private static readonly TimeSpan OutboxPatience = TimeSpan.FromSeconds(10);
 
     private bool AsksFirst(RecoveryRecord recovery) =>
-        recovery.ClusterId != Rehearsal.ClusterId && hooks.AreWanted(HookEvents.Before(recovery.Kind), recovery.ClusterName, recovery.ClusterAlias);
+        recovery.ClusterId != StartupSelfTest.ClusterId && hooks.AreWanted(HookEvents.Before(recovery.Kind), recovery.ClusterName, recovery.ClusterAlias);
 
     private async Task<bool> AsksFirstAsync(OperationRecord operation) => await IsWantedAsync(HookPoint.PreTakePrimary, operation);
 
@@ -21,7 +21,7 @@ public sealed partial class ClusterEntity
         && hooks.AreWanted(point, operation.ClusterName, (await store.FindClusterAsync(operation.ClusterId, CancellationToken.None))?.Alias ?? "");
 
     private async Task<IReadOnlyList<HookEvent>> TellAsync(ClusterState state, RecoveryRecord closed) =>
-        closed.ClusterId != Rehearsal.ClusterId && !IsToldAlready(state.LastRecovery, closed) && hooks.AreWanted(HookEvents.After(closed), closed.ClusterName, closed.ClusterAlias)
+        closed.ClusterId != StartupSelfTest.ClusterId && !IsToldAlready(state.LastRecovery, closed) && hooks.AreWanted(HookEvents.After(closed), closed.ClusterName, closed.ClusterAlias)
             ? [.. state.Outbox, await hooks.AfterAsync(closed, state, CancellationToken.None)]
             : state.Outbox;
 
@@ -60,7 +60,7 @@ public sealed partial class ClusterEntity
         ? [.. decided.Outbox.Where(hook => before.Outbox.All(other => other.Id != hook.Id) || time.GetUtcNow() - hook.At > OutboxPatience)]
         : [.. decided.Outbox];
 
-    private async Task EmptyOutboxAsync(IReadOnlyList<HookEvent> told)
+    private async Task DispatchOutboxAsync(IReadOnlyList<HookEvent> told)
     {
         foreach (var hook in told) await webhooks.QueueAsync(hook, CancellationToken.None);
         while (true)

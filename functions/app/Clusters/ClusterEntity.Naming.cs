@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Store;
+
 namespace Ham4Db.Functions.Clusters;
 
 /// <content>Names, and addresses that change.</content>

@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Store;
+
 namespace Ham4Db.Functions.Clusters;
 
 /// <content>Maintenance, and the end of what has run out.</content>

@@ -1,11 +1,15 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Alerts.Delivery;
-using Ham4Db.Functions.Alerts.Events;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Webhooks.Delivery;
+using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.Clusters;
 
@@ -14,7 +18,7 @@ namespace Ham4Db.Functions.Clusters;
 /// was made from: of two deployments that share a store and decide at once, one decides and the other decides anew on what the first has written.
 /// Every operation may run twice with the same input and ends in the same state, wherever the process died in the first run.
 /// </summary>
-public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, WebhookQueue webhooks, ManagerBoard managers, Ham4DbOptions options, TimeProvider time) : TaskEntity<OwnRecovery>
+public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, WebhookQueue webhooks, ManagerHeartbeats managers, Ham4DbOptions options, TimeProvider time) : TaskEntity<ClusterEntityState>
 {
     /// <summary>Runs operations.</summary>
     [Function(DurableNames.ClusterEntity)]
@@ -291,13 +295,13 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
         });
 
     /// <inheritdoc/>
-    protected override OwnRecovery InitializeState(TaskEntityOperation entityOperation) => new("");
+    protected override ClusterEntityState InitializeState(TaskEntityOperation entityOperation) => new("");
 
     private TimeSpan BlockPeriod => TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds);
 
     // A rehearsal is nobody's recovery.
     private Task RecordAsync(RecoveryRecord recovery) =>
-        recovery.ClusterId == Rehearsal.ClusterId ? Task.CompletedTask : store.SaveRecoveryAsync(recovery, CancellationToken.None);
+        recovery.ClusterId == StartupSelfTest.ClusterId ? Task.CompletedTask : store.SaveRecoveryAsync(recovery, CancellationToken.None);
 
     private ClusterState Open(ClusterState state, OpenRecovery open, GlobalSwitch global)
     {
@@ -368,7 +372,7 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
             var (state, version) = await store.GetVersionedStateAsync(Context.Id.Key, CancellationToken.None);
             var decided = await decide(state);
             if (!ReferenceEquals(decided, state) && !await store.TrySaveStateAsync(Context.Id.Key, decided, version, CancellationToken.None)) continue;
-            if (Untold(decided, state) is { Count: > 0 } untold) await EmptyOutboxAsync(untold);
+            if (Untold(decided, state) is { Count: > 0 } untold) await DispatchOutboxAsync(untold);
             return decided;
         }
     }

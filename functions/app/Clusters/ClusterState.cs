@@ -1,5 +1,6 @@
-using Ham4Db.Functions.Alerts.Events;
 using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.Clusters;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Ham4Db.Functions.Recovery;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Clusters;

@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Inventory;
+
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>A primary that lost its role. Until it has rejoined it is made read-only whenever it is seen writable.</summary>

@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Recovery;
+
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>Which of several managers works on a recovery or an operation, and what another one needs to go on with it.</summary>

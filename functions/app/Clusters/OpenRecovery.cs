@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Recovery;
+
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>Asks the cluster's entity for the right to recover it.</summary>

@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Recovery;
+
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>The entity's answer to <see cref="OpenRecovery"/>.</summary>

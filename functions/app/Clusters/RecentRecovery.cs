@@ -1,5 +1,6 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Recovery;
 
 namespace Ham4Db.Functions.Clusters;
 

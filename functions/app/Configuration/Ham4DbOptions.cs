@@ -1,4 +1,5 @@
 using System.Text;
+using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Functions.Configuration;
 

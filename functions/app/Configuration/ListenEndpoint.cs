@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Inventory.Hosts;
+
 namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Where the service listens.</summary>

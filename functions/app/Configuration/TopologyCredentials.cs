@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Inventory.Hosts;
+
 namespace Ham4Db.Functions.Configuration;
 
 /// <summary>An account for the servers that a pattern chooses: one item of <see cref="Ham4DbOptions.MySQLTopologyCredentials"/>.</summary>

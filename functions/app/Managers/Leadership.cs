@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Probing.Shards;
+using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Managers;
 
@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Managers;
 /// Which of the managers that share a store does what is to be done once: tell webhooks, publish primaries, keep the store in order. It is the one that probes the first shard, so
 /// that there is one lease for both.
 /// </summary>
-public sealed class Leadership(ManagerBoard managers, ShardBoard shards, ShardProbing probing, FleetStore store, TimeProvider time)
+public sealed class Leadership(ManagerHeartbeats managers, ShardLeaseMonitor shards, ShardCoordinator probing, FleetStore store, TimeProvider time)
 {
     /// <summary>Whether it is this one. Always where it has its store for itself, and where the host runs timers once for all processes.</summary>
     public bool IsOurs => !managers.IsShared || probing.Has(0);

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Probing.Shards;
+using Ham4Db.Functions.Managers.Leases;
 
 namespace Ham4Db.Functions.Managers;
 
@@ -10,7 +10,7 @@ public sealed class ThisManager(bool isOneOfSeveral)
     public const int Shards = 6;
 
     /// <summary>Its name.</summary>
-    public static string Name => ShardProbing.ThisProcess;
+    public static string Name => ShardCoordinator.ThisProcess;
 
     /// <summary>Whether others may share its store.</summary>
     public bool IsOneOfSeveral => isOneOfSeveral;

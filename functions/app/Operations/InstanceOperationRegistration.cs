@@ -11,7 +11,7 @@ public static class InstanceOperationRegistration
     {
         foreach (var step in InstanceSteps.All) services.AddSingleton(step);
         return services
-            .AddSingleton<OperationFacts>()
+            .AddSingleton<OperationPrechecks>()
             .AddSingleton<ControlInstance>()
             .AddSingleton<IOperationStep, ForgetTransactionsStep>()
             .AddSingleton<IOperationStep, CloneStep>();

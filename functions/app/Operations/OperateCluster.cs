@@ -1,7 +1,7 @@
 using Ham4Db.Core.Operations;
-using Ham4Db.Functions.Alerts;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Webhooks;
 
 namespace Ham4Db.Functions.Operations;
 
@@ -23,7 +23,7 @@ public static class OperateCluster
         var opened = await cluster.CallAsync<OpenOperationResult>(ClusterOperations.OpenOperation, open);
         if (!opened.IsAccepted) return new OperationOutcome { Errors = [opened.Reason], IsConflict = true };
 
-        var input = new OperationStepInput(new RecoveryTicket(order.Request.ClusterId, order.Uid, opened.Epoch), order);
+        var input = new OperationStepInput(new FencingToken(order.Request.ClusterId, order.Uid, opened.Epoch), order);
         var outcome = await OperateAsync(context, input, opened.AsksFirst);
         await cluster.CallAsync(ClusterOperations.CloseOperation, outcome);
         return outcome;
@@ -39,7 +39,7 @@ public static class OperateCluster
 
         if (asksFirst)
         {
-            var (answer, trouble) = await TryAsync<HookVerdict>(context, DurableNames.AskBeforeOperation, input with { Plan = plan });
+            var (answer, trouble) = await TryAsync<ApprovalResult>(context, DurableNames.AskBeforeOperation, input with { Plan = plan });
             if ((answer is null ? trouble : answer.Refusal) is { } refusal) return outcome with { Errors = [refusal] };
         }
 

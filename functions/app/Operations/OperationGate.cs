@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery.Triggers;
 
 namespace Ham4Db.Functions.Operations;
 

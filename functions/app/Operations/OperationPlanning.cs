@@ -1,12 +1,13 @@
 using Ham4Db.Core.Operations;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Operations;
 
 /// <summary>Plans operations on a fresh look at every instance: the dry run and the operation use the same.</summary>
-public sealed class OperationPlanning(TopologyReader reader, OperationFacts facts, FleetStore store, Ham4DbOptions options)
+public sealed class OperationPlanning(TopologyReader reader, OperationPrechecks facts, FleetStore store, Ham4DbOptions options)
 {
     /// <summary>The plan of now; it changes nothing.</summary>
     public async Task<OperationPlan> PlanAsync(OperationRequest request, CancellationToken cancellationToken)

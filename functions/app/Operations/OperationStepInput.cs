@@ -1,5 +1,5 @@
 using Ham4Db.Core.Operations;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery.Fencing;
 
 namespace Ham4Db.Functions.Operations;
 
@@ -7,4 +7,4 @@ namespace Ham4Db.Functions.Operations;
 /// <param name="Ticket">The right to change the cluster.</param>
 /// <param name="Order">What was asked for.</param>
 /// <param name="Plan">The plan to execute; null while there is none.</param>
-public sealed record OperationStepInput(RecoveryTicket Ticket, OperationOrder Order, OperationPlan? Plan = null);
+public sealed record OperationStepInput(FencingToken Ticket, OperationOrder Order, OperationPlan? Plan = null);

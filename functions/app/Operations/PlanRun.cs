@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Fencing;
 
 namespace Ham4Db.Functions.Operations;
 
@@ -11,7 +10,7 @@ namespace Ham4Db.Functions.Operations;
 /// a branch ends all; what was begun is still cleaned up. One that is cancelled makes no further step but those that clean up. When another operator is in
 /// charge nothing more is changed at all.
 /// </summary>
-internal sealed class PlanRun(RecoveryTicket ticket, OperationPlan plan, StepExecutor executor, int concurrency, IEnumerable<InstanceKey> begun)
+internal sealed class PlanRun(FencingToken ticket, OperationPlan plan, StepExecutor executor, int concurrency, IEnumerable<InstanceKey> begun)
 {
     private readonly ConcurrentDictionary<InstanceKey, bool> _begun = new(begun.Select(key => KeyValuePair.Create(key, true)));
     private readonly ConcurrentDictionary<InstanceKey, bool> _failed = new();

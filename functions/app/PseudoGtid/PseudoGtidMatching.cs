@@ -1,6 +1,5 @@
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.PseudoGtid;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.PseudoGtid;

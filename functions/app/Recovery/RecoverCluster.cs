@@ -1,6 +1,10 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Alerts;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Repair;
+using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Webhooks;
 
 namespace Ham4Db.Functions.Recovery;
 
@@ -26,7 +30,7 @@ public static class RecoverCluster
         var opened = await cluster.CallAsync<OpenRecoveryResult>(ClusterOperations.OpenRecovery, open);
         if (!opened.IsAccepted) return new RecoveryOutcome { Errors = [opened.Reason] };
 
-        var input = new RecoveryStepInput(new RecoveryTicket(request.ClusterId, uid, opened.Epoch), request);
+        var input = new RecoveryStepInput(new FencingToken(request.ClusterId, uid, opened.Epoch), request);
         var outcome = new RecoveryOutcome { Uid = uid, WasAttempted = true };
         var refusal = opened is { AsksFirst: true, SoFar: null } && request.Kind != RecoveryKind.PlannedTakeover ? await AskAsync(context, input) : null;
         if (refusal is not null) outcome = outcome.With(refusal);
@@ -155,7 +159,7 @@ public static class RecoverCluster
     // Nothing has been changed yet, so that nothing is to be undone.
     private static async Task<string?> AskAsync(TaskOrchestrationContext context, RecoveryStepInput input)
     {
-        var (answer, problem) = await TryAsync<HookVerdict>(context, DurableNames.AskBeforeRecovery, input);
+        var (answer, problem) = await TryAsync<ApprovalResult>(context, DurableNames.AskBeforeRecovery, input);
         return answer is null ? problem : answer.Refusal;
     }
 

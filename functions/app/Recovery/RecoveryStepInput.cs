@@ -1,5 +1,5 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery.Fencing;
 
 namespace Ham4Db.Functions.Recovery;
 
@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Recovery;
 /// <param name="Ticket">The right to change the cluster.</param>
 /// <param name="Request">What was asked for.</param>
 /// <param name="Plan">The plan to execute; null while there is none.</param>
-public sealed record RecoveryStepInput(RecoveryTicket Ticket, RecoveryRequest Request, RecoveryPlan? Plan = null)
+public sealed record RecoveryStepInput(FencingToken Ticket, RecoveryRequest Request, RecoveryPlan? Plan = null)
 {
     /// <summary>The process that prepared the plan.</summary>
     public string PreparedBy { get; init; } = "";

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Operations;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Telemetry;
 
 namespace Ham4Db.Functions.Recovery;
@@ -23,11 +24,11 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
     public const string Repoint = "repoint";
 
     /// <summary>The targets of the steps of a kind that a recovery has begun, also in a process that has died.</summary>
-    public async Task<IReadOnlySet<InstanceKey>> BegunAsync(RecoveryTicket ticket, string step, CancellationToken cancellationToken) =>
+    public async Task<IReadOnlySet<InstanceKey>> BegunAsync(FencingToken ticket, string step, CancellationToken cancellationToken) =>
         (await store.GetStepsAsync(ticket.Uid, cancellationToken)).Where(s => s.Step == step && s.Target is not null).Select(s => s.Target!.Value).ToHashSet();
 
     /// <summary>Records where the candidate of a recovery without GTIDs stands.</summary>
-    public Task RecordPlaceAsync(RecoveryTicket ticket, PositionEquivalence place, CancellationToken cancellationToken)
+    public Task RecordPlaceAsync(FencingToken ticket, PositionEquivalence place, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
         var message = $"{place.Second} has executed the log of {place.First} up to {place.FirstPosition} and stands at {place.SecondPosition} of its own.";
@@ -35,14 +36,14 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
     }
 
     /// <summary>Records something that went wrong and stops nothing.</summary>
-    public Task RecordAsync(RecoveryTicket ticket, string step, InstanceKey target, string message, string error)
+    public Task RecordAsync(FencingToken ticket, string step, InstanceKey target, string message, string error)
     {
         var now = time.GetUtcNow();
         return store.SaveStepAsync(new RecoveryStepRecord(ticket.Uid, step, target, message, now, now, error), CancellationToken.None);
     }
 
     /// <summary>Runs a step and records it; what it throws is recorded and thrown on.</summary>
-    public async Task StepAsync(RecoveryTicket ticket, string step, InstanceKey? target, string message, Func<Task> run, CancellationToken cancellationToken)
+    public async Task StepAsync(FencingToken ticket, string step, InstanceKey? target, string message, Func<Task> run, CancellationToken cancellationToken)
     {
         var record = new RecoveryStepRecord(ticket.Uid, step, target, message, time.GetUtcNow(), EndedAt: null, Error: "");
         await store.SaveStepAsync(record, cancellationToken);

@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Telemetry;
 
@@ -9,18 +9,18 @@ internal sealed class FleetGauges : IDisposable
     private readonly FleetReader _reader;
     private readonly FleetStore _store;
     private readonly SemaphoreSlim _gate = new(1, 1);
-    private readonly TwinGauge _clusters;
-    private readonly TwinGauge _instances;
-    private readonly TwinGauge _findings;
-    private readonly TwinGauge _recoveries;
-    private readonly TwinGauge _unacknowledged;
-    private readonly TwinGauge _blocks;
-    private readonly TwinGauge _disabled;
-    private readonly TwinGauge _age;
-    private readonly TwinGauge _webhooks;
+    private readonly DualExportGauge _clusters;
+    private readonly DualExportGauge _instances;
+    private readonly DualExportGauge _findings;
+    private readonly DualExportGauge _recoveries;
+    private readonly DualExportGauge _unacknowledged;
+    private readonly DualExportGauge _blocks;
+    private readonly DualExportGauge _disabled;
+    private readonly DualExportGauge _age;
+    private readonly DualExportGauge _webhooks;
     private readonly WorkQueues _queues;
-    private readonly TwinGauge _waiting;
-    private readonly TwinGauge _waitingFor;
+    private readonly DualExportGauge _waiting;
+    private readonly DualExportGauge _waitingFor;
 
     public FleetGauges(FleetReader reader, FleetStore store, WorkQueues queues, ServiceMetrics metrics)
     {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery;
 
 namespace Ham4Db.Functions.Telemetry;
@@ -8,7 +7,7 @@ namespace Ham4Db.Functions.Telemetry;
 internal static class RecoverySpans
 {
     /// <summary>Whether somebody collects them.</summary>
-    public static bool AreWanted(RecoveryRecord recovery) => Instruments.Source.HasListeners() && recovery.ClusterId != Rehearsal.ClusterId;
+    public static bool AreWanted(RecoveryRecord recovery) => Instruments.Source.HasListeners() && recovery.ClusterId != StartupSelfTest.ClusterId;
 
     /// <summary>One span for the recovery, from its opening to its end, and one in it for each step.</summary>
     public static void Write(RecoveryRecord recovery, IEnumerable<RecoveryStepRecord> steps)

@@ -14,12 +14,12 @@ public sealed class ServiceMetrics : IDisposable
     private readonly CollectorRegistry _registry = Metrics.NewCustomRegistry();
     private readonly MetricFactory _factory;
     private readonly Meter _meter = Instruments.CreateMeter();
-    private readonly TwinHistogram _probes;
-    private readonly TwinHistogram _questions;
-    private readonly TwinHistogram _lateness;
-    private readonly TwinHistogram _steps;
-    private readonly TwinHistogram _requests;
-    private readonly TwinHistogram _webhooks;
+    private readonly DualExportHistogram _probes;
+    private readonly DualExportHistogram _questions;
+    private readonly DualExportHistogram _lateness;
+    private readonly DualExportHistogram _steps;
+    private readonly DualExportHistogram _requests;
+    private readonly DualExportHistogram _webhooks;
     private readonly Counter _deadWebhooks;
     private readonly Counter<long> _deadWebhooksExported;
 
@@ -38,7 +38,7 @@ public sealed class ServiceMetrics : IDisposable
     }
 
     /// <summary>Makes a further metric.</summary>
-    internal TwinGauge Gauge(string name, string help, params string[] labels) => new(_factory, _meter, name, help, labels);
+    internal DualExportGauge Gauge(string name, string help, params string[] labels) => new(_factory, _meter, name, help, labels);
 
     /// <summary>Counts a full probe.</summary>
     public void Probed(bool answered, TimeSpan took) => _probes.Observe(took, Word(answered));
@@ -75,5 +75,5 @@ public sealed class ServiceMetrics : IDisposable
     /// <summary>A label's value for what is so or not.</summary>
     internal static string Word(bool value) => value ? Yes : No;
 
-    private TwinHistogram Timed(string name, string help, params string[] labels) => new(_factory, _meter, name, help, labels);
+    private DualExportHistogram Timed(string name, string help, params string[] labels) => new(_factory, _meter, name, help, labels);
 }

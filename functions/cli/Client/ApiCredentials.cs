@@ -1,6 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text;
-using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Cli.Client;
 

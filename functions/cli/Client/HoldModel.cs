@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery.Triggers;
 
 namespace Ham4Db.Cli.Client;
 

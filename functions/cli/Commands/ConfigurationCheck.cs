@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Hosting;
 using Microsoft.Extensions.Configuration;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.Alerts;
+using Ham4Db.Functions.Webhooks;
 
 namespace Ham4Db.Cli.Commands;
 

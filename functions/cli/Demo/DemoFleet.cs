@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Topologies;
 using Microsoft.Extensions.Logging;
 

@@ -1,8 +1,9 @@
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Probing.Shards;
+using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Telemetry;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Worker.Builder;
@@ -94,7 +95,7 @@ internal sealed class AppHost : IAsyncDisposable
         if (!_isRunning) return;
         _isRunning = false;
         await _host.StopAsync(CancellationToken.None);
-        using (var limit = new CancellationTokenSource(LongestLeave)) await _host.Services.GetRequiredService<ManagerBoard>().LeaveAsync(limit.Token);
+        using (var limit = new CancellationTokenSource(LongestLeave)) await _host.Services.GetRequiredService<ManagerHeartbeats>().LeaveAsync(limit.Token);
         await DisposeAsync(_host);
     }
 

@@ -1,5 +1,5 @@
 using Ham4Db.Cli.Client;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery.Triggers;
 
 namespace Ham4Db.Cli.Rendering;
 

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Net;
 using System.Text.Json;
 using Ham4Db.Cli.Client;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.Snapshots;
-using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Cli.Snapshots;
 

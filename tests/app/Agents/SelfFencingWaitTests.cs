@@ -1,5 +1,6 @@
 using System.Net;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Agents;

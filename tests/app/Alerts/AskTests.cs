@@ -1,13 +1,13 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Tests.Alerts.Fixtures;
 using Ham4Db.Functions.Tests.Api.Fixtures;
-using Microsoft.DurableTask.Client;
 using Microsoft.AspNetCore.Http;
+using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Tests.Alerts;
 

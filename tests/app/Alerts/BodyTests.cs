@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
-using Ham4Db.Functions.Alerts.Bodies;
-using Ham4Db.Functions.Alerts.Events;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Tests.Alerts.Fixtures;
+using Ham4Db.Functions.Webhooks.Bodies;
+using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.Tests.Alerts;
 

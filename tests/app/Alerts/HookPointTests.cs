@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Alerts.Delivery;
-using Ham4Db.Functions.Alerts.Events;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Webhooks.Delivery;
+using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.Tests.Alerts;
 

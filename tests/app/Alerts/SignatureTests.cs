@@ -1,6 +1,6 @@
 using System.Text;
-using Ham4Db.Functions.Alerts.Delivery;
 using Ham4Db.Functions.Tests.Alerts.Fixtures;
+using Ham4Db.Functions.Webhooks.Delivery;
 using Microsoft.AspNetCore.Http;
 using StandardWebhooks;
 

@@ -1,5 +1,5 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Tests.Fakes;
 

@@ -1,5 +1,8 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Clusters;

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Clusters;

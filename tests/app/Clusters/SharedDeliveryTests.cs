@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Alerts.Delivery;
-using Ham4Db.Functions.Alerts.Events;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Webhooks.Delivery;
+using Ham4Db.Functions.Webhooks.Events;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Tests.Clusters;

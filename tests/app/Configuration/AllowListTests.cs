@@ -1,5 +1,5 @@
 using System.Net;
-using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory.Hosts;
 
 namespace Ham4Db.Functions.Tests.Configuration;
 

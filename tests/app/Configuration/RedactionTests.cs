@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Functions.Tests.Configuration;
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Functions.Tests.Configuration;
 
@@ -60,7 +61,7 @@ public sealed class ReloadTests : IDisposable
     [Theory]
     [InlineData("functions/app/Hosting/MySqlEngineSettings.cs")]
     [InlineData("functions/app/Hosting/ServiceRegistration.cs")]
-    [InlineData("functions/app/Probing/ProbeLimit.cs")]
+    [InlineData("functions/app/Monitoring/ProbeLimit.cs")]
     public void Keys_that_are_copied_at_the_start_are_listed_as_such(string source)
     {
         var text = File.ReadAllText(Path.Combine(SourceFolder.Path, source));

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Tests.Alerts.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Configuration;

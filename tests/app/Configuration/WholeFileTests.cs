@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Functions.Tests.Configuration;
 

@@ -3,6 +3,7 @@ using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Rejoin;
 using Microsoft.Azure.Functions.Worker;
 
 namespace Ham4Db.Functions.Tests.Hosting;

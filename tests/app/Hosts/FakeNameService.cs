@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Ham4Db.Functions.Hosts;
+using Ham4Db.Functions.Inventory.Hosts;
 
 namespace Ham4Db.Functions.Tests.Hosts;
 

@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Hosts;
+using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 using Microsoft.Extensions.Time.Testing;
 

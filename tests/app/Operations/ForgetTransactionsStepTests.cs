@@ -1,8 +1,9 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Operations.Steps;
+using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 
@@ -42,7 +43,7 @@ public sealed class ForgetTransactionsStepTests
         var server = host.Fleet[keys[1]];
         server.IsReceiving = server.IsApplying = false;
         server.ExecutedGtidSet = $"{Origin}:1-100,{server.ServerId}:1-3";
-        var ticket = new RecoveryTicket("c1", "uid", 1);
+        var ticket = new FencingToken("c1", "uid", 1);
         var step = new OperationStep(1, StepAction.ForgetTransactions, keys[1], "Forget them.") { From = keys[0], Value = $"{server.ServerId}:1-3" };
         var action = new ForgetTransactionsStep(host.Store, TimeProvider.System);
         return (server, RunAsync);

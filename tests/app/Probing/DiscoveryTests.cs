@@ -2,7 +2,10 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
+using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 
@@ -117,7 +120,7 @@ public sealed class DiscoveryTests
         var findings = FailureAnalysis.Analyze(topology, Policies.ForAnalysis(options, topology), DateTimeOffset.UtcNow);
         Assert.Equal(AnalysisCode.DeadPrimary, findings[0].Code);
         // One that the configuration does not name may belong to somebody else, who only cut a line.
-        Assert.Equal(isSeed ? 1 : 0, RecoveryAnswer.Automatic(findings, options with { RecoverMasterClusterFilters = ["*"] }, "db1:3306", "").Count);
+        Assert.Equal(isSeed ? 1 : 0, AutoRecoveryPolicy.Automatic(findings, options with { RecoverMasterClusterFilters = ["*"] }, "db1:3306", "").Count);
         Assert.Equal("db2:3306", (await host.GetAsync("/api/recover/db1/3306")).Ok.Key());
     }
 

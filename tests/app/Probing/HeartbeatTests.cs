@@ -2,11 +2,12 @@ using System.Collections.Concurrent;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Tests.Fakes;
 using Ham4Db.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -23,7 +24,7 @@ public sealed class HeartbeatTests : IDisposable
 
     private readonly StoreFolder _folder = new();
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 5, 4, 12, 0, 0, TimeSpan.Zero));
-    private readonly ConcurrentDictionary<InstanceKey, InstanceWatch> _instances = new();
+    private readonly ConcurrentDictionary<InstanceKey, InstanceProbeState> _instances = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -99,7 +100,7 @@ public sealed class HeartbeatTests : IDisposable
                 Replication = number == 1 ? null : new ReplicationStatus { Source = Key(1), SourceServerId = "1", Receiver = ReplicationThreadState.Running, Applier = ReplicationThreadState.Running },
             },
         })];
-        foreach (var member in members) _instances[member.Key] = new InstanceWatch(member, share: 0);
+        foreach (var member in members) _instances[member.Key] = new InstanceProbeState(member, share: 0);
         return members;
     }
 

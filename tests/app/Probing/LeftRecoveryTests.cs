@@ -3,7 +3,7 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.DurableTask;
@@ -95,7 +95,7 @@ public sealed class LeftRecoveryTests
         Assert.Equal((RecoveryStatus.Failed, true), (left!.Status, left.IsAbandoned));
     }
 
-    private static async Task EventuallyAsync(ApiHost host, ClusterWatch watch, string cluster, Func<Task<bool>> holds)
+    private static async Task EventuallyAsync(ApiHost host, ClusterMonitor watch, string cluster, Func<Task<bool>> holds)
     {
         using var patience = new CancellationTokenSource(Patience);
         while (!await holds())
@@ -106,7 +106,7 @@ public sealed class LeftRecoveryTests
         }
     }
 
-    private static async Task TickAsync(ApiHost host, ClusterWatch watch, string cluster)
+    private static async Task TickAsync(ApiHost host, ClusterMonitor watch, string cluster)
     {
         var directory = await host.Store.GetDirectoryAsync(Token);
         await watch.TickAsync(directory.Of(cluster), host.Service<DurableTaskClient>(), TimeSpan.Zero, TimeSpan.Zero, Token);

@@ -1,10 +1,11 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.PseudoGtid;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -53,7 +54,7 @@ public sealed class ReturnedPrimaryTests : IDisposable
         Assert.Equal($"{primary.ServerId}:91-100", (await _folder.Store.GetMembersAsync(Cluster, Token)).Single(m => m.Key == primary.Key).LostAtRestart);
     }
 
-    private async Task TickAsync(ClusterWatch watch, ServiceProvider services)
+    private async Task TickAsync(ClusterMonitor watch, ServiceProvider services)
     {
         _time.Advance(Second * 10);
         var directory = await services.GetRequiredService<FleetStore>().GetDirectoryAsync(Token);

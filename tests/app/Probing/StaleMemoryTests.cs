@@ -1,7 +1,9 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.PseudoGtid;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.DurableTask.Client;
@@ -130,7 +132,7 @@ public sealed class StaleMemoryTests : IDisposable
         }
     }
 
-    private static async Task TickAsync(ApiHost host, ClusterWatch watch, string cluster)
+    private static async Task TickAsync(ApiHost host, ClusterMonitor watch, string cluster)
     {
         var directory = await host.Store.GetDirectoryAsync(Token);
         await watch.TickAsync(directory.Of(cluster), host.Service<DurableTaskClient>(), TimeSpan.Zero, TimeSpan.Zero, Token);

@@ -4,8 +4,8 @@ using System.Text;
 using System.Text.Json;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Publishing;
-using Ham4Db.Functions.Publishing.Targets;
+using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.ServiceDiscovery.Targets;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Topologies;
 

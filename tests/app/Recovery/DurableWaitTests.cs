@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.DurableTask.Client;
 

@@ -2,8 +2,11 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Repair;
+using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -66,6 +69,6 @@ public sealed class InstanceRepairTests
             Steps = [new(1, PlanStepKind.StopDuplicatePrimary, keys[0], null, "Stop it.")],
         };
         var request = new RecoveryRequest { ClusterId = id, Kind = RecoveryKind.DuplicatePrimary, Primary = keys[0] };
-        return (keys, new RecoveryStepInput(new RecoveryTicket(id, "r1", 1), request, plan));
+        return (keys, new RecoveryStepInput(new FencingToken(id, "r1", 1), request, plan));
     }
 }

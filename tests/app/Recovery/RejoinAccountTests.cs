@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Probing;
 
@@ -22,7 +23,7 @@ public sealed class RejoinAccountTests
         var state = new ClusterState { Epoch = 1, Demoted = [new DemotedInstance { Key = keys[0], RecoveryUid = "u" }] };
         Assert.True(await host.Store.TrySaveStateAsync(clusterId, state, null, ApiHost.Cancellation));
 
-        var report = await host.Service<RejoinOldPrimary>().RejoinAsync(new RecoveryTicket(clusterId, "u", 1), keys[0], keys[1], start: true, TimeSpan.Zero, ApiHost.Cancellation);
+        var report = await host.Service<RejoinOldPrimary>().RejoinAsync(new FencingToken(clusterId, "u", 1), keys[0], keys[1], start: true, TimeSpan.Zero, ApiHost.Cancellation);
 
         Assert.Equal(("", after, true), (report.Problem, old.ReplicationUser, old.IsReceiving));
     }

@@ -1,7 +1,6 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Tests.Fakes;
-using Ham4Db.Functions.Upkeep.History;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Ham4Db.Functions.Tests.Upkeep;

@@ -14,7 +14,7 @@ public sealed class KnownTransactionsTests
         foreach (var port in fleet.Ports.ToList()) fleet.Snapshot([port], s => s with { SeenAt = TestFleet.Now.AddSeconds(-(port * 7 % 5)) });
         var topology = fleet.Topology;
         if (topology.Primary is not { } primary) return;
-        var context = new Succession(RecoveryKind.DeadPrimary, topology, primary, new RecoveryPolicy());
+        var context = new FailoverContext(RecoveryKind.DeadPrimary, topology, primary, new RecoveryPolicy());
         foreach (var kind in new[] { GtidKind.Oracle, GtidKind.MariaDb })
         {
             var known = new KnownTransactions(context, kind);
@@ -30,7 +30,7 @@ public sealed class KnownTransactionsTests
         }
     });
 
-    private static GtidSet Union(Succession context, GtidKind kind, Func<ClusterMember, bool> isMeant) => context.Tree.Append(context.Old)
+    private static GtidSet Union(FailoverContext context, GtidKind kind, Func<ClusterMember, bool> isMeant) => context.Tree.Append(context.Old)
         .Where(isMeant)
         .Select(m => context.TransactionsOf(m).Sound)
         .Where(s => s?.Kind == kind)

@@ -1,17 +1,17 @@
 using System.Text.Json;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Probing.Shards;
 using Ham4Db.Functions.Recovery;
-using Microsoft.DurableTask.Client;
+using Ham4Db.Functions.Store;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Worker.Builder;
 using Ham4Db.Storage;
+using Microsoft.DurableTask.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,9 @@
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Durability.Tests.Manager;
@@ -28,7 +31,7 @@ internal sealed class RecordingStore(ITableStore store, Breakpoints breakpoints)
     private async Task<string?> LabelAsync(string table, RowWrite write)
     {
         if (table == FleetTables.Webhooks) return write.Json is null ? "write webhook delivered" : "write webhook queued";
-        if (write.Json is not { } json || write.RowKey == Rehearsal.ClusterId) return null;
+        if (write.Json is not { } json || write.RowKey == StartupSelfTest.ClusterId) return null;
         var old = (await store.GetAsync(table, write.PartitionKey, write.RowKey, CancellationToken.None))?.Json;
         return table switch
         {
@@ -47,7 +50,7 @@ internal sealed class RecordingStore(ITableStore store, Breakpoints breakpoints)
     }
 
     private static bool IsMoved(RowWrite write, string? old, string json) =>
-        write.PartitionKey == FleetTables.PrimaryKeys && old is not null && FleetJson.Read<PrimaryKey>(old).Primary != FleetJson.Read<PrimaryKey>(json).Primary;
+        write.PartitionKey == FleetTables.PrimaryKeys && old is not null && FleetJson.Read<PrimaryEndpoint>(old).Primary != FleetJson.Read<PrimaryEndpoint>(json).Primary;
 
     private static string? LabelOf(ClusterState old, ClusterState now) => (old.ActiveRecovery, now.ActiveRecovery) switch
     {

@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Probing.Shards;
+using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.Store;
 using Ham4Db.Runtime.Queues;
 
 namespace Ham4Db.Durability.Tests.Manager;

@@ -1,6 +1,6 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Durability.Tests.Manager;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Durability.Tests.Support;
@@ -42,7 +42,7 @@ public sealed class KillCase(Rig rig, Boundary? boundary)
         Assert.InRange(recovery.Epoch, before.Epoch + 1, before.Epoch + (rig.HasStandby ? 2 : 1));
         await CheckServersAsync(old, recovery, writer, later);
         await CheckTimelineAsync(recovery);
-        Assert.Equal(recovery.Successor, (await rig.Store.FindPrimaryKeyAsync(rig.PrimaryKeyName, CancellationToken.None)).Row!.Primary);
+        Assert.Equal(recovery.Successor, (await rig.Store.FindPrimaryEndpointAsync(rig.PrimaryKeyName, CancellationToken.None)).Row!.Primary);
         return boundary is null ? [.. rig.Manager.Changes.Skip(known)] : [];
     }
 

@@ -1,6 +1,8 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Durability.Tests.Support;

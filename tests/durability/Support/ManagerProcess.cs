@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Ham4Db.Durability.Tests.Manager;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Store;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Durability.Tests.Support;

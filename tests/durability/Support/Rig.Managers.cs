@@ -1,5 +1,5 @@
 using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Probing.Shards;
+using Ham4Db.Functions.Managers.Leases;
 
 namespace Ham4Db.Durability.Tests.Support;
 

@@ -3,6 +3,9 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 using Ham4Db.Topologies;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
@@ -64,8 +67,8 @@ public sealed partial class Rig : IAsyncDisposable
         try
         {
             await rig.UntilAsync("all instances are found and well", rig.IsFoundAsync);
-            var key = new PrimaryKey(rig.PrimaryKeyName, rig.ClusterId, rig.KeyOf(rig.Topology.Primary), "", "");
-            await rig.Store.TrySavePrimaryKeyAsync(key, version: null, CancellationToken.None);
+            var key = new PrimaryEndpoint(rig.PrimaryKeyName, rig.ClusterId, rig.KeyOf(rig.Topology.Primary), "", "");
+            await rig.Store.TrySavePrimaryEndpointAsync(key, version: null, CancellationToken.None);
             return rig;
         }
         catch

@@ -2,8 +2,10 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Hosting;
-using Microsoft.DurableTask.Entities;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Store;
 using Ham4Db.Topologies;
+using Microsoft.DurableTask.Entities;
 
 namespace Ham4Db.EndToEnd.Tests.Support;
 

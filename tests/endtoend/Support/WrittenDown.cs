@@ -1,9 +1,10 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Upkeep;
-using Ham4Db.Functions.Upkeep.History;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Retention;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.EndToEnd.Tests.Support;
@@ -22,23 +23,23 @@ public sealed class WrittenDown
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    private string PrimaryKey => $"{_fleet.Options.KVClusterMasterPrefix}/{_fleet.ClusterId}";
+    private string PrimaryEndpoint => $"{_fleet.Options.KVClusterMasterPrefix}/{_fleet.ClusterId}";
 
     /// <summary>Makes sure that the well topology is written down.</summary>
     public static async Task<WrittenDown> BeginAsync(Fleet fleet)
     {
-        await fleet.Services.GetRequiredService<Caretaker>().RunAsync(fleet.Client, Cancelled);
+        await fleet.Services.GetRequiredService<HousekeepingJob>().RunAsync(fleet.Client, Cancelled);
         await fleet.WaitForAsync("the history knows all instances as they are", async () =>
             await HistoricTopology.ReadAsync(fleet.Store, fleet.ClusterId, DateTimeOffset.MaxValue, Cancelled) is { } now && IsWell(now, fleet));
         var written = new WrittenDown(fleet, DateTimeOffset.UtcNow);
-        Assert.Equal(fleet.Key(0), (await fleet.Store.FindPrimaryKeyAsync(written.PrimaryKey, Cancelled)).Row?.Primary);
+        Assert.Equal(fleet.Key(0), (await fleet.Store.FindPrimaryEndpointAsync(written.PrimaryEndpoint, Cancelled)).Row?.Primary);
         return written;
     }
 
     /// <summary>Makes sure that the failover is.</summary>
     public async Task AssertAsync(RecoveryRecord recovery)
     {
-        Assert.Equal(recovery.Successor, (await _fleet.Store.FindPrimaryKeyAsync(PrimaryKey, Cancelled)).Row?.Primary);
+        Assert.Equal(recovery.Successor, (await _fleet.Store.FindPrimaryEndpointAsync(PrimaryEndpoint, Cancelled)).Row?.Primary);
         Assert.True(IsWell((await HistoricTopology.ReadAsync(_fleet.Store, _fleet.ClusterId, _before, Cancelled))!, _fleet));
         await _fleet.WaitForAsync("the history knows the new primary", async () =>
             (await HistoricTopology.ReadAsync(_fleet.Store, _fleet.ClusterId, DateTimeOffset.MaxValue, Cancelled))!

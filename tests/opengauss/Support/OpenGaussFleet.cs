@@ -1,14 +1,13 @@
 using System.Text.Json;
 using Ham4Db.Core.Model;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Recovery;
-using Microsoft.DurableTask;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.OpenGauss;
 using Ham4Db.Topologies.PostgreSql;
+using Microsoft.DurableTask;
 
 namespace Ham4Db.Engines.OpenGauss.Tests.Support;
 

@@ -2,12 +2,11 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Engines.PostgreSql.Tests.Support;
 using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Recovery;
-using Microsoft.DurableTask;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
+using Microsoft.DurableTask;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Engines.PostgreSql.Tests.EndToEnd;

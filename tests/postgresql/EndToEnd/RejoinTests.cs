@@ -2,8 +2,8 @@ using System.Net;
 using System.Text.Json;
 using Ham4Db.Engines.PostgreSql.Tests.Support;
 using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.DependencyInjection;
@@ -137,7 +137,7 @@ public sealed class RejoinTests
     private static async Task AssertStopsBeforeItIsSetBackAsync(PostgreSqlFleet fleet, RecoveryRecord recovery)
     {
         var steps = await StepsAsync(fleet, recovery);
-        var (stop, back) = (steps.First(step => step.Step == RejoinBySetBack.Stop), steps.First(step => step.Step == "rejoin-old-primary"));
+        var (stop, back) = (steps.First(step => step.Step == RejoinByRebuild.Stop), steps.First(step => step.Step == "rejoin-old-primary"));
         Assert.True(stop.Error.Length == 0 && stop.EndedAt <= back.StartedAt);
         var audit = await fleet.Store.GetAuditAsync(instance: null, Cancelled).ToListAsync(Cancelled);
         Assert.Contains(audit, record => record.Type == "register-agent");

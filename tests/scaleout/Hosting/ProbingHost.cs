@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Probing.Shards;
+using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Runtime.Worker.Builder;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -39,7 +39,7 @@ internal static class ProbingHost
         builder.Services.AddHam4Db(options);
         using var host = builder.Build();
         await host.StartAsync();
-        Console.WriteLine($"ready {ShardProbing.ThisProcess}");
+        Console.WriteLine($"ready {ShardCoordinator.ThisProcess}");
         // The input ends when the tests' process does.
         while (await Console.In.ReadLineAsync() is not null)
         {

@@ -3,8 +3,14 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Operations;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Inventory.Tags;
 using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Upkeep.Purging;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Retention;
+using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.Store;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -101,7 +107,7 @@ public abstract class PurgeContract
         foreach (var key in new[] { Known, Gone }) await Store.PutTagAsync(new InstanceTag(key, "role", "backup"), Ct);
         foreach (var id in new[] { "c", "gone" })
         {
-            Assert.True(await Store.TrySavePrimaryKeyAsync(new PrimaryKey("p/" + id, id, Known, "", ""), version: null, Ct));
+            Assert.True(await Store.TrySavePrimaryEndpointAsync(new PrimaryEndpoint("p/" + id, id, Known, "", ""), version: null, Ct));
             Assert.True(await Store.TrySaveStateAsync(id, new ClusterState(), version: null, Ct));
         }
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Ham4Db.Functions.Api.Legacy;
-using Ham4Db.Functions.Api.V2;
+using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 

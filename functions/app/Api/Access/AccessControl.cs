@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Api.V2;
+using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

@@ -1,7 +1,9 @@
 using Ham4Db.Functions.Api.Legacy;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Api.V2;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Api.Reading;
+using Ham4Db.Functions.Api.ReadModel;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.Legacy;

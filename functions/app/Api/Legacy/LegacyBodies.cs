@@ -1,8 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Api.Reading;
-using Ham4Db.Functions.Api.V2.Versions;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.V2.Http;
 
 namespace Ham4Db.Functions.Api.Legacy;
 
@@ -42,7 +41,7 @@ internal sealed class LegacyBodies(FleetModel model)
         return LegacyAnswer.Made(body, VersionTag.OfBody(body));
     }
 
-    private static byte[] Part<T>(ClusterMoment cluster, string kind, Func<ClusterView, IReadOnlyList<T>> part) => cluster.Body(kind, v => JsonBodies.Elements(part(v), LegacyJson.Options));
+    private static byte[] Part<T>(ClusterReadModel cluster, string kind, Func<ClusterView, IReadOnlyList<T>> part) => cluster.Body(kind, v => JsonBodies.Elements(part(v), LegacyJson.Options));
 
     private static byte[] Framed(byte[] elements, string? message)
     {

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.Services;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.Legacy;
@@ -36,7 +36,7 @@ internal sealed class LegacyCall(HttpContext http)
         get
         {
             if (!Has("page")) return 0;
-            return int.TryParse(this["page"], NumberStyles.None, CultureInfo.InvariantCulture, out var page) && page <= LegacyFace.MaxPage
+            return int.TryParse(this["page"], NumberStyles.None, CultureInfo.InvariantCulture, out var page) && page <= LegacyEndpoints.MaxPage
                 ? page
                 : throw OperationException.Invalid($"Invalid page: {this["page"]}");
         }

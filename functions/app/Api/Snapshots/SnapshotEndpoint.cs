@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.V2;
-using Ham4Db.Functions.Api.V2.Resources;
+using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;

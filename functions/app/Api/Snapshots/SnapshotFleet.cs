@@ -1,7 +1,8 @@
 using System.Text.Json;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2;
-using Ham4Db.Functions.Api.V2.Resources;
+using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Clusters;
 
 namespace Ham4Db.Functions.Api.Snapshots;
@@ -57,14 +58,14 @@ internal sealed class SnapshotFleet(FleetSnapshot snapshot)
 
     /// <summary>As <c>GET /api/v2/clusters/{id}/plan?failed=</c>.</summary>
     /// <exception cref="OperationException">Its loss needs no plan.</exception>
-    public static string Fails(ClusterView view, string host, int port) => Write(WhatIf.Fails(view, Key(view, host, port)));
+    public static string Fails(ClusterView view, string host, int port) => Write(RecoveryPreview.Fails(view, Key(view, host, port)));
 
     /// <summary>As <c>GET /api/v2/clusters/{id}/plan?takeover=auto</c>.</summary>
-    public static string TakesOver(ClusterView view) => Write(WhatIf.TakesOver(view, designated: null));
+    public static string TakesOver(ClusterView view) => Write(RecoveryPreview.TakesOver(view, designated: null));
 
     /// <summary>As <c>GET /api/v2/clusters/{id}/plan?takeover=</c>.</summary>
     /// <exception cref="OperationException">The instance is not one of the cluster.</exception>
-    public static string TakesOver(ClusterView view, string host, int port) => Write(WhatIf.TakesOver(view, Key(view, host, port)));
+    public static string TakesOver(ClusterView view, string host, int port) => Write(RecoveryPreview.TakesOver(view, Key(view, host, port)));
 
     private string Listed => _views.Count == 0 ? "none" : string.Join(", ", _views.Take(10).Select(view => view.Record.Alias)) + (_views.Count > 10 ? " …" : "");
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Inventory.Tags;
 
 namespace Ham4Db.Functions.Api.Topology;
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.Unicode;
+using Ham4Db.Functions.Api.V2.Http;
 
 namespace Ham4Db.Functions.Api.V2;
 

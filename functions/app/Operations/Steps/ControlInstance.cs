@@ -1,7 +1,7 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery.Fencing;
 
 namespace Ham4Db.Functions.Operations.Steps;
 
@@ -9,7 +9,7 @@ namespace Ham4Db.Functions.Operations.Steps;
 public sealed class ControlInstance(EngineRegistry engines, AgentDirectory agents)
 {
     /// <summary>Runs the step. Run twice, it waits for what the first run has begun.</summary>
-    public async Task RunAsync(RecoveryTicket ticket, OperationStep step, CancellationToken cancellationToken)
+    public async Task RunAsync(FencingToken ticket, OperationStep step, CancellationToken cancellationToken)
     {
         var words = step.Value.Split(':');
         var (command, role) = (Enum.Parse<InstanceCommand>(words[0]), Enum.Parse<StartRole>(words[1]));

@@ -1,8 +1,9 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Operations.Steps;
 

@@ -25,7 +25,7 @@ internal static class InstanceSteps
         // A connection that is gone runs nothing, which is what was asked for.
         new InstanceStep(StepAction.KillQuery, (run, stop) => run.Session.KillQueryAsync(Number(run), stop)),
         new InstanceStep(StepAction.InjectEmpty, InjectAsync),
-        new StopNicelyStep(),
+        new DrainAndStopStep(),
         new ReattachStep(),
         new EnableGtidStep(),
         new SkipTransactionStep(),

@@ -1,7 +1,7 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Replicas;
 
 namespace Ham4Db.Functions.Operations.Steps;
 

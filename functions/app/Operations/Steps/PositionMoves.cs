@@ -1,6 +1,6 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Operations.Steps;
 

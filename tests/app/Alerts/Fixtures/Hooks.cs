@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Alerts.Events;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.Tests.Alerts.Fixtures;
 

@@ -5,17 +5,18 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Retention;
+using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Telemetry;
 using Ham4Db.Functions.Tests.Fakes;
-using Ham4Db.Functions.Upkeep;
-using Ham4Db.Functions.Upkeep.Analysis;
-using Ham4Db.Functions.Upkeep.History;
-using Microsoft.DurableTask.Client;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Worker.Builder;
 using Ham4Db.Storage;
+using Microsoft.DurableTask.Client;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -137,7 +138,7 @@ internal sealed class ApiHost : IAsyncDisposable
         foreach (var cluster in (await Store.GetDirectoryAsync(Cancellation)).Select(entry => entry.ClusterId).Distinct())
         {
             var members = await Store.GetMembersAsync(cluster, Cancellation);
-            await Services.GetRequiredService<ClusterTending>().RunAsync(cluster, members, Services.GetRequiredService<DurableTaskClient>(), Cancellation);
+            await Services.GetRequiredService<MembershipReconciler>().RunAsync(cluster, members, Services.GetRequiredService<DurableTaskClient>(), Cancellation);
         }
     }
 

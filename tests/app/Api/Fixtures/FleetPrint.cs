@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Tests.Api.Fixtures;
 

@@ -1,8 +1,9 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Retention;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
-using Ham4Db.Functions.Upkeep.Purging;
 using Microsoft.DurableTask.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

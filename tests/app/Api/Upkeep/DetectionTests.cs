@@ -1,9 +1,10 @@
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
-using Ham4Db.Functions.Upkeep.Analysis;
 
 namespace Ham4Db.Functions.Tests.Api.Upkeep;
 

@@ -2,7 +2,10 @@ using System.Net;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Api.Upkeep;
@@ -79,7 +82,7 @@ public sealed class KeyValueTests
         // As a server says it (DetectClusterAliasQuery), or as it was set long ago.
         var others = await AddAsync(host, "127.0.1.", alias);
         var id = (await host.Store.FindInstanceAsync(others[0], ApiHost.Cancellation))!.ClusterId;
-        Assert.True(await host.Store.TrySavePrimaryKeyAsync(new PrimaryKey("mysql/master/" + alias, id, others[0], "", ""), version: null, ApiHost.Cancellation));
+        Assert.True(await host.Store.TrySavePrimaryEndpointAsync(new PrimaryEndpoint("mysql/master/" + alias, id, others[0], "", ""), version: null, ApiHost.Cancellation));
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores")).Ok;
         Assert.Equal("127.0.0.1", await ValueAsync(host, "mysql/master/shop/hostname"));
         Assert.Equal("127.0.1.1:3306", await ValueAsync(host, "mysql/master/" + id));
@@ -116,11 +119,11 @@ public sealed class KeyValueTests
         await using var host = await ApiHost.StartAsync();
         var keys = await AddAsync(host, "127.0.0.", "shop");
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores")).Ok;
-        var (old, version) = await host.Store.FindPrimaryKeyAsync("mysql/master/shop", ApiHost.Cancellation);
+        var (old, version) = await host.Store.FindPrimaryEndpointAsync("mysql/master/shop", ApiHost.Cancellation);
         var plan = RecoveryPlanner.PlanTakeover(
             await host.Service<TopologyReader>().ReadAsync(old!.ClusterId, ApiHost.Cancellation), Policies.ForRecovery(new(), new ClusterTopology("c", [])), keys[1], choose: false);
         for (var i = 0; i < 2; i++) await PromotionSequence.PublishAsync(host.Store, plan, ApiHost.Cancellation);
-        Assert.False(await host.Store.TrySavePrimaryKeyAsync(old, version, ApiHost.Cancellation));
+        Assert.False(await host.Store.TrySavePrimaryEndpointAsync(old, version, ApiHost.Cancellation));
         Assert.Equal("127.0.0.2:3306", await ValueAsync(host, "mysql/master/shop"));
     }
 

@@ -1,8 +1,8 @@
 using System.Net;
-using Ham4Db.Functions.Api.V2.Calls;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Retention;
+using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Tests.Api.Fixtures;
-using Ham4Db.Functions.Upkeep.Purging;
 
 namespace Ham4Db.Functions.Tests.Api.V2;
 
@@ -65,7 +65,7 @@ public sealed class IdempotencyTests
     public async Task A_key_is_forgotten_after_a_day()
     {
         await using var host = await ApiHost.StartAsync();
-        var (now, row) = (DateTimeOffset.UtcNow, CallKey.Row("api", "old"));
+        var (now, row) = (DateTimeOffset.UtcNow, IdempotencyKey.Row("api", "old"));
         foreach (var (id, at) in new[] { (row, now.AddHours(-25)), ("young", now.AddHours(-23)) })
             Assert.NotNull(await host.Store.TrySaveCallAsync(id, new IdempotentCall { Fingerprint = "f", Uid = "u", At = at }, version: null, ApiHost.Cancellation));
         await host.Service<Purge>().RunAsync(100, ApiHost.Cancellation);
@@ -82,8 +82,8 @@ public sealed class IdempotencyTests
         var first = await host.PostAsync(Operations + "?wait=60", Relocate, Key("k1"));
         _ = (await host.PostAsync(Operations + "?wait=60", """{"kind":"move-up","instance":"db3:3306"}""")).Raw;
 
-        var (call, _) = (await host.Store.FindCallAsync(CallKey.Row("api", "k1"), ApiHost.Cancellation))!.Value;
-        Assert.NotNull(await host.Store.TrySaveCallAsync(CallKey.Row("api", "k2"), call with { Uid = "feed", BusyUntil = call.At }, version: null, ApiHost.Cancellation));
+        var (call, _) = (await host.Store.FindCallAsync(IdempotencyKey.Row("api", "k1"), ApiHost.Cancellation))!.Value;
+        Assert.NotNull(await host.Store.TrySaveCallAsync(IdempotencyKey.Row("api", "k2"), call with { Uid = "feed", BusyUntil = call.At }, version: null, ApiHost.Cancellation));
         if (wasAccepted)
         {
             var accepted = (await host.Store.FindAcceptedAsync(call.Uid, ApiHost.Cancellation))!;
@@ -96,5 +96,5 @@ public sealed class IdempotencyTests
         Assert.Equal(3, (await host.GetAsync("/api/v2/operations")).Raw.GetArrayLength());
     }
 
-    private static (string, string) Key(string key) => (CallKey.Header, key);
+    private static (string, string) Key(string key) => (IdempotencyKey.Header, key);
 }

@@ -2,8 +2,9 @@ using System.Net;
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.DurableTask.Client;
 

@@ -1,11 +1,11 @@
 using System.Net;
-using Ham4Db.Functions.Alerts.Delivery;
-using Ham4Db.Functions.Alerts.Events;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Monitoring.Measurements;
 using Ham4Db.Functions.Telemetry;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
+using Ham4Db.Functions.Webhooks.Delivery;
+using Ham4Db.Functions.Webhooks.Events;
 using Microsoft.DurableTask;
 using Microsoft.DurableTask.Client;
 
@@ -45,7 +45,7 @@ public sealed class WorkTests
     public async Task A_host_that_does_not_tell_of_its_queues_says_so()
     {
         await using var host = await ApiHost.StartAsync();
-        var (queues, isHostTold) = await new WorkQueues(new UntoldQueues(), host.Store, TimeProvider.System).ReadAsync(ApiHost.Cancellation);
+        var (queues, isHostTold) = await new WorkQueues(new NoQueueMetrics(), host.Store, TimeProvider.System).ReadAsync(ApiHost.Cancellation);
         Assert.False(isHostTold);
         Assert.Equal([new WorkQueue("webhooks", 0, 0, null)], queues);
     }

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Probing.Shards;
+using Ham4Db.Functions.Managers.Leases;
 
 namespace Ham4Db.Functions.Tests.Probing.Shards;
 

@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

@@ -1,8 +1,9 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.Topology;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory.Tags;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

@@ -1,5 +1,6 @@
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

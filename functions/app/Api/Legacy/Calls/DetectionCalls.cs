@@ -1,6 +1,6 @@
 using System.Globalization;
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
@@ -9,7 +9,7 @@ namespace Ham4Db.Functions.Api.Legacy.Calls;
 internal sealed class DetectionCalls(DetectionHistory detections, Ham4DbOptions options, TimeProvider time)
 {
     public async Task<LegacyAnswer> ListAsync(LegacyCall call) =>
-        Answer(await detections.ListAsync(call["alias"], call.Page, LegacyFace.PageSize, call.Cancellation));
+        Answer(await detections.ListAsync(call["alias"], call.Page, LegacyEndpoints.PageSize, call.Cancellation));
 
     public async Task<LegacyAnswer> GetAsync(LegacyCall call) => long.TryParse(call["id"], NumberStyles.None, CultureInfo.InvariantCulture, out var id)
         ? Answer(await detections.FindAsync(id, call.Cancellation))

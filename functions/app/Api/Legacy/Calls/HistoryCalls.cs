@@ -1,7 +1,7 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Recovery;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
@@ -54,7 +54,7 @@ internal sealed class HistoryCalls(
     public async Task<LegacyAnswer> AuditAsync(LegacyCall call)
     {
         InstanceKey? instance = call.Has("host") ? await targets.KeyAsync(call) : null;
-        var records = await history.AuditAsync(instance, call.Page, LegacyFace.PageSize, call.Cancellation);
+        var records = await history.AuditAsync(instance, call.Page, LegacyEndpoints.PageSize, call.Cancellation);
         return LegacyAnswer.Raw(records.Select(LegacyAudit.Of).ToList());
     }
 
@@ -73,7 +73,7 @@ internal sealed class HistoryCalls(
 
     private async Task<LegacyAnswer> ListAsync(Func<RecoveryRecord, bool> filter, int page, LegacyCall call)
     {
-        var found = await history.ListAsync(filter, page, LegacyFace.PageSize, call.Cancellation);
+        var found = await history.ListAsync(filter, page, LegacyEndpoints.PageSize, call.Cancellation);
         var now = time.GetUtcNow();
         return LegacyAnswer.Raw(found.Select(r => RecoveryMapper.MapOld(r, options, now)).ToList());
     }

@@ -1,6 +1,8 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory.Hosts;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

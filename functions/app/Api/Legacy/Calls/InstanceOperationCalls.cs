@@ -1,11 +1,10 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Api.Services;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that operate on a single instance.</summary>
-internal sealed class InstanceOperationCalls(OperationCalls calls, CallTargets targets, ErrantReports errants, EngineRegistry engines)
+internal sealed class InstanceOperationCalls(OperationCalls calls, CallTargets targets, ErrantReporter errants, EngineRegistry engines)
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 

@@ -1,6 +1,6 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
@@ -9,7 +9,7 @@ namespace Ham4Db.Functions.Api.Legacy.Calls;
 /// Calls by which load balancers, scripts and orchestrator's client find the leader. Here every manager answers and acts, so that nobody has to; but whoever wants one gets one.
 /// Where a manager has its store for itself there is nobody to lead, and it says what orchestrator says without Raft.
 /// </summary>
-internal sealed class ManagerCalls(ManagerBoard managers, Leadership lead, FleetStore store)
+internal sealed class ManagerCalls(ManagerHeartbeats managers, Leadership lead, FleetStore store)
 {
     public Task<LegacyAnswer> LeaderCheckAsync(LegacyCall call)
     {

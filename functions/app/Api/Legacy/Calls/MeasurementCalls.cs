@@ -1,7 +1,7 @@
 using System.Globalization;
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Monitoring.Measurements;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

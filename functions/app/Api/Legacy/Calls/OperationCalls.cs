@@ -1,6 +1,7 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Operations;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;

@@ -1,5 +1,5 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.Services;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

@@ -1,6 +1,8 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Operations;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;

@@ -1,13 +1,13 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about this deployment.</summary>
-internal sealed class StatusCalls(FleetStore store, ManagerBoard managers, Leadership lead, Ham4DbOptions options, TimeProvider time)
+internal sealed class StatusCalls(FleetStore store, ManagerHeartbeats managers, Leadership lead, Ham4DbOptions options, TimeProvider time)
 {
     private static readonly HashSet<string> Secret = new(["Authorization", "Cookie"], StringComparer.OrdinalIgnoreCase);
 

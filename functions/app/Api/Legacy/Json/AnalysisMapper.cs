@@ -1,5 +1,5 @@
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

@@ -1,7 +1,9 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.Operations;
+using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Triggers;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

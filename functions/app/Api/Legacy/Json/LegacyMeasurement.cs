@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Monitoring.Measurements;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

@@ -1,8 +1,13 @@
 using System.Text.Json;
-using Ham4Db.Functions.Api.Reading;
-using Ham4Db.Functions.Api.V2.Resources;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Inventory.Tags;
 using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Api.V2.Events;
@@ -41,7 +46,7 @@ internal sealed class EventMaker(ITableStore store, FleetStore fleet, FleetModel
             FleetTables.Audit => json is null ? null : OfAudit(change, FleetJson.Read<AuditRecord>(json)),
             FleetTables.Tags => await OfTagAsync(change, json, cancellationToken),
             FleetTables.Pools => Event(change, EventTypes.Pool, null, new { Name = change.RowKey, IsRemoved = json is null }),
-            FleetTables.PrimaryKeys => Event(change, EventTypes.Key, json is null ? null : FleetJson.Read<PrimaryKey>(json).ClusterId, new { Key = change.RowKey, IsRemoved = json is null }),
+            FleetTables.PrimaryKeys => Event(change, EventTypes.Key, json is null ? null : FleetJson.Read<PrimaryEndpoint>(json).ClusterId, new { Key = change.RowKey, IsRemoved = json is null }),
             _ => null,
         };
     }

@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text;
 using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.Operations;
-using Ham4Db.Functions.Api.V2.Resources;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Hosting;
@@ -18,7 +19,7 @@ internal sealed class EventsEndpoint(FleetEvents events, FleetLookup lookup, Fle
     // A browser connects anew by itself, and then says again who it is.
     private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
 
-    private readonly StreamSeats _seats = new();
+    private readonly StreamLimit _seats = new();
 
     /// <summary>Whoever does not take an event for so long is cut off; they go on from where they were when they come back.</summary>
     internal TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(10);

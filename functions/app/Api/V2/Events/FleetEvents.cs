@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Api.V2.Events;

@@ -1,0 +1,32 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Planning;
+
+/// <summary>Another primary that somebody else, such as a manager with a store of its own, has given a cluster since a recovery of it was asked for.</summary>
+/// <param name="Successor">It.</param>
+/// <param name="Reason">What tells that, as a sentence.</param>
+public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
+{
+    /// <summary>Finds it; null where there is none.</summary>
+    /// <param name="topology">The cluster as it is seen now.</param>
+    /// <param name="old">The primary that the recovery replaces.</param>
+    /// <param name="replicas">Instances that were replicas when it was asked for or planned.</param>
+    /// <param name="direct">Those of them that replicated from the old primary.</param>
+    /// <param name="own">Instances that the recovery itself has begun to promote.</param>
+    public static ForeignPromotion? Find(ClusterTopology topology, InstanceKey old, IReadOnlyCollection<InstanceKey> replicas, IReadOnlyCollection<InstanceKey> direct, IReadOnlyCollection<InstanceKey> own)
+    {
+        var seen = topology.Members.Values.Where(m => m.IsLastCheckValid && m.Key != old && !own.Contains(m.Key)).ToList();
+        if (seen.Find(m => m is { IsDemoted: false, Snapshot: { IsReadOnly: false, IsReplica: false } } && replicas.Contains(m.Key)) is { } promoted)
+            return new(promoted.Key, $"{promoted.Key} was a replica and is a primary now: somebody else, such as another manager, has promoted it.");
+        foreach (var member in seen.Where(m => m.Snapshot.IsReplica && direct.Contains(m.Key)))
+        {
+            var source = topology.SourceOf(member.Key);
+            var key = source?.Key ?? member.Snapshot.Replication!.Source;
+            // While a sibling that is a replica itself is its source, somebody has only moved it.
+            if (key != old && !own.Contains(key) && source is not { IsLastCheckValid: true })
+                return new(key, $"{member.Key} replicates from {key} now, which cannot be reached: somebody else, such as another manager, may have promoted that one.");
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,28 @@
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Monitoring.Measurements;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace Ham4Db.Functions.Api.V2.Endpoints;
+
+/// <summary>Resources about what was measured of instances.</summary>
+internal sealed class MeasurementEndpoints(FleetLookup lookup, ProbeMeasurements measurements, ManagerHeartbeats managers)
+{
+    /// <summary>Maps them.</summary>
+    public void Map(RouteGroupBuilder group) => group.MapGet("/instances/{instance}/measurements", GetAsync)
+        .Named("GetMeasurements", "Lag and duration of the probes of an instance in the last hour, as far as the process that answers has probed it.");
+
+    private async Task<JsonHttpResult<MeasurementsView>> GetAsync(string instance, HttpContext context, CancellationToken cancellationToken)
+    {
+        var key = await lookup.FigureAsync(instance, EngineSegment.Of(context), cancellationToken);
+        var known = await lookup.ReadInstanceAsync(key, cancellationToken);
+        var span = (int)MeasurementHistory.Span.TotalSeconds;
+        return TypedResults.Json(
+            new MeasurementsView(key, managers.ProcessName, known.Cluster.Heartbeat?.Prober ?? "", span, span * MeasurementHistory.Spans, measurements.History.Of(key)), V2Json.Options);
+    }
+}

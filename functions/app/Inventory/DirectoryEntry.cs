@@ -1,0 +1,20 @@
+namespace Ham4Db.Functions.Inventory;
+
+/// <summary>Which cluster an address belongs to.</summary>
+/// <param name="Key">The address.</param>
+/// <param name="ClusterId">The cluster.</param>
+/// <param name="ServerId">Identity of the server that was last seen there.</param>
+/// <param name="FirstSeen">When it was discovered (UTC).</param>
+public sealed record DirectoryEntry(InstanceKey Key, string ClusterId, string ServerId, DateTimeOffset FirstSeen)
+{
+    /// <summary>
+    /// What tells a server from others, wherever it answers: its identity; of one that tells none (MariaDB), its server_id and the name that it gives itself. That is a hint only,
+    /// since containers share names: whoever follows it has to make sure (<see cref="ServerComparison"/>).
+    /// </summary>
+    public static string IdentityOf(InstanceSnapshot snapshot) => snapshot switch
+    {
+        { ServerId.Length: > 0 } => snapshot.ServerId,
+        { ServerNumber: not 0, ReportedHost.Length: > 0 } => $"{snapshot.ServerNumber}@{snapshot.ReportedHost}",
+        _ => "",
+    };
+}

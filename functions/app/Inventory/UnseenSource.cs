@@ -1,0 +1,41 @@
+using Ham4Db.Functions.Configuration;
+
+namespace Ham4Db.Functions.Inventory;
+
+/// <summary>
+/// The member that stands for a source which nobody here has ever seen: the manager was started for the first time after it had died. Its replicas name it and
+/// cannot reach it, and without it they would be three clusters with nothing wrong.
+/// </summary>
+public static class UnseenSource
+{
+    /// <summary>Makes it of what its replica says.</summary>
+    /// <param name="neighbour">The source and its replica.</param>
+    /// <param name="options">Configuration: of an instance that it names it is known that it belongs here.</param>
+    /// <param name="now">The time (UTC).</param>
+    public static ClusterMember Of(Neighbour neighbour, Ham4DbOptions options, DateTimeOffset now)
+    {
+        var (replica, channel) = (neighbour.NamedBy, neighbour.NamedBy.Replication!);
+        return new ClusterMember
+        {
+            Snapshot = new InstanceSnapshot
+            {
+                Key = neighbour.Key,
+                SeenAt = now,
+                ServerId = channel.SourceServerId,
+                ServerNumber = channel.SourceServerNumber,
+                Flavor = replica.Flavor,
+                Version = replica.Version,
+                LogBin = true,
+                // Where it stood is not known, and must not forbid that somebody beside its replicas takes over.
+                DataCenter = replica.DataCenter,
+                Region = replica.Region,
+                Environment = replica.Environment,
+            },
+            IsLastCheckValid = false,
+            LastChecked = now,
+            LastCheckError = $"It has never answered here; {replica.Key} names it as its source.",
+            IsUnseen = true,
+            IsExpected = options.DiscoverySeeds.Any(seed => DiscoverySeed.TryParse(seed, options.DefaultInstancePort, out var key) && key == neighbour.Key),
+        };
+    }
+}

@@ -1,0 +1,195 @@
+using Ham4Db.Functions.Store;
+using Ham4Db.Storage;
+
+namespace Ham4Db.Functions.Managers;
+
+/// <summary>
+/// The managers that share this store. Each gives a sign of life every second and sees whose moves. What one knows of another is worth nothing while it cannot read the store
+/// itself: then nobody is taken for gone.
+/// </summary>
+public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimeProvider time, ILogger<ManagerHeartbeats> logger)
+{
+    /// <summary>A manager that is not heard for so long is taken for gone.</summary>
+    public static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan BeatEvery = TimeSpan.FromMilliseconds(900);
+    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan LongestStep = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan OutOfReachFor = TimeSpan.FromMinutes(10);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Seen> _seen = new(StringComparer.Ordinal);
+    private readonly Dictionary<int, long> _outOfReach = [];
+    private readonly DateTimeOffset _started = time.GetUtcNow();
+    private Task _beating = Task.CompletedTask;
+    private long? _beganAt;
+    private long? _lookedAt;
+    private DateTimeOffset? _lookedWithout;
+    private long _beat;
+
+    /// <summary>Whether others may share the store.</summary>
+    public bool IsShared => self.IsOneOfSeveral;
+
+    /// <summary>This manager in what all read; empty where it has its store for itself.</summary>
+    public string Name => IsShared ? ThisManager.Name : "";
+
+    /// <summary>What people call this process: the manager's name, or the machine's where there is but one.</summary>
+    public string ProcessName => IsShared ? ThisManager.Name : Environment.MachineName;
+
+    /// <summary>Managers that live, this one included, by name; empty until the store was read.</summary>
+    public IReadOnlyList<ManagerRecord> Living
+    {
+        get
+        {
+            lock (_lock) return [.. _seen.Values.Where(seen => seen.Record is not null && IsLiving(seen)).Select(seen => seen.Record!).OrderBy(record => record.Name, StringComparer.Ordinal)];
+        }
+    }
+
+    /// <summary>Whether the store has answered lately. While it does not, others may have taken over what this one had.</summary>
+    public bool IsInTouch
+    {
+        get
+        {
+            // What the copy said of others means nothing when the store is back, and the other way round.
+            lock (_lock) return !IsShared || (_lookedAt is { } looked && time.GetElapsedTime(looked) < Fresh && _lookedWithout == store.DetachedSince);
+        }
+    }
+
+    /// <summary>Gives a sign of life and looks at the others', unless that was done within the last second.</summary>
+    public void Beat(CancellationToken cancellationToken)
+    {
+        if (!IsShared) return;
+        lock (_lock)
+        {
+            if (!_beating.IsCompleted || (_beganAt is { } last && time.GetElapsedTime(last) < BeatEvery)) return;
+            _beganAt = time.GetTimestamp();
+            _beating = Task.Run(() => BeatAsync(cancellationToken), cancellationToken);
+        }
+    }
+
+    /// <summary>Whether a manager has given no sign of life for so long that others go on with what it did.</summary>
+    public bool IsGone(string name)
+    {
+        if (name.Length == 0 || name == Name || !IsInTouch) return false;
+        // Without the store nobody is heard: whoever is at something is given the time to end it.
+        if (store.DetachedSince is { } since && time.GetUtcNow() - since < LongestStep) return false;
+        lock (_lock)
+        {
+            // One that is not in the store may have come a moment ago.
+            if (!_seen.TryGetValue(name, out var seen)) seen = _seen[name] = new Seen(Record: null, time.GetTimestamp());
+            return !IsLiving(seen);
+        }
+    }
+
+    /// <summary>Notes that this manager reaches nothing of a shard.</summary>
+    public void LoseSight(int shard)
+    {
+        lock (_lock) _outOfReach[shard] = time.GetTimestamp();
+    }
+
+    /// <summary>Whether a shard is out of reach here, and another manager may see more of it.</summary>
+    public bool IsForOthers(int shard)
+    {
+        lock (_lock)
+        {
+            return _outOfReach.TryGetValue(shard, out var since) && time.GetElapsedTime(since) < OutOfReachFor && MayOthersReach(shard);
+        }
+    }
+
+    /// <summary>Whether there is another manager that has not said that it cannot reach a shard either.</summary>
+    public bool MayOthersReach(int shard) => Living.Any(manager => manager.Name != Name && !manager.OutOfReach.Contains(shard));
+
+    /// <summary>Whether another manager has said that it reaches nothing of a shard.</summary>
+    public bool IsLeftByOthers(int shard) => Living.Any(manager => manager.Name != Name && manager.OutOfReach.Contains(shard));
+
+    /// <summary>Says that this manager ends. What it did others need not wait for.</summary>
+    public async Task LeaveAsync(CancellationToken cancellationToken)
+    {
+        if (!IsShared) return;
+        await _beating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        try
+        {
+            await store.RemoveManagerAsync(Name, cancellationToken);
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or StoreUnavailableException)
+        {
+            // Others see it by themselves, a little later.
+        }
+    }
+
+    private bool IsLiving(Seen seen) => time.GetElapsedTime(seen.Since) < Silence;
+
+    private async Task BeatAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var without = store.DetachedSince;
+            await store.SaveManagerAsync(Describe(), cancellationToken);
+            var began = time.GetTimestamp();
+            var found = await store.GetManagersAsync(cancellationToken);
+            if (without != store.DetachedSince) return;
+            Take(found, began, without);
+            foreach (var gone in found.Where(manager => IsForgotten(manager.Name))) await store.RemoveManagerAsync(gone.Name, cancellationToken);
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            ManagerLog.NotHeard(logger, exception);
+        }
+    }
+
+    private ManagerRecord Describe()
+    {
+        lock (_lock)
+        {
+            foreach (var over in _outOfReach.Where(shard => time.GetElapsedTime(shard.Value) >= OutOfReachFor).ToList()) _outOfReach.Remove(over.Key);
+            return new ManagerRecord(Name, self.Address, ++_beat, time.GetUtcNow())
+            {
+                StartedAt = _started,
+                Version = typeof(ManagerHeartbeats).Assembly.GetName().Version?.ToString(3) ?? "",
+                OutOfReach = [.. _outOfReach.Keys.Order()],
+            };
+        }
+    }
+
+    private void Take(IReadOnlyList<ManagerRecord> found, long began, DateTimeOffset? without)
+    {
+        lock (_lock)
+        {
+            if (_lookedWithout != without) _seen.Clear();
+            (_lookedAt, _lookedWithout) = (began, without);
+            foreach (var manager in found)
+            {
+                var isKnown = _seen.TryGetValue(manager.Name, out var before) && before.Record is not null;
+                if (isKnown && before!.Record!.Beat == manager.Beat)
+                {
+                    if (!IsLiving(before) && !before.IsTold)
+                    {
+                        _seen[manager.Name] = before with { IsTold = true };
+                        ManagerLog.Silent(logger, manager.Name, manager.Address, Silence.TotalSeconds);
+                    }
+
+                    continue;
+                }
+
+                if (!isKnown && manager.Name != Name) ManagerLog.Seen(logger, manager.Name, manager.Address);
+                _seen[manager.Name] = new Seen(manager, began);
+            }
+
+            // Whoever has left has said so himself.
+            foreach (var left in _seen.Where(seen => seen.Value.Record is not null && found.All(manager => manager.Name != seen.Key)).Select(seen => seen.Key).ToList()) _seen.Remove(left);
+        }
+    }
+
+    private bool IsForgotten(string name)
+    {
+        lock (_lock) return _seen.TryGetValue(name, out var seen) && time.GetElapsedTime(seen.Since) > ForgetAfter;
+    }
+
+    /// <param name="Record">What it last wrote; null for one that is not in the store.</param>
+    /// <param name="Since">Timestamp at which that was first seen.</param>
+    private sealed record Seen(ManagerRecord? Record, long Since)
+    {
+        public bool IsTold { get; init; }
+    }
+}

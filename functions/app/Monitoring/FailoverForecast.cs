@@ -1,0 +1,57 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Triggers;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>Foretells what would happen if a cluster's primary died now: who would take over by the plan, and whether anything would begin by itself, by the very rules that decide it then.</summary>
+public sealed class FailoverForecast(string clusterId, WatchServices services)
+{
+    // Planning grows with the square of a cluster: of very large ones the outlook may be some seconds old, so that it takes no more than this part of the time.
+    private const int Share = 20;
+
+    private (InstanceKey Primary, RecoveryPlan Plan, long At, TimeSpan Took)? _planned;
+
+    /// <summary>Foretells it.</summary>
+    /// <param name="topology">The cluster.</param>
+    /// <param name="primary">Its primary, which is well.</param>
+    /// <param name="names">The cluster's names.</param>
+    /// <param name="state">Decisions about it.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public async Task<FailoverOutlook> MakeAsync(ClusterTopology topology, ClusterMember primary, ClusterNames names, ClusterState state, CancellationToken cancellationToken)
+    {
+        var plan = Plan(topology, primary.Key);
+        var refusal = WhyNotByItself(primary, names, state, await services.Switch.ReadAsync(cancellationToken));
+        return new FailoverOutlook(plan.IsExecutable ? plan.Candidate : null, refusal is null ? plan.Blockers : [new(BlockerCode.NotAutomatic, refusal), .. plan.Blockers]);
+    }
+
+    private RecoveryPlan Plan(ClusterTopology topology, InstanceKey primary)
+    {
+        if (_planned is { } last && last.Primary == primary && services.Time.GetElapsedTime(last.At) < last.Took * Share) return last.Plan;
+        var started = services.Time.GetTimestamp();
+        var plan = RecoveryPlanner.PlanDeadPrimary(topology, primary, Policies.ForRecovery(services.Options, topology));
+        _planned = (primary, plan, services.Time.GetTimestamp(), services.Time.GetElapsedTime(started));
+        return plan;
+    }
+
+    private string? WhyNotByItself(ClusterMember primary, ClusterNames names, ClusterState state, GlobalSwitch global)
+    {
+        var now = services.Time.GetUtcNow();
+        // The gate looks at downtimes itself, and says until when.
+        var finding = new Finding { ClusterId = clusterId, Instance = primary.Key, Code = AnalysisCode.DeadPrimary, Description = "", Counts = new ReplicaCounts() };
+        if (AutoRecoveryPolicy.WhyNot(finding, RecoveryKind.DeadPrimary, services.Options, names.Name, names.Alias) is { } reason) return reason;
+        var request = new RecoveryRequest { ClusterId = clusterId, Primary = primary.Key, Kind = RecoveryKind.DeadPrimary, Code = AnalysisCode.DeadPrimary };
+        return RecoveryGate.Refuse(state with { ActiveRecovery = null }, request, global, TimeSpan.FromSeconds(services.Options.RecoveryPeriodBlockSeconds), now) switch
+        {
+            null => null,
+            // By the clock and not by what is left of the time: it is written down, and would be another sentence each second.
+            { Until: { } until, BlockingUid.Length: > 0 } block => $"Until {until:u} another dead primary is not replaced by itself, unless recovery {block.BlockingUid} is acknowledged.",
+            { Until: { } until } => $"Until {until:u} {primary.Key} is downtimed or under maintenance.",
+            var block => block.Reason,
+        };
+    }
+}

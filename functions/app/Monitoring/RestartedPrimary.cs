@@ -1,0 +1,64 @@
+using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Recovery.Rejoin;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>Finds out whether a primary that restarted came back without transactions of its own: from a copy, or after a power cut.</summary>
+public static class RestartedPrimary
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(900);
+    // Servers tell their uptime in whole seconds.
+    private static readonly TimeSpan Inexact = TimeSpan.FromSeconds(2);
+
+    /// <summary>Whether to look: it has started since the probe before, or waits read-only for a decision since then.</summary>
+    public static bool IsSeen(ClusterMember before, InstanceSnapshot now) =>
+        now.Replication is null && before is { IsUnseen: false, LostAtRestart.Length: 0, Snapshot.Replication: null } && (before.RestartedReadOnly || IsNew(before, now) || before.Snapshot.StartedAt != now.StartedAt);
+
+    /// <summary>What it wrote itself in an earlier life and lacks now, or has used the GTIDs of again; empty for nothing, null while it does not tell with what it started.</summary>
+    /// <param name="engine">Its engine.</param>
+    /// <param name="before">As it was at the probe before.</param>
+    /// <param name="now">As it is now.</param>
+    /// <param name="members">The cluster as last seen, and as it was seen before, itself as it was before.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public static async Task<string?> FindLostAsync(
+        IDatabaseEngine engine, ClusterMember before, InstanceSnapshot now, IReadOnlyList<ClusterMember> members, CancellationToken cancellationToken)
+    {
+        if (now.XidMark is { } mark) return members.Any(m => OlderState.LacksWhatHas(now, m.Snapshot)) ? $"xid {mark.Next}" : "";
+        var lost = OlderState.Lost(now, members.Where(m => IsFromBefore(m.Snapshot, now)).Select(m => m.Snapshot.ExecutedGtidSet));
+        if (lost.Length > 0 || now.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb)) return lost;
+        // It may have taken writes since, under the GTIDs of what it lost: its log tells with what it started.
+        var known = members.Where(m => IsSurelyFromBefore(m, now)).Select(m => m.Snapshot.ExecutedGtidSet).ToList();
+        // Only of one that has been a primary ever since: as a replica it may have fetched what it had lost.
+        if (known.Count == 0 || !IsNew(before, now)) return "";
+        var began = await ReadBeginningAsync(engine, now.Key, cancellationToken);
+        return began is not { Length: > 0 } ? began : OlderState.Lost(now with { ExecutedGtidSet = began }, known);
+    }
+
+    private static bool IsNew(ClusterMember before, InstanceSnapshot now) => now.FindStart() > before.Snapshot.SeenAt;
+
+    // What a replica has of it, and cannot have got since.
+    private static bool IsFromBefore(InstanceSnapshot replica, InstanceSnapshot primary) =>
+        replica.SeenAt < primary.FindStart() || primary.IsReadOnly || replica.Replication is { IsConnected: false };
+
+    // Of a replica that logs what it applies, what its log has held since before the start; of the primary itself, how it was in its earlier life.
+    private static bool IsSurelyFromBefore(ClusterMember member, InstanceSnapshot primary)
+    {
+        if (member.Key == primary.Key) return member.Snapshot.UptimeSeconds > primary.UptimeSeconds;
+        var since = member is { BinlogPositionUnchangedSince: { } unchanged, Snapshot: { LogBin: true, LogReplicaUpdates: true } } ? unchanged : member.Snapshot.SeenAt;
+        return since + Inexact < primary.FindStart();
+    }
+
+    private static async Task<string?> ReadBeginningAsync(IDatabaseEngine engine, InstanceKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var session = await engine.OpenSessionAsync(key, Timeout, cancellationToken);
+            return await NewestLog.ReadBeginningAsync(session, cancellationToken);
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Recovery.Failover;
+
+/// <summary>What makes a replica a primary: the same for failover and takeover.</summary>
+public static class PromotionSequence
+{
+    /// <summary>Forgets the source, takes over the source side of semi-synchronous replication, and only then accepts writes.</summary>
+    /// <exception cref="InstanceOperationException">The server refuses, or the claim was lost.</exception>
+    public static async Task RunAsync(IInstanceSession session, RecoveryPlan plan, PrimaryClaim claim, CancellationToken cancellationToken)
+    {
+        // Should this process stand still from here on, the server ends the session before anybody else can have the locks of the claim: what is yet to be said is not heard any more.
+        await session.LimitSilenceAsync(PrimaryLock.LastWord, cancellationToken);
+        try
+        {
+            await claim.EnsureAsync(cancellationToken);
+            await session.StopReplicationAsync(cancellationToken);
+            session.ExpectReplicas([.. plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint && s.Source == plan.Candidate).Select(s => s.Target), plan.OldPrimary]);
+            if (plan.SemiSyncWaitCount is { } count) await session.SetSemiSyncWaitCountAsync(count, cancellationToken);
+            if (plan.UsesSemiSync) await session.SetSemiSyncSourceAsync(enabled: true, cancellationToken);
+            // Last: should this process die now, whoever comes next finds a candidate without a source.
+            await session.ResetReplicationAsync(cancellationToken);
+            await claim.EnsureAsync(cancellationToken);
+            await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
+        }
+        finally
+        {
+            // It is needed after this, and what comes in between may take its time.
+            await TryEndLimitAsync(session);
+        }
+    }
+
+    private static async Task TryEndLimitAsync(IInstanceSession session)
+    {
+        try
+        {
+            await session.LimitSilenceAsync(TimeSpan.Zero, CancellationToken.None);
+        }
+        catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
+        {
+            // What was done before counts.
+        }
+    }
+
+    /// <summary>
+    /// Whether a promotion that was begun had ended: accepting writes comes last. A full probe could not tell, because the first commits
+    /// of a semi-synchronous primary wait for replicas that are yet to be pointed at it, and the probe would wait behind them.
+    /// </summary>
+    public static async Task<bool> IsDoneAsync(IDatabaseEngine engine, InstanceKey candidate, CancellationToken cancellationToken) =>
+        (await engine.PingAsync(candidate, Evidence.Patient, cancellationToken)).IsWritable == true;
+
+    /// <summary>Tells readers of the store at once who the primary is; the prober's next look confirms it.</summary>
+    public static async Task PublishAsync(FleetStore store, RecoveryPlan plan, CancellationToken cancellationToken)
+    {
+        if (plan.Candidate is { } candidate && await store.FindClusterAsync(plan.ClusterId, cancellationToken) is { } cluster)
+        {
+            var alias = cluster.Alias == cluster.Name ? candidate.ToString() : cluster.Alias;
+            await store.SaveClusterAsync(cluster with { Primary = candidate, Name = candidate.ToString(), Alias = alias }, cancellationToken);
+            await store.PointKeysAsync(plan.ClusterId, candidate, cancellationToken);
+        }
+    }
+}

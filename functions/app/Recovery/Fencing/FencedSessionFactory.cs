@@ -1,0 +1,42 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Recovery.Fencing;
+
+/// <summary>Opens sessions that hold the cluster's lock on the server.</summary>
+public sealed class FencedSessionFactory(EngineRegistry engines, FleetStore store, RecoveryTimeline timeline, SupersededSessions superseded)
+{
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+
+    // A step whose process died leaves its lock until the server notices the closed connection.
+    private static readonly TimeSpan LockWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
+
+    /// <summary>Opens an instance for changes.</summary>
+    /// <exception cref="InstanceUnreachableException">It cannot be reached.</exception>
+    /// <exception cref="RecoverySupersededException">Another operator holds it.</exception>
+    public async Task<FencedSession> OpenAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken)
+    {
+        var session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, cancellationToken);
+        try
+        {
+            session.ActFor(ticket.Uid, ticket.Epoch);
+            if (!await session.TryLockAsync(ticket.LockName, Moment, cancellationToken)) await TakeOverAsync(session, ticket, cancellationToken);
+            return new FencedSession(session, ticket, store, timeline);
+        }
+        catch
+        {
+            await session.DisposeAsync();
+            throw;
+        }
+    }
+
+    // A manager that hangs, or was cut off, keeps its sessions.
+    private async Task TakeOverAsync(IInstanceSession session, FencingToken ticket, CancellationToken cancellationToken)
+    {
+        await superseded.EndAsync(session, ticket, cancellationToken);
+        if (await session.TryLockAsync(ticket.LockName, LockWait, cancellationToken)) return;
+        var who = await session.DescribeLockHolderAsync(ticket.LockName, cancellationToken);
+        throw new RecoverySupersededException($"Another operator holds the lock '{ticket.LockName}' on {session.Key}{(who.Length > 0 ? $": {who}" : "")}. Nothing was changed there.");
+    }
+}

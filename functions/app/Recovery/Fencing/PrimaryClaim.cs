@@ -1,0 +1,155 @@
+using Ham4Db.Core.Ports;
+
+namespace Ham4Db.Functions.Recovery.Fencing;
+
+/// <summary>The <see cref="PrimaryLock"/> of one step: being taken, held, and given back when it is disposed.</summary>
+public sealed class PrimaryClaim : IAsyncDisposable
+{
+    // Longer than a manager that hangs can keep it.
+    private static readonly TimeSpan Patience = PrimaryLock.Silence + TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PingTimeout = TimeSpan.FromMilliseconds(500);
+
+    private readonly FencingToken _ticket;
+    private readonly EngineRegistry _engines;
+    private readonly SupersededSessions _superseded;
+    private readonly TimeProvider _time;
+    private readonly CancellationTokenSource _end;
+    private readonly Task<bool> _taking;
+    private IReadOnlyList<InstanceLock> _seats = [];
+    private IReadOnlyList<InstanceLock> _counted = [];
+    private long _confirmed;
+
+    internal PrimaryClaim(
+        FencingToken ticket, Task<IReadOnlyList<InstanceLock>> seats, EngineRegistry engines, SupersededSessions superseded, TimeProvider time, CancellationToken cancellationToken)
+    {
+        (_ticket, _engines, _superseded, _time) = (ticket, engines, superseded, time);
+        _end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        _taking = TakeAsync(seats, cancellationToken);
+    }
+
+    /// <summary>The instances that answered when it was taken.</summary>
+    public IEnumerable<InstanceKey> Living => _seats.Where(s => !s.IsOut).Select(s => s.Key);
+
+    /// <summary>Returns when it is held.</summary>
+    /// <returns>Whether somebody else had it meanwhile, so that what was seen before may be out of date.</returns>
+    /// <exception cref="RecoverySupersededException">Somebody else has it, and does not give it back in time; the message says who.</exception>
+    public Task<bool> TakenAsync() => _taking;
+
+    /// <summary>Makes sure, right before the change that it is for, that it is still held; servers are asked only if this process may have stood still. If it was lost somebody else may have had it since.</summary>
+    /// <exception cref="InstanceOperationException">It was lost.</exception>
+    public async Task EnsureAsync(CancellationToken cancellationToken)
+    {
+        if (_time.GetElapsedTime(_confirmed) < PrimaryLock.Fresh) return;
+        var held = await ConfirmAsync();
+        if (IsMajority(held, _counted.Count)) return;
+        // Where a server has died it is no loss that its lock is gone with it.
+        var others = await CountAsync(_counted.Where(s => !s.IsHeld).Select(s => MayLiveAsync(s.Key, cancellationToken)), enough: int.MaxValue);
+        if (!IsMajority(held, held + others))
+            throw new InstanceOperationException($"The locks '{PrimaryLock.Name}' of this recovery are gone: it stood still for too long, and another manager may have changed the primary since.");
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        // A server that hangs is not waited for.
+        await Task.WhenAny(LeaveAsync(), Task.Delay(Moment, CancellationToken.None));
+    }
+
+    private bool IsTaken => IsMajority(_seats.Count(s => s.IsHeld), _seats.Count(s => !s.IsOut));
+
+    // Where nobody can be asked there is nobody to change either.
+    private static bool IsMajority(int held, int living) => held * 2 > living || living == 0;
+
+    private async Task<bool> MayLiveAsync(InstanceKey key, CancellationToken cancellationToken) =>
+        (await _engines.For(key).PingAsync(key, PingTimeout, cancellationToken)).Failure?.Kind != ProbeFailureKind.Refused;
+
+    private static async Task<int> CountAsync(IEnumerable<Task<bool>> asked, int enough)
+    {
+        var (count, open) = (0, asked.ToList());
+        while (count < enough && open.Count > 0)
+        {
+            var answered = await Task.WhenAny(open);
+            open.Remove(answered);
+            if (await answered) count++;
+        }
+
+        return count;
+    }
+
+    private async Task<bool> TakeAsync(Task<IReadOnlyList<InstanceLock>> seats, CancellationToken cancellationToken)
+    {
+        _seats = await seats;
+        List<Task> opening = [.. _seats.Select(s => s.OpenAsync(cancellationToken))];
+        while ((!IsTaken || _seats.All(s => s.IsOut)) && opening.Count > 0) opening.Remove(await Task.WhenAny(opening));
+        var hadToWait = !IsTaken;
+        if (hadToWait) await WaitAsync(_end.Token);
+        (_counted, _confirmed) = ([.. _seats.Where(s => !s.IsOut)], _time.GetTimestamp());
+        _ = KeepAsync(_end.Token);
+        return hadToWait;
+    }
+
+    /// <summary>
+    /// Takes it from whoever has it, when that one has done. All managers wait for the first instance by address and only then try the others, so that of two that have
+    /// half each one gets the rest. Who has less than a majority gives all back before it tries again.
+    /// </summary>
+    private async Task WaitAsync(CancellationToken cancellationToken)
+    {
+        for (var started = _time.GetTimestamp(); ;)
+        {
+            if (await EndSupersededAsync(cancellationToken)) await AllAsync(s => s.TryAsync(Turn, cancellationToken));
+            if (IsTaken) return;
+            if (_time.GetElapsedTime(started) > Patience) throw new RecoverySupersededException(await DescribeAsync(cancellationToken));
+            await AllAsync(s => s.ReleaseAsync(cancellationToken));
+            await Task.Delay(ShortestPause * (1 + Random.Shared.NextDouble()), _time, cancellationToken);
+            if (_seats.FirstOrDefault(s => !s.IsOut) is { } first) await first.TryAsync(Turn, cancellationToken);
+            await AllAsync(s => s.TryAsync(TimeSpan.Zero, cancellationToken));
+            if (IsTaken) return;
+        }
+    }
+
+    // One that holds it here may have left a change half made elsewhere.
+    private async Task<bool> EndSupersededAsync(CancellationToken cancellationToken) =>
+        (await Task.WhenAll(_seats.Select(s => s.EndSupersededAsync(_superseded, cancellationToken)))).Any(ended => ended);
+
+    private Task AllAsync(Func<InstanceLock, Task> use) => Task.WhenAll(_seats.Where(s => !s.IsOut).Select(use));
+
+    private async Task LeaveAsync()
+    {
+        await Task.WhenAny(_taking);
+        _ = _taking.Exception;
+        await Task.WhenAll(_seats.Select(s => s.DisposeAsync().AsTask()));
+        _end.Dispose();
+    }
+
+    private async Task<string> DescribeAsync(CancellationToken cancellationToken)
+    {
+        var taken = _seats.Where(s => s is { IsHeld: false, IsOut: false }).ToList();
+        var holders = await Task.WhenAll(taken.Select(s => s.DescribeHolderAsync(cancellationToken)));
+        var who = holders.Where(h => h.Length > 0).Distinct().ToList();
+        return $"{(who.Count == 0 ? "Somebody" : string.Join(" and ", who))} holds the lock '{PrimaryLock.Name}' on {string.Join(", ", taken.Select(s => s.Key))}: another manager is changing the primary of {_ticket.ClusterId}. Nothing was changed.";
+    }
+
+    /// <summary>Asks the servers, which begin to count its silence anew.</summary>
+    /// <returns>How many still hold it, up to a majority.</returns>
+    private async Task<int> ConfirmAsync()
+    {
+        var asked = _time.GetTimestamp();
+        var held = await CountAsync(_counted.Where(s => s.IsHeld).Select(s => s.IsStillHeldAsync(CancellationToken.None)), enough: _counted.Count / 2 + 1);
+        if (IsMajority(held, _counted.Count)) _confirmed = asked;
+        return held;
+    }
+
+    private async Task KeepAsync(CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            await Task.WhenAny(Task.Delay(PrimaryLock.Silence / 4, _time, cancellationToken));
+            if (cancellationToken.IsCancellationRequested) return;
+            await ConfirmAsync();
+        }
+    }
+}

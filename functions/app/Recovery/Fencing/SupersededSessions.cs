@@ -1,0 +1,41 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Recovery.Fencing;
+
+/// <summary>
+/// Sessions that earlier recoveries and operations of this store have left on a server, because their manager hangs or was cut off. They hold locks and may wake
+/// with a change half made. Whoever is in charge after them ends them; sessions of anybody else are never ended.
+/// </summary>
+public sealed class SupersededSessions(FleetStore store)
+{
+    // Others before that have been ended by those in between, or have nothing in common with this one.
+    private const int EpochsBack = 10;
+
+    /// <summary>Ends those on the server of a session.</summary>
+    /// <returns>Whether there were any.</returns>
+    /// <exception cref="RecoverySupersededException">The ticket itself is not in charge any more.</exception>
+    public async Task<bool> EndAsync(IInstanceSession session, FencingToken ticket, CancellationToken cancellationToken)
+    {
+        var state = await store.GetStateAsync(ticket.ClusterId, cancellationToken);
+        if (state.Epoch != ticket.Epoch) throw new RecoverySupersededException($"{ticket.Uid} (epoch {ticket.Epoch}) was superseded by a newer recovery or operation: the epoch is {state.Epoch}. Nothing was changed.");
+        try
+        {
+            return await session.EndLockHoldersAsync([.. Marks(state, ticket)], cancellationToken);
+        }
+        catch (InstanceOperationException)
+        {
+            // One that may not be ended is waited for like a stranger's.
+            return false;
+        }
+    }
+
+    // By the id too: in another store, perhaps a copy of this one, the same epoch is another's.
+    private static IEnumerable<string> Marks(ClusterState state, FencingToken ticket) =>
+        from uid in state.RecentRecoveries.Select(r => r.Uid).Take(EpochsBack).Append(state.LastRecovery?.Uid).Append(state.LastOperation?.Uid).Append(ticket.Uid).OfType<string>().Distinct()
+        from back in Enumerable.Range(1, EpochsBack)
+        where ticket.Epoch > back
+        from name in new[] { PrimaryLock.Name, ticket.LockName }
+        select LockMark.Of(name, uid, ticket.Epoch - back);
+}

@@ -1,0 +1,98 @@
+using Ham4Db.Core.Ports;
+
+namespace Ham4Db.Functions.Recovery.Fencing;
+
+/// <summary>
+/// The one way in which a server that answers is kept from taking writes: read-only first, so that nobody who comes back can write; then every client, each on
+/// its own; then a second look. Who could not be ended, and may go on writing, is named.
+/// </summary>
+public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline, TimeProvider time)
+{
+    /// <summary>The step that names those who may go on writing.</summary>
+    public const string ClientsLeft = "clients-left";
+
+    // Locks and open statements of clients can hold up the switch to read-only. Without them it takes a moment.
+    private static readonly TimeSpan HoldUp = TimeSpan.FromMilliseconds(150);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Closes an instance as a step of a recovery.</summary>
+    /// <exception cref="InstanceOperationException">It is not read-only.</exception>
+    public async Task CloseAsync(FencingToken ticket, FencedSession instance, string step, string message, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> left = [];
+        await instance.ChangeAsync(step, message, async session => left = await CloseAsync(session, cancellationToken), cancellationToken);
+        if (left.Count > 0) await timeline.RecordAsync(ticket, ClientsLeft, instance.Key, $"End the clients of {instance.Key} that may write though it is read-only.", Describe(instance.Key, left));
+    }
+
+    /// <summary>
+    /// As <see cref="CloseAsync(FencingToken, FencedSession, string, string, CancellationToken)"/>, for a server that a person has given up. Where its commits wait, as with a full disk,
+    /// the switch to read-only waits behind them: it is left with the server, which takes it before any new commit when it goes on.
+    /// </summary>
+    /// <exception cref="InstanceOperationException">It refuses, and takes writes.</exception>
+    public async Task CloseGivenUpAsync(FencingToken ticket, FencedSession instance, string message, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await CloseAsync(ticket, instance, RecoveryTimeline.Fence, message, cancellationToken);
+        }
+        catch (InstanceUnreachableException)
+        {
+            // The session may have been ended by who is in charge now.
+            await instance.EnsureInChargeAsync(cancellationToken);
+            await engines.For(instance.Key).TryFenceAsync(instance.Key, ConnectTimeout, cancellationToken);
+        }
+    }
+
+    /// <summary>Closes the instance of a session.</summary>
+    /// <returns>Who may go on writing.</returns>
+    /// <exception cref="InstanceOperationException">It is not read-only.</exception>
+    public async Task<IReadOnlyList<string>> CloseAsync(IInstanceSession session, CancellationToken cancellationToken)
+    {
+        var switching = session.SetReadOnlyAsync(readOnly: true, cancellationToken);
+        if (await Task.WhenAny(switching, Task.Delay(HoldUp, time, cancellationToken)) != switching) await EndHoldersAsync(session.Key, cancellationToken);
+        await switching;
+        await session.KillClientConnectionsAsync(cancellationToken);
+        var events = await SwitchEventsAsync(session, enabled: false, cancellationToken);
+        var left = (await session.KillClientConnectionsAsync(cancellationToken)).Left;
+        return events.Length == 0 ? left : [.. left, events];
+    }
+
+    /// <summary>Lets the scheduled events of a primary run again. That they do not is told, and never a reason to go without a primary.</summary>
+    public async Task ResumeEventsAsync(FencingToken ticket, FencedSession primary, CancellationToken cancellationToken)
+    {
+        if (await SwitchEventsAsync(primary.Session, enabled: true, cancellationToken) is { Length: > 0 } problem)
+            await timeline.RecordAsync(ticket, "start-events", primary.Key, $"Let scheduled events run on {primary.Key}.", $"They do not run: {problem}.");
+    }
+
+    /// <summary>Lets scheduled events write, or keeps them from it.</summary>
+    /// <returns>Why that could not be done, as a part of a list; empty when it was.</returns>
+    public static async Task<string> SwitchEventsAsync(IInstanceSession session, bool enabled, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await session.SetEventsAsync(enabled, cancellationToken);
+            return "";
+        }
+        catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
+        {
+            return $"scheduled events ({exception.Message.TrimEnd('.')})";
+        }
+    }
+
+    /// <summary>Those who may go on writing, as a sentence.</summary>
+    public static string Describe(InstanceKey key, IReadOnlyList<string> left) => $"{key} is read-only, but these may go on writing there: {string.Join("; ", left)}.";
+
+    // The session itself waits for them.
+    private async Task EndHoldersAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var second = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, cancellationToken);
+            await second.KillClientConnectionsAsync(cancellationToken);
+        }
+        catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
+        {
+            // What the switch itself says counts.
+        }
+    }
+}

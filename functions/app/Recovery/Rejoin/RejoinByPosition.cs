@@ -1,0 +1,62 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Core.PseudoGtid;
+using Ham4Db.Functions.PseudoGtid;
+using Ham4Db.Functions.Recovery.Replicas;
+
+namespace Ham4Db.Functions.Recovery.Rejoin;
+
+/// <summary>
+/// Where a demoted primary goes on in the log of its successor when there are no GTIDs. Its own log says whether it has anything that the successor
+/// never got: what follows in it the place up to which the successor has executed it.
+/// </summary>
+public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching matching)
+{
+    /// <summary>Finds the position.</summary>
+    /// <param name="uid">The recovery that demoted it.</param>
+    /// <param name="old">The demoted primary, which is read-only.</param>
+    /// <param name="primary">The cluster's primary.</param>
+    /// <param name="hasRestarted">Whether it has started since it was the primary.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <returns>The position, and whether what it wrote itself and has lost may follow there; or what it has alone, in words.</returns>
+    public async Task<(BinlogCoordinates? Position, bool MayLackOwn, string OwnLog)> FindAsync(string uid, IInstanceSession old, InstanceKey primary, bool hasRestarted, CancellationToken cancellationToken)
+    {
+        var known = await place.FindAsync(uid, old.Key, cancellationToken);
+        if (known is not null && known.Second == primary && (!hasRestarted || await BeganAnotherLogAsync(old, known.FirstPosition, cancellationToken)) && await CountOwnAsync(old, known.FirstPosition, cancellationToken) is { } own)
+        {
+            if (own == 0) return (known.SecondPosition, false, "");
+            var end = (await old.ProbeAsync(cancellationToken)).BinlogPosition;
+            return (null, false, $"{own} changes in its binary log from {known.FirstPosition} to {end}");
+        }
+
+        // The role has gone on to another since, or its log is shorter than what the successor got of it.
+        try
+        {
+            return ((await matching.MatchAsync(old, primary, cancellationToken)).Position, true, "");
+        }
+        catch (InstanceOperationException exception)
+        {
+            return (null, false, $"it cannot be told what, because neither GTID nor Pseudo-GTID tells where it goes on: {exception.Message.TrimEnd('.')}");
+        }
+    }
+
+    // Every start begins a new log. Has this one the same number, then the server came back from a copy older than the one that was known, and writes other things under the same names.
+    private static async Task<bool> BeganAnotherLogAsync(IInstanceSession old, BinlogCoordinates known, CancellationToken cancellationToken) =>
+        await old.ListLogFilesAsync(LogKind.Binary, cancellationToken) is [.., var newest] && new BinlogCoordinates(newest, 0).FileNumber > known.FileNumber;
+
+    /// <summary>How many changes follow a place in an instance's binary log; null when the log does not reach that far.</summary>
+    private async Task<int?> CountOwnAsync(IInstanceSession old, BinlogCoordinates from, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var count = 0;
+            await foreach (var read in new LogReader(new SessionLog(old, LogKind.Binary), matching.ChunkSize).FromAsync(from, cancellationToken))
+                if (EventComparison.IsShared(read) && EventComparison.MayEndTransaction(read) && !matching.IsEntry(read))
+                    count++;
+            return count;
+        }
+        catch (InstanceOperationException)
+        {
+            return null;
+        }
+    }
+}

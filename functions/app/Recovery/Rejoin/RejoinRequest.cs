@@ -1,0 +1,13 @@
+using Ham4Db.Functions.Recovery.Fencing;
+
+namespace Ham4Db.Functions.Recovery.Rejoin;
+
+/// <summary>Input of a rejoin.</summary>
+/// <param name="Ticket">The recovery that demoted the instance.</param>
+/// <param name="Key">The instance that was left behind.</param>
+/// <param name="Primary">The cluster's primary.</param>
+public sealed record RejoinRequest(FencingToken Ticket, InstanceKey Key, InstanceKey Primary)
+{
+    /// <summary>It was never the primary: it is a replica that was away when its source lost the role.</summary>
+    public bool IsReplica { get; init; }
+}

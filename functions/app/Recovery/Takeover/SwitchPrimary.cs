@@ -1,0 +1,184 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Recovery.Takeover;
+
+/// <summary>The moment of a planned takeover: stops writes on the old primary, waits for the candidate, opens it for writes. What fails leaves the old primary writable.</summary>
+public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLock, FencedSessionFactory guard, TopologyReader reader, RepointReplicas replicas, WriteFence fence, RecoveryTimeline timeline, BinlogPositionMap place, FleetStore store, Ham4DbOptions options)
+{
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Runs the activity. Run twice, it goes on where it stopped.</summary>
+    [Function(DurableNames.SwitchPrimary)]
+    public async Task<PromotionResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
+    {
+        var cancellationToken = context.CancellationToken;
+        FencedSession? candidate = null;
+        try
+        {
+            await using var claim = primaryLock.Begin(input.Ticket, doubtful: [], cancellationToken);
+            candidate = await guard.OpenAsync(input.Ticket, input.Plan!.Candidate!.Value, cancellationToken);
+            return await SwitchAsync(input, candidate, claim, cancellationToken);
+        }
+        catch (RecoverySupersededException exception)
+        {
+            var isDemoted = (await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Demote, CancellationToken.None)).Count > 0;
+            return new PromotionResult(exception.Message, MayTryAnother: false, MayBeWritable: isDemoted);
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            return await UndoAsync(input, candidate, exception.Message);
+        }
+        finally
+        {
+            if (candidate is not null) await candidate.DisposeAsync();
+        }
+    }
+
+    private async Task<PromotionResult> SwitchAsync(RecoveryStepInput input, FencedSession candidate, PrimaryClaim claim, CancellationToken cancellationToken)
+    {
+        var wasBegun = (await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, cancellationToken)).Contains(candidate.Key);
+        if (wasBegun && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken))
+        {
+            await PromotionSequence.PublishAsync(store, input.Plan!, cancellationToken);
+            await fence.ResumeEventsAsync(input.Ticket, candidate, cancellationToken);
+            return PromotionResult.Promoted;
+        }
+
+        await claim.TakenAsync();
+        if (await FindOtherAsync(input, claim, wasBegun ? candidate.Key : null, cancellationToken) is { } succession) throw new RecoverySupersededException($"{succession.Reason} {candidate.Key} was not promoted.");
+
+        // Once its promotion has begun it has everything that the old primary has; that was in a run whose process died.
+        if (!wasBegun)
+        {
+            await using var old = await guard.OpenAsync(input.Ticket, input.Plan!.OldPrimary, cancellationToken);
+            await FenceOthersAsync(input, cancellationToken);
+            await claim.EnsureAsync(cancellationToken);
+            await fence.CloseAsync(input.Ticket, old, RecoveryTimeline.Demote, $"Stop writes on {old.Key}: read-only, client connections ended.", cancellationToken);
+            await WaitAsync(input, old, candidate, cancellationToken);
+        }
+
+        // The first commit waits for a replica that acknowledges it, so they move while the candidate is promoted: it has everything already.
+        var moving = replicas.RepointAsync(input.Ticket, input.Plan!, cancellationToken);
+        try
+        {
+            await candidate.ChangeAsync(
+                RecoveryTimeline.Promote,
+                $"Promote {candidate.Key}: reset replication and make it writable.",
+                session => PromotionSequence.RunAsync(session, input.Plan!, claim, cancellationToken),
+                cancellationToken);
+            await PromotionSequence.PublishAsync(store, input.Plan!, cancellationToken);
+            await fence.ResumeEventsAsync(input.Ticket, candidate, cancellationToken);
+        }
+        finally
+        {
+            // None may still be moving when this is undone.
+            await moving;
+        }
+
+        return PromotionResult.Promoted with { Repointed = await moving };
+    }
+
+    // Since it was planned another manager may have had the locks.
+    private async Task<ForeignPromotion?> FindOtherAsync(RecoveryStepInput input, PrimaryClaim claim, InstanceKey? begun, CancellationToken cancellationToken)
+    {
+        var topology = await reader.LookAsync(input.Ticket.ClusterId, claim.Living, AnswerTimeout, cancellationToken);
+        return ForeignPromotion.Find(topology, input.Plan!.OldPrimary, [.. input.Plan.Verdicts.Select(v => v.Instance)], input.Request.Replicas, begun is { } own ? [own] : []);
+    }
+
+    // Whoever lost the role before, or may be a second primary, is not to accept writes beside the new one.
+    private Task FenceOthersAsync(RecoveryStepInput input, CancellationToken cancellationToken) => Task.WhenAll(
+        input.Plan!.Steps.Where(s => s.Kind == PlanStepKind.FenceOldPrimary).Select(step => timeline.StepAsync(
+            input.Ticket,
+            RecoveryTimeline.Fence,
+            step.Target,
+            step.Description,
+            () => engines.For(step.Target).TryFenceAsync(step.Target, AnswerTimeout, cancellationToken),
+            cancellationToken)));
+
+    private async Task WaitAsync(RecoveryStepInput input, FencedSession old, FencedSession candidate, CancellationToken cancellationToken)
+    {
+        var limit = TimeSpan.FromSeconds(options.ReasonableMaintenanceReplicationLagSeconds);
+        var snapshot = await old.Session.ProbeAsync(cancellationToken);
+        if (snapshot.IsReplica)
+        {
+            // In a circle the old primary itself receives: what it has received is handed on too.
+            if (!await old.Session.WaitForRelayLogAppliedAsync(limit, cancellationToken))
+                throw new InstanceOperationException($"{old.Key} did not apply everything that it received within {limit.TotalSeconds:F0} s; the takeover was undone.");
+            snapshot = await old.Session.ProbeAsync(cancellationToken);
+        }
+
+        var usesPositions = input.Plan!.UsesPositions;
+        await candidate.ChangeAsync(
+            "wait-for-apply",
+            $"Wait until {candidate.Key} has executed everything that {old.Key} has.",
+            async session =>
+            {
+                var isReached = await ApplierWait.ForTakeoverAsync(
+                    session,
+                    within => usesPositions
+                        ? session.WaitForPositionAsync(snapshot.BinlogPosition, within, cancellationToken)
+                        : session.WaitForGtidSetAsync(snapshot.ExecutedGtidSet, within, cancellationToken),
+                    limit,
+                    cancellationToken);
+                if (!isReached)
+                    throw new InstanceOperationException($"{candidate.Key} did not execute everything that {old.Key} has within {limit.TotalSeconds:F0} s; the takeover was undone.");
+                if (usesPositions) await session.StopReplicationAsync(cancellationToken);
+            },
+            cancellationToken);
+        if (usesPositions) await place.FixAsync(input.Ticket, old.Key, candidate, fetched: null, cancellationToken);
+    }
+
+    // What was done is read from the steps, which tell also what a process did that died.
+    private async Task<PromotionResult> UndoAsync(RecoveryStepInput input, FencedSession? candidate, string cause)
+    {
+        var (key, oldKey) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
+        var demoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Demote, CancellationToken.None);
+        if (!demoted.Contains(oldKey)) return new PromotionResult(cause, MayTryAnother: false);
+        try
+        {
+            // If the candidate may have become writable, the old primary stays read-only: one writable primary too few is better than one too many.
+            var promoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, CancellationToken.None);
+            var isWritable = (await engines.For(key).PingAsync(key, Evidence.Patient, CancellationToken.None)).IsWritable;
+            if (isWritable == true || (isWritable is null && promoted.Contains(key)))
+                return new PromotionResult($"{cause} {key} is writable, or cannot be checked: {oldKey} stays read-only.", MayTryAnother: false, MayBeWritable: true);
+            await using var claim = primaryLock.Begin(input.Ticket, doubtful: [], CancellationToken.None);
+            await claim.TakenAsync();
+            if (await FindOtherAsync(input, claim, begun: null, CancellationToken.None) is { } succession)
+                return new PromotionResult($"{cause} {succession.Reason} {oldKey} stays read-only.", MayTryAnother: false, MayBeWritable: true);
+            await using var old = await guard.OpenAsync(input.Ticket, oldKey, CancellationToken.None);
+            await old.ChangeAsync(
+                "undo-demotion",
+                $"The takeover failed: make {oldKey} writable again.",
+                session => session.SetReadOnlyAsync(readOnly: false, CancellationToken.None),
+                CancellationToken.None);
+            await fence.ResumeEventsAsync(input.Ticket, old, CancellationToken.None);
+            if (candidate is not null && (await candidate.Session.ProbeAsync(CancellationToken.None)).IsReplica)
+                await candidate.Session.StartReplicationAsync(CancellationToken.None);
+            return new PromotionResult(await MoveBackAsync(input, cause), MayTryAnother: false);
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException)
+        {
+            return new PromotionResult($"{cause} This could not be undone: {exception.Message}", MayTryAnother: false);
+        }
+    }
+
+    // The other replicas may have moved already, in this run or in one whose process died.
+    private async Task<string> MoveBackAsync(RecoveryStepInput input, string cause)
+    {
+        var (plan, old) = (input.Plan!, input.Plan!.OldPrimary);
+        var moved = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Repoint, CancellationToken.None);
+        var back = plan with
+        {
+            Steps = [.. plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint && moved.Contains(s.Target)).Select(s => s with { Source = old, Description = $"The takeover failed: point {s.Target} at {old} again." })],
+        };
+        var result = await replicas.RepointAsync(input.Ticket, back, CancellationToken.None);
+        return string.Join(' ', [cause, .. result.Errors]);
+    }
+}

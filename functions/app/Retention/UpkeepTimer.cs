@@ -1,0 +1,22 @@
+using Ham4Db.Functions.Managers;
+
+namespace Ham4Db.Functions.Retention;
+
+/// <summary>Keeps the store in order, so that nothing in it grows for ever.</summary>
+public sealed class UpkeepTimer(HousekeepingJob caretaker, Purge purge, Leadership lead)
+{
+    private const int RowsPerRun = 20_000;
+
+    /// <summary>Does what is due every minute.</summary>
+    [Function("Upkeep")]
+    public Task UpkeepAsync([TimerTrigger("20 * * * * *")] TimerInfo timer, [DurableClient] DurableTaskClient client, FunctionContext context) =>
+        lead.IsOurs ? caretaker.RunAsync(client, context.CancellationToken) : Task.CompletedTask;
+
+    /// <summary>Removes old rows every hour, and old orchestrations that have ended.</summary>
+    [Function("Purge")]
+    public async Task PurgeAsync([TimerTrigger("40 7 * * * *")] TimerInfo timer, [DurableClient] DurableTaskClient client, FunctionContext context)
+    {
+        if (lead.IsOurs) await purge.RunAsync(RowsPerRun, context.CancellationToken);
+        await purge.RunAsync(client, context.CancellationToken);
+    }
+}

@@ -1,0 +1,17 @@
+using Ham4Db.Functions.ServiceDiscovery.ProxySql;
+using Ham4Db.Functions.ServiceDiscovery.Targets;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Ham4Db.Functions.ServiceDiscovery;
+
+/// <summary>Registers what tells proxies and applications who the primaries are.</summary>
+internal static class PublishingRegistration
+{
+    /// <summary>Registers it.</summary>
+    public static IServiceCollection AddPublishing(this IServiceCollection services) => services
+        .AddSingleton<HttpJson>()
+        .AddSingleton<KeyValueTargets>()
+        .AddSingleton<KeyValuePublisher>()
+        .AddSingleton<ProxySqlPublisher>()
+        .AddSingleton(provider => new PrimaryPublication(provider.GetRequiredService<KeyValuePublisher>(), provider.GetRequiredService<ProxySqlPublisher>()));
+}

@@ -1,0 +1,19 @@
+using Ham4Db.Functions.Alerts;
+using Ham4Db.Functions.Webhooks.Delivery;
+using Ham4Db.Functions.Webhooks.Events;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Ham4Db.Functions.Webhooks;
+
+/// <summary>Registers what tells others what happens, and is told by them.</summary>
+internal static class AlertsRegistration
+{
+    /// <summary>Registers webhooks, and what takes alerts.</summary>
+    public static IServiceCollection AddAlerts(this IServiceCollection services) => services
+        .AddSingleton<HookEvents>()
+        .AddSingleton<WebhookQueue>()
+        .AddSingleton<WebhookSender>()
+        .AddSingleton<WebhookDispatcher>()
+        .AddSingleton<ApprovalWebhooks>()
+        .AddSingleton<IncomingAlerts>();
+}
