@@ -62,10 +62,10 @@ internal static class ApiServer
         {
             List<ClusterMember> members = [.. BenchFleet.Cluster(id, size, intermediates: 1).Select(m => m with { LastChecked = now, Snapshot = m.Snapshot with { SeenAt = now } })];
             if (hasProblems) members = [.. members.Select((member, index) => BenchFleet.Harm(member, index, cluster))];
-            foreach (var member in members) await store.SaveDirectoryAsync(new DirectoryEntry(member.Key, id, member.Snapshot.ServerId, now), CancellationToken.None);
-            await store.SaveMembersAsync(id, members, CancellationToken.None);
-            await store.SaveHeartbeatAsync(id, new Heartbeat(now, "bench"), CancellationToken.None);
-            await store.SaveClusterAsync(
+            foreach (var member in members) await store.Directory.SaveAsync(new DirectoryEntry(member.Key, id, member.Snapshot.ServerId, now), CancellationToken.None);
+            await store.Members.SaveAsync(id, members, CancellationToken.None);
+            await store.Clusters.SaveHeartbeatAsync(id, new Heartbeat(now, "bench"), CancellationToken.None);
+            await store.Clusters.SaveAsync(
                 new ClusterRecord { ClusterId = id, Name = members[0].Key.ToString(), Alias = $"alias-{id}", Primary = members[0].Key }, CancellationToken.None);
         }
     }
@@ -79,7 +79,7 @@ internal static class ApiServer
         {
             for (var i = 0; ; i = (i + 1) % clusters.Length)
             {
-                await store.SaveHeartbeatAsync(clusters[i], new Heartbeat(DateTimeOffset.UtcNow, "bench"), stop);
+                await store.Clusters.SaveHeartbeatAsync(clusters[i], new Heartbeat(DateTimeOffset.UtcNow, "bench"), stop);
                 await Task.Delay(TimeSpan.FromSeconds(5) / clusters.Length, stop);
             }
         }

@@ -121,7 +121,7 @@ internal static class FailoverRound
         var utc = RunClock.ToUtc(faultAt);
         if (recovery.NoticedAt is { } noticed) phases["noticed"] = (noticed - utc).TotalMilliseconds;
         phases["opened"] = (recovery.StartedAt - utc).TotalMilliseconds;
-        foreach (var step in (await fleet.Store.GetStepsAsync(recovery.Uid, default)).GroupBy(s => s.Step))
+        foreach (var step in (await fleet.Store.Steps.ListAsync(recovery.Uid, default)).GroupBy(s => s.Step))
             phases[step.Key] = (step.Max(s => s.EndedAt ?? s.StartedAt) - utc).TotalMilliseconds;
         phases["first write"] = (first.AcknowledgedAt - faultAt).TotalMilliseconds;
         phases["closed"] = (recovery.EndedAt!.Value - utc).TotalMilliseconds;

@@ -42,25 +42,25 @@ internal static class StorageBench
         var members = Enumerable.Range(0, Clusters).Select(cluster => BenchFleet.Cluster($"c{cluster}", ClusterSize, intermediates: 1)).ToList();
         for (var i = 0; i < Clusters; i++)
         {
-            await store.SaveMembersAsync($"c{i}", members[i], default);
-            foreach (var member in members[i]) await store.SaveDirectoryAsync(new DirectoryEntry(member.Key, $"c{i}", member.Snapshot.ServerId, BenchFleet.Now), default);
-            if (!await store.TrySaveStateAsync($"c{i}", new ClusterState(), version: null, default)) throw new InvalidOperationException("The store is not empty.");
+            await store.Members.SaveAsync($"c{i}", members[i], default);
+            foreach (var member in members[i]) await store.Directory.SaveAsync(new DirectoryEntry(member.Key, $"c{i}", member.Snapshot.ServerId, BenchFleet.Now), default);
+            if (!await store.States.TrySaveAsync($"c{i}", new ClusterState(), version: null, default)) throw new InvalidOperationException("The store is not empty.");
         }
 
-        await PrintAsync(name, "find an address", rounds, i => store.FindClusterAsync($"c{i % Clusters}", default));
-        await PrintAsync(name, "read a cluster's instances", rounds, i => store.GetMembersAsync($"c{i % Clusters}", default));
-        await PrintAsync(name, "read all addresses", Math.Max(1, rounds / 10), _ => store.GetDirectoryAsync(default));
-        await PrintAsync(name, "read a cluster's decisions", rounds, i => store.GetStateAsync($"c{i % Clusters}", default));
-        await PrintAsync(name, "write a heartbeat", rounds, i => store.SaveHeartbeatAsync($"c{i % Clusters}", new Heartbeat(BenchFleet.Now.AddSeconds(i), "bench"), default));
-        await PrintAsync(name, "write a cluster's instances", rounds, i => store.SaveMembersAsync($"c{i % Clusters}", members[i % Clusters], default));
+        await PrintAsync(name, "find an address", rounds, i => store.Clusters.FindAsync($"c{i % Clusters}", default));
+        await PrintAsync(name, "read a cluster's instances", rounds, i => store.Members.ListAsync($"c{i % Clusters}", default));
+        await PrintAsync(name, "read all addresses", Math.Max(1, rounds / 10), _ => store.Directory.GetAsync(default));
+        await PrintAsync(name, "read a cluster's decisions", rounds, i => store.States.GetAsync($"c{i % Clusters}", default));
+        await PrintAsync(name, "write a heartbeat", rounds, i => store.Clusters.SaveHeartbeatAsync($"c{i % Clusters}", new Heartbeat(BenchFleet.Now.AddSeconds(i), "bench"), default));
+        await PrintAsync(name, "write a cluster's instances", rounds, i => store.Members.SaveAsync($"c{i % Clusters}", members[i % Clusters], default));
         await PrintAsync(name, "write a decision unless somebody else did", rounds, async i =>
         {
-            var (state, version) = await store.GetVersionedStateAsync($"c{i % Clusters}", default);
-            if (!await store.TrySaveStateAsync($"c{i % Clusters}", state with { Epoch = i }, version, default)) throw new InvalidOperationException("Nobody else writes.");
+            var (state, version) = await store.States.GetVersionedAsync($"c{i % Clusters}", default);
+            if (!await store.States.TrySaveAsync($"c{i % Clusters}", state with { Epoch = i }, version, default)) throw new InvalidOperationException("Nobody else writes.");
         });
         if (tables is IChangeFeed { IsImmediate: true } feed) await PrintAsync(name, "ask whether anything has changed", rounds, async _ => await feed.GetPositionAsync(default));
-        await PrintRateAsync(name, "look-ups of an address", rounds, i => store.FindClusterAsync($"c{i % Clusters}", default));
-        await PrintRateAsync(name, "heartbeats", rounds, i => store.SaveHeartbeatAsync($"c{i % Clusters}", new Heartbeat(BenchFleet.Now.AddSeconds(i), "bench"), default));
+        await PrintRateAsync(name, "look-ups of an address", rounds, i => store.Clusters.FindAsync($"c{i % Clusters}", default));
+        await PrintRateAsync(name, "heartbeats", rounds, i => store.Clusters.SaveHeartbeatAsync($"c{i % Clusters}", new Heartbeat(BenchFleet.Now.AddSeconds(i), "bench"), default));
     }
 
     private static async Task PrintRateAsync(string name, string what, int rounds, Func<int, Task> run)

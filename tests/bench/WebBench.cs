@@ -115,10 +115,10 @@ internal static partial class WebBench
         var times = new List<double>();
         for (var i = 1; i <= rounds; i++)
         {
-            var member = (await store.GetMembersAsync(cluster, CancellationToken.None))[0];
+            var member = (await store.Members.ListAsync(cluster, CancellationToken.None))[0];
             var name = $"name-{i}";
             var seen = page.WaitForFunctionAsync($"[...document.querySelectorAll('.instance-name')].some(n => n.textContent === '{name}')", null, new PageWaitForFunctionOptions { PollingInterval = 5 });
-            await store.SaveMembersAsync(cluster, [member with { IsLastCheckValid = false, LastCheckError = name, Snapshot = member.Snapshot with { InstanceAlias = name } }], CancellationToken.None);
+            await store.Members.SaveAsync(cluster, [member with { IsLastCheckValid = false, LastCheckError = name, Snapshot = member.Snapshot with { InstanceAlias = name } }], CancellationToken.None);
             times.Add(await TimeAsync(() => seen));
         }
 
@@ -130,8 +130,8 @@ internal static partial class WebBench
     {
         for (var i = 0; i < updates; i++)
         {
-            var members = await store.GetMembersAsync(cluster, CancellationToken.None);
-            await store.SaveMembersAsync(cluster, members.Select(m => m with { Snapshot = m.Snapshot with { LagSeconds = i % 9, ExecutedGtidSet = $"{m.Snapshot.ServerId}:1-{i + 1}" } }), CancellationToken.None);
+            var members = await store.Members.ListAsync(cluster, CancellationToken.None);
+            await store.Members.SaveAsync(cluster, members.Select(m => m with { Snapshot = m.Snapshot with { LagSeconds = i % 9, ExecutedGtidSet = $"{m.Snapshot.ServerId}:1-{i + 1}" } }), CancellationToken.None);
             await Task.Delay(25);
         }
     }

@@ -68,5 +68,5 @@ public sealed class CallKillTests
         }
     }
 
-    private static async Task<List<OperationRecord>> OperationsAsync(Rig rig) => await rig.Store.GetOperationsAsync(CancellationToken.None).ToListAsync();
+    private static async Task<List<OperationRecord>> OperationsAsync(Rig rig) => await rig.Store.Operations.ListAsync(CancellationToken.None).ToListAsync();
 }

@@ -91,9 +91,9 @@ public sealed class InterruptedTests
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);
         // As a manager leaves it whose data folder is lost, long ago.
         var lost = new RecoveryRecord { Uid = "lost", ClusterId = rig.ClusterId, Epoch = 7, Failed = rig.KeyOf(rig.Topology.Primary), StartedAt = DateTimeOffset.UtcNow.AddHours(-1) };
-        await rig.Store.SaveRecoveryAsync(lost, CancellationToken.None);
-        var (state, version) = await rig.Store.GetVersionedStateAsync(rig.ClusterId, CancellationToken.None);
-        Assert.True(await rig.Store.TrySaveStateAsync(rig.ClusterId, state with { Epoch = 7, ActiveRecovery = lost }, version, CancellationToken.None));
+        await rig.Store.Recoveries.SaveAsync(lost, CancellationToken.None);
+        var (state, version) = await rig.Store.States.GetVersionedAsync(rig.ClusterId, CancellationToken.None);
+        Assert.True(await rig.Store.States.TrySaveAsync(rig.ClusterId, state with { Epoch = 7, ActiveRecovery = lost }, version, CancellationToken.None));
 
         rig.Manager.Recover(await rig.TakeoverAsync());
         await rig.UntilAsync("it has answered", () => Task.FromResult(rig.Manager.Outcome is not null));

@@ -36,14 +36,14 @@ public sealed class LostSourceTests
             var recovery = (await rig.RecoveriesAsync())[0];
             Assert.Equal((RecoveryKind.DeadIntermediate, RecoveryStatus.Succeeded, ""), (recovery.Kind, recovery.Status, string.Join('\n', recovery.Errors)));
             Assert.Equal(rig.KeyOf(sibling), recovery.Successor);
-            Assert.All(await rig.Store.GetStepsAsync(recovery.Uid, CancellationToken.None), s => Assert.NotNull(s.EndedAt));
+            Assert.All(await rig.Store.Steps.ListAsync(recovery.Uid, CancellationToken.None), s => Assert.NotNull(s.EndedAt));
             await lost.RestartAsync(cancellationToken: TestContext.Current.CancellationToken);
             await rig.UntilAsync("all replicate again", async () =>
             {
                 var seen = await Task.WhenAll(servers.Skip(1).Select(ServerStatus.ReadAsync));
                 return seen.All(s => s is { IsWritable: false, Replicates: true })
                     && seen.All(s => s.SourcePort == (s.Port == servers[3].Port || s.Port == servers[4].Port ? sibling.Port : servers[0].Port))
-                    && (await rig.Store.GetMembersAsync(rig.ClusterId, CancellationToken.None)).All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true })
+                    && (await rig.Store.Members.ListAsync(rig.ClusterId, CancellationToken.None)).All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true })
                     && await rig.StateAsync() is { Detections.Count: 0 };
             });
         }

@@ -84,7 +84,7 @@ public sealed class RepairKillTests
             }
 
             await rig.UntilAsync("the manager sees the circle", async () =>
-                (await rig.Store.GetMembersAsync(rig.ClusterId, CancellationToken.None)).All(m => m.IsLastCheckValid && m.Snapshot.Replication is { IsRunning: true }));
+                (await rig.Store.Members.ListAsync(rig.ClusterId, CancellationToken.None)).All(m => m.IsLastCheckValid && m.Snapshot.Replication is { IsRunning: true }));
             await rig.KillAtAsync(death);
             old.Kill();
             await rig.UntilAsync($"the recovery ended, {death}", async () => (await rig.RecoveriesAsync()).Count == round + 1 && await rig.StateAsync() is { ActiveRecovery: null });
@@ -108,7 +108,7 @@ public sealed class RepairKillTests
         await rig.UntilAsync($"recovery {count} ended", async () => (await rig.RecoveriesAsync()).Count == count && await rig.StateAsync() is { ActiveRecovery: null });
         var recovery = (await rig.RecoveriesAsync())[0];
         Assert.Equal((kind, code, RecoveryStatus.Succeeded, ""), (recovery.Kind, recovery.Code, recovery.Status, string.Join('\n', recovery.Errors)));
-        Assert.All(await rig.Store.GetStepsAsync(recovery.Uid, CancellationToken.None), s => Assert.NotNull(s.EndedAt));
+        Assert.All(await rig.Store.Steps.ListAsync(recovery.Uid, CancellationToken.None), s => Assert.NotNull(s.EndedAt));
     }
 
     private static async Task<IReadOnlyList<DatabaseServer>> AcknowledgingAsync(Rig rig)

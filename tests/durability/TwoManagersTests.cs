@@ -93,13 +93,13 @@ public sealed class TwoManagersTests
         await rig.Manager.KillAtAsync(new Boundary(IsBefore: true, 1, "write step promote begun"));
         rig.Manager.Recover(await rig.TakeoverAsync());
         await Wait.ForAsync("it died", () => Task.FromResult(!rig.Manager.IsRunning), rig.DescribeAsync);
-        var (state, version) = await rig.Store.GetVersionedStateAsync(rig.ClusterId, CancellationToken.None);
+        var (state, version) = await rig.Store.States.GetVersionedAsync(rig.ClusterId, CancellationToken.None);
         var newer = state.ActiveRecovery! with { Uid = "newer", Epoch = state.Epoch + 1 };
-        Assert.True(await rig.Store.TrySaveStateAsync(rig.ClusterId, state with { Epoch = newer.Epoch, ActiveRecovery = newer }, version, CancellationToken.None));
+        Assert.True(await rig.Store.States.TrySaveAsync(rig.ClusterId, state with { Epoch = newer.Epoch, ActiveRecovery = newer }, version, CancellationToken.None));
 
         await rig.RestartManagerAsync();
         await rig.UntilAsync("it noticed", async () =>
-            (await rig.Store.GetStepsAsync(state.ActiveRecovery!.Uid, CancellationToken.None)).Any(s => s.Error.Contains("superseded", StringComparison.Ordinal)));
+            (await rig.Store.Steps.ListAsync(state.ActiveRecovery!.Uid, CancellationToken.None)).Any(s => s.Error.Contains("superseded", StringComparison.Ordinal)));
         rig.Manager.Recover(await rig.TakeoverAsync());
         await rig.UntilAsync("it gave up, since it answers the next request", () => Task.FromResult(rig.Manager.Outcome is not null));
         Assert.Contains("Recovery newer of", Assert.Single(rig.Manager.Outcome!.Errors));
@@ -125,8 +125,8 @@ public sealed class TwoManagersTests
         var left = (await rig.StateAsync()).ActiveRecovery!;
         await rig.UntilAsync("it is taken for abandoned", async () =>
         {
-            var (state, version) = await rig.Store.GetVersionedStateAsync(rig.ClusterId, Cancelled);
-            return await rig.Store.TrySaveStateAsync(rig.ClusterId, RecoveryGate.EndLeft(state, left, DateTimeOffset.UtcNow), version, Cancelled);
+            var (state, version) = await rig.Store.States.GetVersionedAsync(rig.ClusterId, Cancelled);
+            return await rig.Store.States.TrySaveAsync(rig.ClusterId, RecoveryGate.EndLeft(state, left, DateTimeOffset.UtcNow), version, Cancelled);
         });
 
         second.Go(Deciding);
@@ -134,7 +134,7 @@ public sealed class TwoManagersTests
         var recovery = (await rig.StateAsync()).LastRecovery!;
         rig.Manager.Go(stopping);
         await rig.UntilAsync("it has noticed", async () =>
-            (await rig.Store.GetStepsAsync(left.Uid, Cancelled)).Any(s => s is { Step: "stop-receiver", Error.Length: > 0 } && s.Error != RecoveryStepRecord.Interrupted));
+            (await rig.Store.Steps.ListAsync(left.Uid, Cancelled)).Any(s => s is { Step: "stop-receiver", Error.Length: > 0 } && s.Error != RecoveryStepRecord.Interrupted));
         await rig.Topology.Primary.RestartAsync(cancellationToken: Cancelled);
         await rig.UntilAsync("all are back", async () => await rig.StateAsync() is { ActiveRecovery: null, Demoted.Count: 0 });
         await AllFollowAsync(rig);

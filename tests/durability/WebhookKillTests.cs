@@ -26,14 +26,14 @@ public sealed class WebhookKillTests
         await rig.UntilAsync("all was told", async () =>
             receiver.All.Count >= requests
             && await rig.StateAsync() is { ActiveRecovery: null, LastRecovery: not null, Outbox.Count: 0 }
-            && !await rig.Store.GetQueuedDeliveriesAsync(CancellationToken.None).AnyAsync(TestContext.Current.CancellationToken));
+            && !await rig.Store.Deliveries.ListQueuedAsync(CancellationToken.None).AnyAsync(TestContext.Current.CancellationToken));
 
         var recovery = Assert.Single(await rig.RecoveriesAsync());
         Assert.Equal([$"{recovery.Uid}-post-graceful-takeover"], receiver.All.Select(r => r.Id).Distinct());
         // What was written down may be on its way before the process that wrote it is gone: then it comes twice, under one id.
         Assert.InRange(receiver.All.Count, requests, 2);
         Assert.Equal(recovery.Successor!.Value.Port, receiver.All[0].Data.GetProperty("successorPort").GetInt32());
-        var step = Assert.Single(await rig.Store.GetStepsAsync(recovery.Uid, CancellationToken.None), s => s.IsDelivery);
+        var step = Assert.Single(await rig.Store.Steps.ListAsync(recovery.Uid, CancellationToken.None), s => s.IsDelivery);
         Assert.Equal((true, ""), (step.EndedAt is not null, step.Error));
     }
 }

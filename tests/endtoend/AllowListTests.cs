@@ -84,7 +84,7 @@ public sealed class AllowListTests
     }
 
     private static async Task<ClusterMember?> FindAsync(Fleet fleet, InstanceKey key) =>
-        await fleet.Store.FindInstanceAsync(key, Cancelled) is { } entry ? (await fleet.Store.GetMembersAsync(entry.ClusterId, Cancelled)).Find(member => member.Key == key) : null;
+        await fleet.Store.Directory.FindAsync(key, Cancelled) is { } entry ? (await fleet.Store.Members.ListAsync(entry.ClusterId, Cancelled)).Find(member => member.Key == key) : null;
 
     private static async Task PostAsync(Fleet fleet, string path, string body, HttpStatusCode expected)
     {

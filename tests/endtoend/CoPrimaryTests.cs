@@ -48,7 +48,7 @@ public sealed class CoPrimaryTests
         var (code, message) = await fleet.CallAsync("make-co-master/#1");
         Assert.True(code == "OK", message);
         await fleet.WaitForAsync("the app sees the circle: nobody but the other co-primary would take over", async () =>
-            (await fleet.Store.FindClusterAsync(fleet.ClusterId, Cancelled))?.Outlook?.Candidate == fleet.Key(1));
+            (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))?.Outlook?.Candidate == fleet.Key(1));
         await fleet.WaitForAsync("both replicate", async () =>
             (await fleet.MembersAsync()).Where(m => m.Key == fleet.Key(0) || m.Key == fleet.Key(1)).All(m => m.Snapshot.Replication is { IsRunning: true }));
     }

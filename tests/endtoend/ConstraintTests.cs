@@ -40,7 +40,7 @@ public sealed class ConstraintTests
         var refused = await fleet.WaitForNextRecoveryAsync(takeover);
         Assert.Equal(RecoveryStatus.Failed, refused.Status);
         Assert.True(refused.Plan!.Blockers.Any(b => b.Code is BlockerCode.Lag or BlockerCode.CrossDataCenter), await fleet.DescribeAsync());
-        Assert.Equal(fleet.Key(0), (await fleet.Store.FindClusterAsync(fleet.ClusterId, Cancelled))!.Primary);
+        Assert.Equal(fleet.Key(0), (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))!.Primary);
 
         await fleet.Server(1).ExecuteAsync(Lag(59), Cancelled);
         var near = await SucceededAsync(fleet);
@@ -69,7 +69,7 @@ public sealed class ConstraintTests
         Assert.True(await Functions.Hosting.DurableStart.TryAsync(fleet.Client, nameof(Functions.Recovery.RecoverCluster), request, id, Cancelled));
         var noTarget = await fleet.OutcomeAsync(id);
         Assert.Contains("target instance is not indicated", Assert.Single(noTarget.Errors), StringComparison.Ordinal);
-        Assert.Empty(await fleet.Store.GetStepsAsync(region.Uid, Cancelled));
+        Assert.Empty(await fleet.Store.Steps.ListAsync(region.Uid, Cancelled));
         Assert.Equal(0, await fleet.Topology.Primary.QueryAsync<int>("SELECT @@global.read_only", Cancelled));
     }
 

@@ -38,7 +38,7 @@ public sealed class FailoverTests
         Output.Write($"write outage {writer.Outage!.Duration.TotalMilliseconds:F0} ms; {(errant.Length > 0 ? "errant " + errant : "it rejoined")}");
 
         await fleet.AssertNoneLostAsync(writer, errant.Length > 0 ? [1, 2, 3, 4] : [0, 1, 2, 3, 4]);
-        Assert.Equal(clusterId, Assert.Single(await fleet.Store.GetClustersAsync(Cancelled)).ClusterId);
+        Assert.Equal(clusterId, Assert.Single(await fleet.Store.Clusters.ListAsync(Cancelled)).ClusterId);
         await checker.StopAsync();
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
         await SecretScan.AssertNothingIsLeakedAsync(fleet);
@@ -47,7 +47,7 @@ public sealed class FailoverTests
     // The seed was the replica of an intermediate: its sources were found upwards, and their other replicas downwards.
     private static async Task AssertWasDiscoveredAsync(Fleet fleet)
     {
-        var cluster = Assert.Single(await fleet.Store.GetClustersAsync(Cancelled));
+        var cluster = Assert.Single(await fleet.Store.Clusters.ListAsync(Cancelled));
         Assert.Equal((fleet.Key(0), fleet.Key(0).ToString()), (cluster.Primary!.Value, cluster.Name));
         Assert.Equal(DurabilityClass.SemiSynchronous, cluster.Durability);
         var topology = await fleet.Services.GetRequiredService<TopologyReader>().ReadAsync(fleet.ClusterId, Cancelled);

@@ -130,7 +130,7 @@ public sealed class PositionTests
             own = demoted.SingleOrDefault()?.OwnLog ?? "";
             return demoted.Count == 0 || own.Length > 0;
         });
-        if (own.Length == 0) await AssertFollowAsync(fleet, (await fleet.Store.FindClusterAsync(fleet.ClusterId, Cancelled))!.Primary!.Value, [0]);
+        if (own.Length == 0) await AssertFollowAsync(fleet, (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))!.Primary!.Value, [0]);
         return own;
     }
 

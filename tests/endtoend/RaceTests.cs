@@ -24,7 +24,7 @@ public sealed class RaceTests
         {
             var state = await fleet.StateAsync();
             var uid = (state.ActiveRecovery ?? state.LastRecovery)?.Uid ?? "";
-            return (await fleet.Store.GetStepsAsync(uid, Cancelled)).Any(s => s.Step == step && s.Target == fleet.Key(1));
+            return (await fleet.Store.Steps.ListAsync(uid, Cancelled)).Any(s => s.Step == step && s.Target == fleet.Key(1));
         });
         fleet.Server(1).Kill();
         var recovery = await fleet.WaitForRecoveryAsync(TimeSpan.FromSeconds(60));
@@ -50,7 +50,7 @@ public sealed class RaceTests
         RecoveryRecord? last = null;
         foreach (var pause in new[] { 0, 200, 400 })
         {
-            var primary = fleet.Server((await fleet.Store.FindClusterAsync(fleet.ClusterId, Cancelled))!.Primary!.Value);
+            var primary = fleet.Server((await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))!.Primary!.Value);
             primary.Kill();
             await Task.Delay(pause, Cancelled);
             await primary.RestartAsync(cancellationToken: Cancelled);
@@ -67,7 +67,7 @@ public sealed class RaceTests
             else
             {
                 // Nobody else was promoted: it came back read-only, as it is configured, and gets its writes back, unless a recovery that failed stands in the way.
-                await fleet.WaitForAsync("it is still the primary", async () => (await fleet.Store.FindClusterAsync(fleet.ClusterId, Cancelled))!.Primary == fleet.Key(index));
+                await fleet.WaitForAsync("it is still the primary", async () => (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))!.Primary == fleet.Key(index));
                 await primary.ExecuteAsync("SET GLOBAL read_only=OFF", Cancelled);
                 await fleet.WaitUntilWellAsync(index);
             }

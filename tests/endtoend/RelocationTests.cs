@@ -71,7 +71,7 @@ public sealed class RelocationTests
             await writer.WaitForAsync(w => w.Id > 20, Cancelled);
             operation = fleet.CallAsync("relocate/#2/#1");
             await fleet.WaitForAsync("the operation waits", async () => (await fleet.StateAsync()).ActiveOperation is { } active
-                && (await fleet.Store.GetStepsAsync(active.Uid, Cancelled)).Count > 0);
+                && (await fleet.Store.Steps.ListAsync(active.Uid, Cancelled)).Count > 0);
             Assert.Contains("one at a time per cluster", (await fleet.CallAsync("relocate/#3/#1")).Message, StringComparison.Ordinal);
 
             fleet.Topology.Primary.Kill();
@@ -93,9 +93,9 @@ public sealed class RelocationTests
         await writer.StopAsync();
         await fleet.AssertNoneLostAsync(writer, [0, 1, 2, 3, 4]);
         await fleet.AssertSameRowsAsync();
-        await foreach (var operation in fleet.Store.GetOperationsAsync(Cancelled))
+        await foreach (var operation in fleet.Store.Operations.ListAsync(Cancelled))
         {
-            var steps = await fleet.Store.GetStepsAsync(operation.Uid, Cancelled);
+            var steps = await fleet.Store.Steps.ListAsync(operation.Uid, Cancelled);
             Assert.True(operation.Status == OperationStatus.Refused ? steps.Count == 0 : steps.All(s => s is { EndedAt: not null, Error: "" }), operation.Uid);
         }
     }

@@ -24,9 +24,9 @@ public sealed class SwitchTests
         await KillAndReturnAsync(fleet, () => Task.CompletedTask);
         await fleet.RestartHostAsync(o => o with { RecoverMasterClusterFilters = ["*"] });
 
-        await fleet.Store.SaveGlobalSwitchAsync(new GlobalSwitch(AreRecoveriesDisabled: true, "test", DateTimeOffset.UtcNow), Cancelled);
+        await fleet.Store.GlobalSwitch.SaveAsync(new GlobalSwitch(AreRecoveriesDisabled: true, "test", DateTimeOffset.UtcNow), Cancelled);
         await KillAndReturnAsync(fleet, () => WaitForBlockAsync(fleet, "switched off globally by test"));
-        await fleet.Store.SaveGlobalSwitchAsync(new GlobalSwitch(AreRecoveriesDisabled: false, "test", DateTimeOffset.UtcNow), Cancelled);
+        await fleet.Store.GlobalSwitch.SaveAsync(new GlobalSwitch(AreRecoveriesDisabled: false, "test", DateTimeOffset.UtcNow), Cancelled);
 
         await fleet.SignalAsync(ClusterOperations.SetRecoveriesDisabled, true);
         await KillAndReturnAsync(fleet, () => WaitForBlockAsync(fleet, "switched off for this cluster"));

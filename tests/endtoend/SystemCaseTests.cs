@@ -28,7 +28,7 @@ public sealed class SystemCaseTests
         {
             Assert.Equal(fleet.Key(to).Port, PortOf(await api.OkAsync($"graceful-master-takeover/{api.Path(from)}/{api.Path(to)}")));
             await fleet.WaitForAsync("the others follow, and the old primary waits to be started", async () =>
-                (await fleet.Store.FindClusterAsync(fleet.ClusterId, Cancelled))?.Primary == fleet.Key(to)
+                (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))?.Primary == fleet.Key(to)
                 && (await fleet.MembersAsync()).Where(m => m.Key != fleet.Key(to) && m.Key != fleet.Key(from)).All(m => m.Snapshot.Replication is { IsRunning: true } r && r.Source == fleet.Key(to))
                 && (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(from)).Snapshot is { IsReadOnly: true, Replication: { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped } own } && own.Source == fleet.Key(to));
             await api.OkAsync($"start-replica/{api.Path(from)}");

@@ -118,7 +118,7 @@ public sealed class TakeoverTests
         var outcome = await fleet.TakeOverAsync(designated);
         Assert.Null(outcome.Successor);
         Assert.Contains(reason, string.Join(' ', outcome.Errors), StringComparison.Ordinal);
-        Assert.Empty(await fleet.Store.GetStepsAsync(outcome.Uid, Cancelled));
+        Assert.Empty(await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled));
         Assert.Equal(0, await fleet.Topology.Primary.QueryAsync<int>("SELECT @@global.read_only", Cancelled));
     }
 

@@ -92,7 +92,7 @@ public sealed class ShardSharingTests : IAsyncLifetime
             processes.Select(process => process.Name).Order(StringComparer.Ordinal).Select(name => KeyValuePair.Create(name, Shards / processes.Length))));
 
     private async Task<IReadOnlyList<ShardLease>> LeasesAsync() =>
-        [.. (await _store!.GetShardLeasesAsync(Shards, TestContext.Current.CancellationToken)).Select(found => found.Lease)];
+        [.. (await _store!.ShardLeases.ListAsync(Shards, TestContext.Current.CancellationToken)).Select(found => found.Lease)];
 
     private async Task EventuallyAsync(string what, Func<Task<bool>> condition)
     {

@@ -28,9 +28,9 @@ public sealed partial class DetailTests(Chromium chromium)
     {
         await using var fleet = await StillFleet.StartAsync(o => o with { Webhooks = [new WebhookEndpoint { Name = "pager", Url = "http://127.0.0.1:1/hook", MaxAttempts = 1 }] });
         await fleet.AddAsync("shop", "shop", 3);
-        var members = await fleet.Store.GetMembersAsync("shop", Cancelled);
+        var members = await fleet.Store.Members.ListAsync("shop", Cancelled);
         var at = DateTimeOffset.UtcNow;
-        await fleet.Store.SaveRecoveryAsync(
+        await fleet.Store.Recoveries.SaveAsync(
             new RecoveryRecord { Uid = Uid, ClusterId = "shop", ClusterName = "shop", ClusterAlias = "shop", Code = AnalysisCode.DeadPrimary, Failed = members[0].Key, Successor = members[1].Key, StartedAt = at, EndedAt = at.AddSeconds(1), Status = RecoveryStatus.Succeeded },
             Cancelled);
         await fleet.QueueAsync("pager", new HookEvent("event-1", HookPoint.PostFailover, at, new HookFields { RecoveryUID = Uid, FailureClusterAlias = "shop" }), Cancelled);
@@ -52,7 +52,7 @@ public sealed partial class DetailTests(Chromium chromium)
             AccessRoles = new Dictionary<string, string> { ["token:ann"] = "operator" },
         });
         await fleet.AddAsync("shop", "shop", 3);
-        var address = $"/ui/clusters/shop?instance={Uri.EscapeDataString((await fleet.Store.GetMembersAsync("shop", Cancelled))[1].Key.ToString())}";
+        var address = $"/ui/clusters/shop?instance={Uri.EscapeDataString((await fleet.Store.Members.ListAsync("shop", Cancelled))[1].Key.ToString())}";
         await using var visit = await chromium.VisitAsync(fleet.Address);
         var page = visit.Page;
         await page.GotoAsync(address);
@@ -76,13 +76,13 @@ public sealed partial class DetailTests(Chromium chromium)
     {
         await using var fleet = await StillFleet.StartAsync();
         await fleet.AddAsync("shop", "shop", 3);
-        var members = await fleet.Store.GetMembersAsync("shop", Cancelled);
+        var members = await fleet.Store.Members.ListAsync("shop", Cancelled);
         var now = DateTimeOffset.UtcNow;
-        await fleet.Store.PutTagAsync(new InstanceTag(members[1].Key, "rack", Hostile.Markup), Cancelled);
-        await fleet.Store.SaveAnalysisChangesAsync(
+        await fleet.Store.Tags.SaveAsync(new InstanceTag(members[1].Key, "rack", Hostile.Markup), Cancelled);
+        await fleet.Store.AnalysisChanges.SaveAsync(
             [new AnalysisChange("shop", members[0].Key, AnalysisCode.DuplicatePrimary, now.AddMinutes(-2)), new AnalysisChange("shop", members[0].Key, AnalysisCode.NoProblem, now.AddMinutes(-1))], Cancelled);
-        await fleet.Store.SaveAgentAsync(Agent("10.0.0.11", members[0].Key.Host, now), Cancelled);
-        await fleet.Store.SaveAgentAsync(Agent("10.0.0.12", Hostile.Emoji, now.AddMinutes(-10)), Cancelled);
+        await fleet.Store.Agents.SaveAsync(Agent("10.0.0.11", members[0].Key.Host, now), Cancelled);
+        await fleet.Store.Agents.SaveAsync(Agent("10.0.0.12", Hostile.Emoji, now.AddMinutes(-10)), Cancelled);
         await using var visit = await chromium.VisitAsync(fleet.Address);
         var page = visit.Page;
         await page.GotoAsync("/ui/clusters/shop");
@@ -112,7 +112,7 @@ public sealed partial class DetailTests(Chromium chromium)
     {
         await using var fleet = await StillFleet.StartAsync();
         await fleet.AddAsync("shop", "shop", 3);
-        var members = await fleet.Store.GetMembersAsync("shop", Cancelled);
+        var members = await fleet.Store.Members.ListAsync("shop", Cancelled);
         fleet.Measurements.Add(members[1].Key, TimeSpan.FromMilliseconds(731), lagSeconds: 42, answered: true);
         await using var visit = await chromium.VisitAsync(fleet.Address);
         // Once more is what a reload does: what was shown is not kept by the page.

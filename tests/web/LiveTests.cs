@@ -181,7 +181,7 @@ public sealed class LiveTests(Chromium chromium)
     private static ILocator Node(IPage page, InstanceKey key) => page.Locator($".instance-node[data-instance='{key}']");
 
     private static async Task<InstanceKey?> SourceAsync(Fleet fleet, int server) =>
-        (await fleet.Store.FindMemberAsync(fleet.ClusterId, fleet.Key(server), Cancelled))?.Snapshot.Replication?.Source;
+        (await fleet.Store.Members.FindAsync(fleet.ClusterId, fleet.Key(server), Cancelled))?.Snapshot.Replication?.Source;
 
     private static async Task DragAsync(IPage page, InstanceKey from, InstanceKey to, Func<Task> whileHeld)
     {

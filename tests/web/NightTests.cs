@@ -48,10 +48,10 @@ public sealed class NightTests(Chromium chromium)
     {
         await using var fleet = await StillFleet.StartAsync();
         await fleet.AddAsync("shop", "shop", 3);
-        var members = await fleet.Store.GetMembersAsync("shop", Cancelled);
+        var members = await fleet.Store.Members.ListAsync("shop", Cancelled);
         var at = DateTimeOffset.UtcNow.AddMinutes(-5);
         var recovery = new RecoveryRecord { Uid = "recovery-of-shop", ClusterId = "shop", ClusterName = "shop", ClusterAlias = "shop", Code = AnalysisCode.DeadPrimary, Failed = members[2].Key, Successor = members[0].Key, StartedAt = at, EndedAt = at.AddSeconds(1), Status = RecoveryStatus.Succeeded };
-        Assert.True(await fleet.Store.TrySaveStateAsync("shop", new ClusterState { LastRecovery = recovery }, version: null, Cancelled));
+        Assert.True(await fleet.Store.States.TrySaveAsync("shop", new ClusterState { LastRecovery = recovery }, version: null, Cancelled));
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync("clusters/shop");
         var last = visit.Page.Locator("[data-last-recovery]");
@@ -59,8 +59,8 @@ public sealed class NightTests(Chromium chromium)
         await Assertions.Expect(last).ToContainTextAsync("succeeded");
         await visit.PictureAsync("night-after");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
-        var (state, version) = await fleet.Store.GetVersionedStateAsync("shop", Cancelled);
-        Assert.True(await fleet.Store.TrySaveStateAsync("shop", state with { LastRecovery = recovery with { Acknowledgement = new Acknowledgement("ann", at, "seen") } }, version, Cancelled));
+        var (state, version) = await fleet.Store.States.GetVersionedAsync("shop", Cancelled);
+        Assert.True(await fleet.Store.States.TrySaveAsync("shop", state with { LastRecovery = recovery with { Acknowledgement = new Acknowledgement("ann", at, "seen") } }, version, Cancelled));
         await Assertions.Expect(last).ToHaveCountAsync(0);
         Assert.Equal([], visit.Problems);
     }
@@ -123,7 +123,7 @@ public sealed class NightTests(Chromium chromium)
         await Assertions.Expect(headline).ToContainTextAsync("shop-db1.example.com:3306 takes over");
         var top = (await servers.BoundingBoxAsync())!.Y;
 
-        var old = (await fleet.Store.GetMembersAsync("shop", Cancelled))[1].Key;
+        var old = (await fleet.Store.Members.ListAsync("shop", Cancelled))[1].Key;
         await fleet.DecideAsync("shop", s => s with { AreRecoveriesDisabled = true, RecentRecoveries = [new("one", RecoveryKind.DeadPrimary, old, DateTimeOffset.UtcNow, RecoveryStatus.Succeeded)] });
         await Assertions.Expect(headline).ToHaveAttributeAsync("data-state", "manual");
         await Assertions.Expect(headline).Not.ToContainTextAsync("takes over");

@@ -55,7 +55,7 @@ public sealed class OpenGaussTests(Chromium chromium)
         await fleet.AddAsync("pg", "pg", 3, change: (_, m) => Convert(m, DatabaseEngine.PostgreSql, condition: null));
         var former = (await DemoteLastAsync(fleet, "pg"))[2].Key;
         var now = DateTimeOffset.UtcNow;
-        await fleet.Store.SaveAgentAsync(
+        await fleet.Store.Agents.SaveAsync(
             new AgentRecord(new AgentReport { Engine = DatabaseEngine.PostgreSql, Address = "10.0.0.11", AgentPort = 15000, Port = former.Port, ClusterName = "pg", Version = "1.2.3", IntervalSeconds = 3600 }, former.Host, now, now), Cancelled);
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync($"clusters/pg?instance={Uri.EscapeDataString(former.ToString())}");
@@ -64,18 +64,18 @@ public sealed class OpenGaussTests(Chromium chromium)
         await Assertions.Expect(visit.Text(Problem)).ToBeVisibleAsync();
         await visit.PictureAsync("rejoin");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
-        Assert.Equal("", Assert.Single((await fleet.Store.GetStateAsync("pg", Cancelled)).Demoted).ApprovalUid);
+        Assert.Equal("", Assert.Single((await fleet.Store.States.GetAsync("pg", Cancelled)).Demoted).ApprovalUid);
         await visit.Button("Set back and rejoin").ClickAsync();
         await Assertions.Expect(visit.Button("Set back and rejoin")).ToHaveCountAsync(0);
-        Assert.NotEqual("", Assert.Single((await fleet.Store.GetStateAsync("pg", Cancelled)).Demoted).ApprovalUid);
+        Assert.NotEqual("", Assert.Single((await fleet.Store.States.GetAsync("pg", Cancelled)).Demoted).ApprovalUid);
         Assert.Equal([], visit.Problems);
     }
 
     private static async Task<IReadOnlyList<ClusterMember>> DemoteLastAsync(StillFleet fleet, string cluster)
     {
-        var members = await fleet.Store.GetMembersAsync(cluster, Cancelled);
+        var members = await fleet.Store.Members.ListAsync(cluster, Cancelled);
         var former = new DemotedInstance { Key = members[^1].Key, ServerId = members[^1].Snapshot.ServerId, RecoveryUid = "gone", At = DateTimeOffset.UtcNow, Problem = Problem, AwaitsDecision = true };
-        Assert.True(await fleet.Store.TrySaveStateAsync(cluster, new ClusterState { Epoch = 1, Demoted = [former] }, version: null, Cancelled));
+        Assert.True(await fleet.Store.States.TrySaveAsync(cluster, new ClusterState { Epoch = 1, Demoted = [former] }, version: null, Cancelled));
         return members;
     }
 

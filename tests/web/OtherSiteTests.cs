@@ -62,7 +62,7 @@ public sealed class OtherSiteTests(Chromium chromium)
         await visit.Confirm("Switch off").ClickAsync();
     }
 
-    private static async Task<bool> IsOffAsync(StillFleet fleet) => (await fleet.Store.GetGlobalSwitchAsync(Cancelled)).AreRecoveriesDisabled;
+    private static async Task<bool> IsOffAsync(StillFleet fleet) => (await fleet.Store.GlobalSwitch.GetAsync(Cancelled)).AreRecoveriesDisabled;
 
     private static WebApplication Site(string body)
     {

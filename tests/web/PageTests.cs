@@ -78,15 +78,15 @@ public sealed class PageTests(Chromium chromium)
                 Replication = m.Snapshot.Replication is { } r ? r with { Receiver = ReplicationThreadState.Stopped, ReceiverError = Hostile.Markup, ApplierError = Hostile.RightToLeft } : null,
             },
         });
-        await fleet.Store.PutTagAsync(new InstanceTag((await fleet.Store.GetMembersAsync("hostile", Cancelled))[1].Key, "markup", Hostile.Markup), Cancelled);
-        await fleet.Store.AuditAsync(new AuditRecord(DateTimeOffset.UtcNow, "note", "hostile", null, Hostile.RightToLeft, Hostile.Markup), Cancelled);
+        await fleet.Store.Tags.SaveAsync(new InstanceTag((await fleet.Store.Members.ListAsync("hostile", Cancelled))[1].Key, "markup", Hostile.Markup), Cancelled);
+        await fleet.Store.Audit.AddAsync(new AuditRecord(DateTimeOffset.UtcNow, "note", "hostile", null, Hostile.RightToLeft, Hostile.Markup), Cancelled);
         await fleet.RecordAsync("hostile");
-        var members = await fleet.Store.GetMembersAsync("hostile", Cancelled);
-        await fleet.Store.SaveRecoveryAsync(
+        var members = await fleet.Store.Members.ListAsync("hostile", Cancelled);
+        await fleet.Store.Recoveries.SaveAsync(
             new RecoveryRecord { Uid = Uid, ClusterId = "hostile", ClusterName = Hostile.Long, ClusterAlias = Hostile.Markup, Code = AnalysisCode.DeadPrimary, Failed = members[0].Key, Actor = Hostile.Emoji, StartedAt = Start, EndedAt = Start.AddSeconds(1), Status = RecoveryStatus.Failed, Errors = [Hostile.Markup] },
             Cancelled);
-        await fleet.Store.SaveStepAsync(new RecoveryStepRecord(Uid, Hostile.Emoji, members[0].Key, Hostile.RightToLeft, Start, Start.AddSeconds(1), Hostile.Markup), Cancelled);
-        Assert.True(await fleet.Store.TrySaveStateAsync("hostile", new ClusterState { Block = new BlockedRecovery(members[0].Key, AnalysisCode.DeadPrimary, Hostile.Markup, Uid, Start, Until: null) }, version: null, Cancelled));
+        await fleet.Store.Steps.SaveAsync(new RecoveryStepRecord(Uid, Hostile.Emoji, members[0].Key, Hostile.RightToLeft, Start, Start.AddSeconds(1), Hostile.Markup), Cancelled);
+        Assert.True(await fleet.Store.States.TrySaveAsync("hostile", new ClusterState { Block = new BlockedRecovery(members[0].Key, AnalysisCode.DeadPrimary, Hostile.Markup, Uid, Start, Until: null) }, version: null, Cancelled));
         await using var visit = await chromium.VisitAsync(fleet.Address);
         foreach (var page in new[] { "", "clusters/hostile", "clusters/hostile?view=list", "clusters/hostile?instance=hostile-db1.example.com%3A3306", "problems", "clusters/hostile/plan", "history/audit", "search?q=script", "recoveries", "recoveries/" + Uid, "clusters/hostile/history" })
         {
@@ -172,7 +172,7 @@ public sealed class PageTests(Chromium chromium)
         await visit.Page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(visit.Button("Hand the role over")).ToBeDisabledAsync();
         Assert.EndsWith("/plan?takeover=shop-db1.example.com%3A3306", visit.Page.Url, StringComparison.Ordinal);
-        Assert.Empty(await fleet.Store.GetOperationsAsync(Cancelled).ToListAsync(Cancelled));
+        Assert.Empty(await fleet.Store.Operations.ListAsync(Cancelled).ToListAsync(Cancelled));
         Assert.Equal([], visit.Problems);
     }
 
@@ -193,14 +193,14 @@ public sealed class PageTests(Chromium chromium)
         await fleet.AddAsync("fine", "inventory", 5);
         await fleet.RecordAsync("shop");
         await SaveRecoveryAsync(fleet.Store);
-        await fleet.Store.AuditAsync(new AuditRecord(Start, "acknowledge-recovery", "shop", null, "ann", "Acknowledged 1 recovery: disk replaced."), Cancelled);
+        await fleet.Store.Audit.AddAsync(new AuditRecord(Start, "acknowledge-recovery", "shop", null, "ann", "Acknowledged 1 recovery: disk replaced."), Cancelled);
         return fleet;
     }
 
     private static async Task SaveRecoveryAsync(FleetStore store)
     {
-        var members = await store.GetMembersAsync("shop", Cancelled);
-        await store.SaveRecoveryAsync(
+        var members = await store.Members.ListAsync("shop", Cancelled);
+        await store.Recoveries.SaveAsync(
             new RecoveryRecord
             {
                 Uid = Uid,
@@ -218,7 +218,7 @@ public sealed class PageTests(Chromium chromium)
             Cancelled);
         (string Step, int From, int To)[] steps = [("fence-old-primary", 0, 60), ("stop-receiver", 70, 120), ("wait-for-apply", 130, 400), ("promote", 410, 470), ("repoint", 480, 560)];
         foreach (var (step, from, to) in steps)
-            await store.SaveStepAsync(new RecoveryStepRecord(Uid, step, members[0].Key, $"{step} in words.", Start.AddMilliseconds(from), Start.AddMilliseconds(to), step == "repoint" ? "It did not answer in 5 s." : ""), Cancelled);
+            await store.Steps.SaveAsync(new RecoveryStepRecord(Uid, step, members[0].Key, $"{step} in words.", Start.AddMilliseconds(from), Start.AddMilliseconds(to), step == "repoint" ? "It did not answer in 5 s." : ""), Cancelled);
     }
 
     private static async Task OpenAsync(Visit visit, string address)

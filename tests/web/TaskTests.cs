@@ -19,9 +19,9 @@ public sealed class TaskTests(Chromium chromium)
         await page.APIRequest.GetAsync($"/api/set-cluster-alias/{fleet.ClusterId}?alias=shop");
 
         await InThreeClicksAsync("Planned takeover", "Hand the role over");
-        await fleet.WaitForAsync("all follow the new primary", async () => (await fleet.Store.GetMembersAsync(fleet.ClusterId, Cancelled)).Count(m => m.Snapshot.Replication is { IsRunning: true }) == 4
-            && (await fleet.Store.GetMembersAsync(fleet.ClusterId, Cancelled)).Single(m => m.Key == fleet.Key(0)).Snapshot.Replication is { IsRunning: true });
-        var primary = (await fleet.Store.GetMembersAsync(fleet.ClusterId, Cancelled)).Single(m => m.Snapshot.Replication is null).Key;
+        await fleet.WaitForAsync("all follow the new primary", async () => (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled)).Count(m => m.Snapshot.Replication is { IsRunning: true }) == 4
+            && (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled)).Single(m => m.Key == fleet.Key(0)).Snapshot.Replication is { IsRunning: true });
+        var primary = (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled)).Single(m => m.Snapshot.Replication is null).Key;
         fleet.Server(primary).Kill();
         await InThreeClicksAsync("Recover now", "Recover now");
 

@@ -46,7 +46,7 @@ public sealed class AgentDirectory(FleetStore store, Ham4DbOptions options, Time
         {
             var (now, steady) = (time.GetUtcNow(), time.GetSteadyNow());
             if (steady - _readAt < ReadEvery) return;
-            var rows = (await store.GetAgentsAsync(cancellationToken)).ToDictionary(record => record.Report.Id);
+            var rows = (await store.Agents.ListAsync(cancellationToken)).ToDictionary(record => record.Report.Id);
             foreach (var (id, row) in rows)
                 _entries.AddOrUpdate(id, _ => new Entry(row, row), (_, entry) => entry.Stored.SeenAt >= row.SeenAt ? entry : new Entry(row, row.SeenAt >= entry.Present.SeenAt ? row : entry.Present));
             // Somebody else has forgotten it, unless it was written while the rows were read.
@@ -95,7 +95,7 @@ public sealed class AgentDirectory(FleetStore store, Ham4DbOptions options, Time
         var isWritten = AgentFreshness.IsWriteDue(known?.Stored, present);
         try
         {
-            if (isWritten) await store.SaveAgentAsync(present, cancellationToken);
+            if (isWritten) await store.Agents.SaveAsync(present, cancellationToken);
         }
         catch (StoreUnavailableException) when (known is not null)
         {
@@ -114,7 +114,7 @@ public sealed class AgentDirectory(FleetStore store, Ham4DbOptions options, Time
     /// <summary>Forgets an agent; if it lives, it makes itself known again.</summary>
     public async Task ForgetAsync(string id, CancellationToken cancellationToken)
     {
-        await store.RemoveAgentAsync(id, cancellationToken);
+        await store.Agents.RemoveAsync(id, cancellationToken);
         _entries.TryRemove(id, out _);
         Index();
     }
@@ -125,7 +125,7 @@ public sealed class AgentDirectory(FleetStore store, Ham4DbOptions options, Time
         var (now, steady) = (time.GetUtcNow(), time.GetSteadyNow());
         if (steady - _holdsReadAt >= ReadHoldsEvery)
         {
-            _holds = await store.GetAgentHoldsAsync(cancellationToken);
+            _holds = await store.Agents.ListHoldsAsync(cancellationToken);
             _holdsReadAt = steady;
         }
 

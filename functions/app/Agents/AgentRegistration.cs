@@ -28,7 +28,7 @@ internal sealed class AgentRegistration(
         if (known?.Report != report || time.GetUtcNow() - known.SeenAt > AgentFreshness.WriteEvery)
         {
             await rules.CheckAddressAsync(report, IsFromHere(context), cancellationToken);
-            host = (await store.FindResolvedNameAsync(report.Address, cancellationToken))?.Name ?? report.Address;
+            host = (await store.HostNames.FindAsync(report.Address, cancellationToken))?.Name ?? report.Address;
         }
 
         var (present, before, isWritten) = await directory.HearAsync(report, host, cancellationToken);
@@ -61,7 +61,7 @@ internal sealed class AgentRegistration(
     {
         if (present.Instance is not { } key || !engines.Has(key.Engine) || discovery.IsIgnored(key) || await reader.FindInstanceAsync(key, cancellationToken) is not null) return;
         // Whoever forgot it wanted it to stay away for that time.
-        if ((await store.GetForgottenAsync(cancellationToken)).Any(forgotten => forgotten.Key == key && forgotten.Until > time.GetUtcNow())) return;
+        if ((await store.Forgotten.ListAsync(cancellationToken)).Any(forgotten => forgotten.Key == key && forgotten.Until > time.GetUtcNow())) return;
         await DurableStart.TryAsync(caller.Client, DurableNames.DiscoverLater, key, $"discover-agent:{FleetTables.RowKey(key)}", cancellationToken);
     }
 }

@@ -30,6 +30,6 @@ public sealed class AgentWatch(AgentDirectory directory, FleetStore store, TimeP
     private Task TellAsync(AgentRecord agent, DateTimeOffset now, CancellationToken cancellationToken)
     {
         AgentLog.Lost(logger, agent.Report.Id, agent.SeenAt);
-        return store.AuditAsync(new AuditRecord(now, "agent-lost", "", agent.Instance, Actor, $"The agent at {agent.Report.Id} has not been heard since {agent.SeenAt:u}."), cancellationToken);
+        return store.Audit.AddAsync(new AuditRecord(now, "agent-lost", "", agent.Instance, Actor, $"The agent at {agent.Report.Id} has not been heard since {agent.SeenAt:u}."), cancellationToken);
     }
 }

@@ -23,8 +23,8 @@ public sealed class IncomingAlerts(
     /// <summary>Probes what they name.</summary>
     public async Task<AlertAnswer> ProbeAsync(IReadOnlyList<IncomingAlert> alerts, CancellationToken cancellationToken)
     {
-        List<DirectoryEntry> directory = [.. await store.GetDirectoryAsync(cancellationToken)];
-        var clusters = await store.GetClustersAsync(cancellationToken);
+        List<DirectoryEntry> directory = [.. await store.Directory.GetAsync(cancellationToken)];
+        var clusters = await store.Clusters.ListAsync(cancellationToken);
         var (known, unknown, ignored) = (new HashSet<InstanceKey>(), new HashSet<InstanceKey>(), new List<IgnoredAlert>());
         var lookups = 0;
         foreach (var alert in alerts.Take(MaxAlerts))

@@ -18,7 +18,7 @@ public sealed partial class ClusterEntity
     private async Task<bool> IsWantedAsync(string point, OperationRecord operation) =>
         options.Webhooks.Count > 0
         && operation.Request.Kind == HookEvents.TakePrimary
-        && hooks.AreWanted(point, operation.ClusterName, (await store.FindClusterAsync(operation.ClusterId, CancellationToken.None))?.Alias ?? "");
+        && hooks.AreWanted(point, operation.ClusterName, (await store.Clusters.FindAsync(operation.ClusterId, CancellationToken.None))?.Alias ?? "");
 
     private async Task<IReadOnlyList<HookEvent>> TellAsync(ClusterState state, RecoveryRecord closed) =>
         closed.ClusterId != StartupSelfTest.ClusterId && !IsToldAlready(state.LastRecovery, closed) && hooks.AreWanted(HookEvents.After(closed), closed.ClusterName, closed.ClusterAlias)
@@ -65,9 +65,9 @@ public sealed partial class ClusterEntity
         foreach (var hook in told) await webhooks.QueueAsync(hook, CancellationToken.None);
         while (true)
         {
-            var (state, version) = await store.GetVersionedStateAsync(Context.Id.Key, CancellationToken.None);
+            var (state, version) = await store.States.GetVersionedAsync(Context.Id.Key, CancellationToken.None);
             var emptied = state with { Outbox = [.. state.Outbox.Where(hook => told.All(t => t.Id != hook.Id))] };
-            if (emptied.Outbox.Count == state.Outbox.Count || await store.TrySaveStateAsync(Context.Id.Key, emptied, version, CancellationToken.None)) return;
+            if (emptied.Outbox.Count == state.Outbox.Count || await store.States.TrySaveAsync(Context.Id.Key, emptied, version, CancellationToken.None)) return;
         }
     }
 }

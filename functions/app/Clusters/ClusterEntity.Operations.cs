@@ -33,7 +33,7 @@ public sealed partial class ClusterEntity
             return new OpenOperationResult(IsAccepted: false, state.Epoch, refusal);
         }
 
-        await store.SaveOperationAsync(state.ActiveOperation!, CancellationToken.None);
+        await store.Operations.SaveAsync(state.ActiveOperation!, CancellationToken.None);
         await OpenAcceptedAsync(open.Order.Uid, state.ActiveOperation!.StartedAt);
         State = State with { OperationUid = open.Order.Uid };
         return new OpenOperationResult(IsAccepted: true, state.Epoch, "") { AsksFirst = await AsksFirstAsync(state.ActiveOperation!) };
@@ -75,30 +75,30 @@ public sealed partial class ClusterEntity
             : state);
         if (decided.ActiveOperation is { } running && running.Uid == cancel.Uid)
         {
-            await store.SaveOperationAsync(running, CancellationToken.None);
+            await store.Operations.SaveAsync(running, CancellationToken.None);
             return "";
         }
 
         if (decided.ActiveRecovery?.Uid == cancel.Uid)
             return "A running recovery cannot be cancelled: that could leave the cluster without a writable primary. It rolls back by itself if it fails.";
-        if (await store.FindAcceptedAsync(cancel.Uid, CancellationToken.None) is not { OpenedAt: null, RefusedAt: null }) return "It has ended.";
+        if (await store.Accepted.FindAsync(cancel.Uid, CancellationToken.None) is not { OpenedAt: null, RefusedAt: null }) return "It has ended.";
         await RefuseAcceptedAsync(cancel.Uid, $"It was cancelled by {cancel.Cancel.By} before it began.");
         return "";
     }
 
     // What was accepted is opened once: who starts it again, not knowing whether it was started, changes nothing.
     private async Task<string?> WhyNotOpenAsync(string uid, Func<ClusterState, string?> active) =>
-        await store.FindAcceptedAsync(uid, CancellationToken.None) switch
+        await store.Accepted.FindAsync(uid, CancellationToken.None) switch
         {
             { Refusal.Length: > 0 } refused => refused.Refusal,
-            { OpenedAt: not null } when active(await store.GetStateAsync(Context.Id.Key, CancellationToken.None)) != uid => "It was begun before, and has ended.",
+            { OpenedAt: not null } when active(await store.States.GetAsync(Context.Id.Key, CancellationToken.None)) != uid => "It was begun before, and has ended.",
             _ => null,
         };
 
     private Task OpenAcceptedAsync(string uid, DateTimeOffset at) =>
-        store.ChangeAcceptedAsync(uid, accepted => accepted with { OpenedAt = accepted.OpenedAt ?? at }, CancellationToken.None);
+        store.Accepted.ChangeAsync(uid, accepted => accepted with { OpenedAt = accepted.OpenedAt ?? at }, CancellationToken.None);
 
-    private Task RefuseAcceptedAsync(string uid, string reason) => store.ChangeAcceptedAsync(
+    private Task RefuseAcceptedAsync(string uid, string reason) => store.Accepted.ChangeAsync(
         uid, accepted => accepted is { OpenedAt: null, RefusedAt: null } ? accepted with { RefusedAt = time.GetUtcNow(), Refusal = reason } : accepted, CancellationToken.None);
 
     private static OperationRecord Record(OpenOperation open, long epoch) => new()
@@ -114,7 +114,7 @@ public sealed partial class ClusterEntity
     private async Task SaveEndedAsync(OperationRecord? ended)
     {
         if (ended is null) return;
-        await store.EndInterruptedStepsAsync(ended.Uid, time.GetUtcNow(), CancellationToken.None);
-        await store.SaveOperationAsync(ended, CancellationToken.None);
+        await store.Steps.EndInterruptedAsync(ended.Uid, time.GetUtcNow(), CancellationToken.None);
+        await store.Operations.SaveAsync(ended, CancellationToken.None);
     }
 }

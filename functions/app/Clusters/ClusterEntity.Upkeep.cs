@@ -13,7 +13,7 @@ public sealed partial class ClusterEntity
         var decided = await DecideAsync(async state =>
         {
             if (state.Maintenance.TryGetValue(row, out var running) && running.IsActive(time.GetUtcNow())) return state;
-            var numbered = await store.AddMaintenanceAsync(begin, CancellationToken.None);
+            var numbered = await store.Maintenance.AddAsync(begin, CancellationToken.None);
             return state with { Maintenance = new Dictionary<string, MaintenanceRecord>(state.Maintenance) { [row] = numbered } };
         });
         return decided.Maintenance[row];
@@ -29,7 +29,7 @@ public sealed partial class ClusterEntity
         {
             ended = state.Maintenance.TryGetValue(row, out var running) && running.IsActive(time.GetUtcNow());
             if (running is null) return state;
-            await store.RemoveMaintenanceAsync(running.Id, CancellationToken.None);
+            await store.Maintenance.RemoveAsync(running.Id, CancellationToken.None);
             return state with { Maintenance = state.Maintenance.Where(m => m.Key != row).ToDictionary() };
         });
         return ended;
@@ -41,7 +41,7 @@ public sealed partial class ClusterEntity
         var now = time.GetUtcNow();
         if (!Expiry.IsDue(state, now)) return state;
         foreach (var over in state.Maintenance.Values.Where(m => !m.IsActive(now)))
-            await store.RemoveMaintenanceAsync(over.Id, CancellationToken.None);
+            await store.Maintenance.RemoveAsync(over.Id, CancellationToken.None);
         return Expiry.Apply(state, now);
     });
 }

@@ -28,7 +28,7 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
     public async Task<OpenRecoveryResult> OpenRecovery(OpenRecovery open)
     {
         if (await WhyNotOpenAsync(open.Uid, state => state.ActiveRecovery?.Uid) is { } over) return new OpenRecoveryResult(IsAccepted: false, Epoch: 0, over);
-        var global = await store.GetGlobalSwitchAsync(CancellationToken.None);
+        var global = await store.GlobalSwitch.GetAsync(CancellationToken.None);
         OperationRecord? superseded = null;
         var state = await DecideAsync(async state =>
         {
@@ -41,8 +41,8 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
         await SaveEndedAsync(superseded);
         if (state.LastRecovery is { IsAbandoned: true } abandoned)
         {
-            await store.EndInterruptedStepsAsync(abandoned.Uid, time.GetUtcNow(), CancellationToken.None);
-            await store.SaveRecoveryAsync(abandoned, CancellationToken.None);
+            await store.Steps.EndInterruptedAsync(abandoned.Uid, time.GetUtcNow(), CancellationToken.None);
+            await store.Recoveries.SaveAsync(abandoned, CancellationToken.None);
         }
 
         var isTaken = open.Request.TakesOverFrom.Length == 0 || state.Work?.Manager == managers.Name;
@@ -106,8 +106,8 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
             return ended with { Outbox = await TellAsync(state, ended.LastRecovery!) };
         });
         if (state.LastRecovery is not { IsAbandoned: true } left || left.Uid != uid) return;
-        await store.EndInterruptedStepsAsync(uid, time.GetUtcNow(), CancellationToken.None);
-        await store.SaveRecoveryAsync(left, CancellationToken.None);
+        await store.Steps.EndInterruptedAsync(uid, time.GetUtcNow(), CancellationToken.None);
+        await store.Recoveries.SaveAsync(left, CancellationToken.None);
     }
 
     /// <summary>Gives a primary its role back that a recovery had taken before it was left open: nobody else has it.</summary>
@@ -134,7 +134,7 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
                 LostReplicas = outcome.LostReplicas,
                 Errors = outcome.Errors,
             };
-            await store.EndInterruptedStepsAsync(closed.Uid, now, CancellationToken.None);
+            await store.Steps.EndInterruptedAsync(closed.Uid, now, CancellationToken.None);
             await RecordAsync(closed);
             ended = closed;
             return state with
@@ -151,7 +151,7 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
                 Detections = [],
             };
         });
-        if (ended is not null && RecoverySpans.AreWanted(ended)) RecoverySpans.Write(ended, await store.GetStepsAsync(ended.Uid, CancellationToken.None));
+        if (ended is not null && RecoverySpans.AreWanted(ended)) RecoverySpans.Write(ended, await store.Steps.ListAsync(ended.Uid, CancellationToken.None));
     }
 
     /// <summary>Says how the rejoin of a demoted primary went.</summary>
@@ -159,7 +159,7 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
     {
         var rejoined = report.Problem.Length == 0;
         if (rejoined && state.Demoted.FirstOrDefault(d => d.Key == report.Key) is { } back)
-            await store.EndInterruptedStepsAsync(back.RecoveryUid, time.GetUtcNow(), CancellationToken.None);
+            await store.Steps.EndInterruptedAsync(back.RecoveryUid, time.GetUtcNow(), CancellationToken.None);
         var downtimes = new Dictionary<string, Downtime>(state.Downtimes);
         if (rejoined) downtimes.Remove(FleetTables.RowKey(report.Key));
         return state with
@@ -213,8 +213,8 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
         });
         foreach (var detection in announced)
         {
-            await store.SaveDetectionAsync(new DetectionRecord(Context.Id.Key, detection), CancellationToken.None);
-            await store.AuditAsync(
+            await store.Detections.SaveAsync(new DetectionRecord(Context.Id.Key, detection), CancellationToken.None);
+            await store.Audit.AddAsync(
                 new AuditRecord(detection.At, "failure-detected", Context.Id.Key, detection.Instance, RecoveryRequest.AutomaticActor, $"{detection.Code}: {detection.Description}"),
                 CancellationToken.None);
         }
@@ -230,10 +230,10 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
             count = 0;
             var meant = acknowledge.Uid.Length == 0 || acknowledge.Uid == state.LastRecovery?.Uid
                 ? state.LastRecovery
-                : await store.FindRecoveryAsync(acknowledge.Uid, CancellationToken.None);
+                : await store.Recoveries.FindAsync(acknowledge.Uid, CancellationToken.None);
             if (meant is not { Acknowledgement: null, EndedAt: not null } || meant.ClusterId != Context.Id.Key) return state;
             var acknowledged = meant with { Acknowledgement = acknowledge.Acknowledgement };
-            await store.SaveRecoveryAsync(acknowledged, CancellationToken.None);
+            await store.Recoveries.SaveAsync(acknowledged, CancellationToken.None);
             count = 1;
             return state with
             {
@@ -301,7 +301,7 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
 
     // A rehearsal is nobody's recovery.
     private Task RecordAsync(RecoveryRecord recovery) =>
-        recovery.ClusterId == StartupSelfTest.ClusterId ? Task.CompletedTask : store.SaveRecoveryAsync(recovery, CancellationToken.None);
+        recovery.ClusterId == StartupSelfTest.ClusterId ? Task.CompletedTask : store.Recoveries.SaveAsync(recovery, CancellationToken.None);
 
     private ClusterState Open(ClusterState state, OpenRecovery open, GlobalSwitch global)
     {
@@ -369,9 +369,9 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
     {
         while (true)
         {
-            var (state, version) = await store.GetVersionedStateAsync(Context.Id.Key, CancellationToken.None);
+            var (state, version) = await store.States.GetVersionedAsync(Context.Id.Key, CancellationToken.None);
             var decided = await decide(state);
-            if (!ReferenceEquals(decided, state) && !await store.TrySaveStateAsync(Context.Id.Key, decided, version, CancellationToken.None)) continue;
+            if (!ReferenceEquals(decided, state) && !await store.States.TrySaveAsync(Context.Id.Key, decided, version, CancellationToken.None)) continue;
             if (Untold(decided, state) is { Count: > 0 } untold) await DispatchOutboxAsync(untold);
             return decided;
         }

@@ -11,13 +11,13 @@ public sealed class AnalysisRecorder(string clusterId, FleetStore store, TimePro
     /// <summary>Writes what changed since the last call. By one caller at a time.</summary>
     public async Task RecordAsync(IReadOnlyList<Finding> findings, CancellationToken cancellationToken)
     {
-        _last ??= Codes((await store.FindClusterAsync(clusterId, cancellationToken))?.Findings ?? []);
+        _last ??= Codes((await store.Clusters.FindAsync(clusterId, cancellationToken))?.Findings ?? []);
         var codes = Codes(findings);
         var at = time.GetUtcNow();
         var changes = codes.Where(found => _last.GetValueOrDefault(found.Key) != found.Value)
             .Concat(_last.Keys.Where(key => !codes.ContainsKey(key)).Select(key => KeyValuePair.Create(key, AnalysisCode.NoProblem)))
             .Select(change => new AnalysisChange(clusterId, change.Key, change.Value, at)).ToList();
-        if (changes.Count > 0) await store.SaveAnalysisChangesAsync(changes, cancellationToken);
+        if (changes.Count > 0) await store.AnalysisChanges.SaveAsync(changes, cancellationToken);
         _last = codes;
     }
 

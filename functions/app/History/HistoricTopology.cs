@@ -20,7 +20,7 @@ public sealed record HistoricTopology(
     {
         var changes = new List<TopologyChange>();
         DateTimeOffset? snapshotAt = null;
-        await foreach (var change in store.GetTopologyChangesAsync(clusterId, at, cancellationToken))
+        await foreach (var change in store.TopologyHistory.ListAsync(clusterId, at, cancellationToken))
         {
             changes.Add(change);
             // Without its first row a snapshot is not whole: it is one change among others.

@@ -19,7 +19,7 @@ public sealed class TopologyRecorder(FleetStore store, TimeProvider time)
         if (_last is not null && Compare(_last, now) is ([], [])) return;
 
         // Another process may have gone on with the history meanwhile.
-        var head = await store.FindTopologyHeadAsync(topology.ClusterId, cancellationToken);
+        var head = await store.TopologyHistory.FindHeadAsync(topology.ClusterId, cancellationToken);
         if (_last is null || head?.LastAt != _last.At) _last = await HistoricTopology.ReadAsync(store, topology.ClusterId, DateTimeOffset.MaxValue, cancellationToken);
         if (_last is null)
         {
@@ -30,9 +30,9 @@ public sealed class TopologyRecorder(FleetStore store, TimeProvider time)
         var (changed, removed) = Compare(_last, now);
         if (changed.Count == 0 && removed.Count == 0) return;
         var at = After(_last.At);
-        await store.SaveTopologyChangeAsync(topology.ClusterId, Split(at, isSnapshot: false, changed, removed), cancellationToken);
+        await store.TopologyHistory.SaveAsync(topology.ClusterId, Split(at, isSnapshot: false, changed, removed), cancellationToken);
         var next = new HistoricTopology(at, _last.SnapshotAt, _last.ChangesSince + 1, now.ToDictionary(i => i.Key));
-        await store.SaveTopologyHeadAsync(
+        await store.TopologyHistory.SaveHeadAsync(
             new TopologyHistoryHead(topology.ClusterId, head?.FirstAt ?? next.SnapshotAt, at, next.SnapshotAt, next.ChangesSince), cancellationToken);
         _last = next.ChangesSince < ChangesPerSnapshot ? next : await SnapshotAsync(topology, cancellationToken);
     }
@@ -40,11 +40,11 @@ public sealed class TopologyRecorder(FleetStore store, TimeProvider time)
     /// <summary>Writes everything as it is.</summary>
     public async Task<HistoricTopology> SnapshotAsync(ClusterTopology topology, CancellationToken cancellationToken)
     {
-        var head = await store.FindTopologyHeadAsync(topology.ClusterId, cancellationToken);
+        var head = await store.TopologyHistory.FindHeadAsync(topology.ClusterId, cancellationToken);
         var at = After(head?.LastAt ?? DateTimeOffset.MinValue);
         var instances = HistoricInstance.Of(topology).ToList();
-        await store.SaveTopologyChangeAsync(topology.ClusterId, Split(at, isSnapshot: true, instances, []), cancellationToken);
-        await store.SaveTopologyHeadAsync(new TopologyHistoryHead(topology.ClusterId, head?.FirstAt ?? at, at, at, ChangesSince: 0), cancellationToken);
+        await store.TopologyHistory.SaveAsync(topology.ClusterId, Split(at, isSnapshot: true, instances, []), cancellationToken);
+        await store.TopologyHistory.SaveHeadAsync(new TopologyHistoryHead(topology.ClusterId, head?.FirstAt ?? at, at, at, ChangesSince: 0), cancellationToken);
         return new HistoricTopology(at, at, ChangesSince: 0, instances.ToDictionary(i => i.Key));
     }
 

@@ -20,10 +20,10 @@ public sealed class Discovery(EngineRegistry engines, FleetStore store, HostName
     public async Task<ProbeOutcome> DiscoverAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         if (IsIgnored(key)) return Ignored(key);
-        await store.RemoveForgottenAsync(key, cancellationToken);
+        await store.Forgotten.RemoveAsync(key, cancellationToken);
         var outcome = await FindAsync(key, cancellationToken);
         if (outcome.Snapshot is not { } snapshot) return outcome;
-        var directory = await store.GetDirectoryAsync(cancellationToken);
+        var directory = await store.Directory.GetAsync(cancellationToken);
         var (known, isCopy) = await FindElsewhereAsync(snapshot, directory, cancellationToken);
         if (known is not null) return known;
         await AddAsync(snapshot, ClusterOf(snapshot, directory, isCopy) ?? NewClusterId(snapshot, isCopy), directory, cancellationToken);
@@ -106,10 +106,10 @@ public sealed class Discovery(EngineRegistry engines, FleetStore store, HostName
     private async Task AddAsync(ClusterMember member, string clusterId, FleetDirectory directory, CancellationToken cancellationToken)
     {
         var snapshot = member.Snapshot;
-        await store.SaveMembersAsync(clusterId, [member], cancellationToken);
+        await store.Members.SaveAsync(clusterId, [member], cancellationToken);
         if (directory.Find(snapshot.Key)?.ClusterId != clusterId)
         {
-            await store.SaveDirectoryAsync(new DirectoryEntry(snapshot.Key, clusterId, DirectoryEntry.IdentityOf(snapshot), time.GetUtcNow()), cancellationToken);
+            await store.Directory.SaveAsync(new DirectoryEntry(snapshot.Key, clusterId, DirectoryEntry.IdentityOf(snapshot), time.GetUtcNow()), cancellationToken);
             Log.Joined(logger, snapshot.Key, clusterId);
         }
     }

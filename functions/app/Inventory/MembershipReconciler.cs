@@ -22,8 +22,8 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
     /// <summary>Does what there is to do.</summary>
     public async Task RunAsync(string clusterId, IReadOnlyCollection<ClusterMember> members, DurableTaskClient client, CancellationToken cancellationToken)
     {
-        if (!IsAnythingToDo(clusterId, members, await store.GetRecentDirectoryAsync(cancellationToken))) return;
-        var directory = await store.GetDirectoryAsync(cancellationToken);
+        if (!IsAnythingToDo(clusterId, members, await store.Directory.GetRecentAsync(cancellationToken))) return;
+        var directory = await store.Directory.GetAsync(cancellationToken);
         var own = members.Where(m => directory.Find(m.Key)?.ClusterId == clusterId).ToList();
         var known = own.ToDictionary(m => m.Key, m => directory.Find(m.Key)!);
         await RenewIdentitiesAsync(own, known, cancellationToken);
@@ -47,7 +47,7 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
         foreach (var member in members.Where(m => m.IsLastCheckValid && known[m.Key].ServerId != DirectoryEntry.IdentityOf(m.Snapshot)))
         {
             var (before, entry) = (known[member.Key], known[member.Key] with { ServerId = DirectoryEntry.IdentityOf(member.Snapshot) });
-            await store.SaveDirectoryAsync(entry, cancellationToken);
+            await store.Directory.SaveAsync(entry, cancellationToken);
             known[member.Key] = entry;
             if (before.ServerId.Length == 0) continue;
             await AuditAsync(
@@ -67,13 +67,13 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
             var here = members.Find(m => m.IsLastCheckValid && m.Key != old.Key && m.Snapshot.SeenAt > old.Snapshot.SeenAt && SameServer.Is(m.Snapshot, old.Snapshot));
             if (here is null) continue;
             if (!await Decide.AskAsync<bool>(client, clusterId, ClusterOperations.MoveInstance, new MoveInstance(old.Key, here.Key), cancellationToken)) continue;
-            foreach (var tag in await store.GetTagsAsync(old.Key, cancellationToken))
+            foreach (var tag in await store.Tags.ListAsync(old.Key, cancellationToken))
             {
-                await store.PutTagAsync(tag with { Key = here.Key }, cancellationToken);
-                await store.RemoveTagAsync(tag, cancellationToken);
+                await store.Tags.SaveAsync(tag with { Key = here.Key }, cancellationToken);
+                await store.Tags.RemoveAsync(tag, cancellationToken);
             }
 
-            await store.RemoveInstanceAsync(known[old.Key], cancellationToken);
+            await store.Directory.RemoveAsync(known[old.Key], cancellationToken);
             members.Remove(old);
             await AuditAsync("instance-moved", known[here.Key], $"The server of {old.Key} answers at {here.Key} now; the decisions about it went along.", cancellationToken);
             Log.Moved(logger, old.Key, here.Key);
@@ -85,10 +85,10 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
         var unseenSince = time.GetUtcNow() - TimeSpan.FromHours(options.UnseenInstanceForgetHours);
         foreach (var member in members.Where(m => discovery.IsIgnored(m.Key) || (!m.IsLastCheckValid && m.Snapshot.SeenAt < unseenSince) || IsElsewhere(m, members)).ToList())
         {
-            var state = await store.GetStateAsync(clusterId, cancellationToken);
+            var state = await store.States.GetAsync(clusterId, cancellationToken);
             // A demoted primary has to be made read-only whenever it comes back, however late.
             if (state.ActiveRecovery is not null || state.Demoted.Any(d => d.Matches(member.Snapshot))) continue;
-            await store.RemoveInstanceAsync(known[member.Key], cancellationToken);
+            await store.Directory.RemoveAsync(known[member.Key], cancellationToken);
             members.Remove(member);
             var why = discovery.IsIgnored(member.Key) ? "matches DiscoveryIgnoreHostnameFilters"
                 : member.IsUnseen ? "has never answered here, and its replicas do not miss it any more, so that it"
@@ -126,8 +126,8 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
     private async Task<IReadOnlyDictionary<string, string>> ReadNamesAsync(CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        var names = await store.GetResolvedNamesAsync(cancellationToken);
-        foreach (var expired in names.Where(n => n.ExpiresAt <= now)) await store.RemoveResolvedNameAsync(expired.Host, cancellationToken);
+        var names = await store.HostNames.ListAsync(cancellationToken);
+        foreach (var expired in names.Where(n => n.ExpiresAt <= now)) await store.HostNames.RemoveAsync(expired.Host, cancellationToken);
         return names.Where(n => n.ExpiresAt > now).ToDictionary(n => n.Host, n => n.Name, StringComparer.OrdinalIgnoreCase);
     }
 
@@ -135,7 +135,7 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
     private async Task<bool> LeadsAsync(
         DirectoryEntry source, string clusterId, FleetDirectory directory, CancellationToken cancellationToken)
     {
-        var members = await store.GetMembersAsync(source.ClusterId, cancellationToken);
+        var members = await store.Members.ListAsync(source.ClusterId, cancellationToken);
         var back = members.FirstOrDefault(m => m.Key == source.Key)?.Snapshot.Replication?.Source;
         var isCircular = back is { } key && directory.Find(key)?.ClusterId == clusterId;
         return !isCircular || string.CompareOrdinal(source.ClusterId, clusterId) < 0;
@@ -143,9 +143,9 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
 
     private async Task MoveToClusterAsync(ClusterMember member, string from, string to, CancellationToken cancellationToken)
     {
-        await store.SaveMembersAsync(to, [member], cancellationToken);
-        await store.SaveDirectoryAsync(new DirectoryEntry(member.Key, to, DirectoryEntry.IdentityOf(member.Snapshot), time.GetUtcNow()), cancellationToken);
-        await store.RemoveMemberAsync(from, member.Key, cancellationToken);
+        await store.Members.SaveAsync(to, [member], cancellationToken);
+        await store.Directory.SaveAsync(new DirectoryEntry(member.Key, to, DirectoryEntry.IdentityOf(member.Snapshot), time.GetUtcNow()), cancellationToken);
+        await store.Members.RemoveAsync(from, member.Key, cancellationToken);
         Log.Joined(logger, member.Key, to);
     }
 
@@ -159,10 +159,10 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
         var (now, steady) = (time.GetUtcNow(), time.GetSteadyNow());
         var names = await ReadNamesAsync(cancellationToken);
         found.RemoveAll(n => names.TryGetValue(n.Key.Host, out var name) && directory.Contains(n.Key with { Host = name }));
-        foreach (var forgotten in await store.GetForgottenAsync(cancellationToken))
+        foreach (var forgotten in await store.Forgotten.ListAsync(cancellationToken))
         {
             if (forgotten.Until > now) found.RemoveAll(n => n.Key == forgotten.Key);
-            else await store.RemoveForgottenAsync(forgotten.Key, cancellationToken);
+            else await store.Forgotten.RemoveAsync(forgotten.Key, cancellationToken);
         }
 
         await Task.WhenAll(found.Where(n => !_retryAt.TryGetValue(n.Key, out var at) || at <= steady).Select(async neighbour =>
@@ -183,6 +183,6 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
             .Where(key => key.IsValid && !discovery.IsIgnored(key));
     }
 
-    private Task AuditAsync(string type, DirectoryEntry entry, string message, CancellationToken cancellationToken) => store.AuditAsync(
+    private Task AuditAsync(string type, DirectoryEntry entry, string message, CancellationToken cancellationToken) => store.Audit.AddAsync(
         new AuditRecord(time.GetUtcNow(), type, entry.ClusterId, entry.Key, RecoveryRequest.AutomaticActor, message), cancellationToken);
 }

@@ -10,12 +10,12 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
 {
     /// <summary>The topology as last written, with the decisions of now.</summary>
     public async Task<ClusterTopology> ReadAsync(string clusterId, CancellationToken cancellationToken) =>
-        Compose(clusterId, await store.GetMembersAsync(clusterId, cancellationToken), await store.GetStateAsync(clusterId, cancellationToken));
+        Compose(clusterId, await store.Members.ListAsync(clusterId, cancellationToken), await store.States.GetAsync(clusterId, cancellationToken));
 
     /// <summary>Which known instance a snapshot that was just taken names as its source; null for none. What the source calls itself there may be another of its addresses.</summary>
     public async Task<InstanceKey?> SourceOfAsync(string clusterId, InstanceSnapshot snapshot, CancellationToken cancellationToken)
     {
-        var known = await store.GetMembersAsync(clusterId, cancellationToken);
+        var known = await store.Members.ListAsync(clusterId, cancellationToken);
         var topology = new ClusterTopology(clusterId, known.Select(m => m.Key == snapshot.Key ? m with { Snapshot = snapshot } : m));
         return topology.SourceOf(snapshot.Key)?.Key ?? snapshot.Replication?.Source;
     }
@@ -28,15 +28,15 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     /// <param name="isWithoutDemoted">Former primaries that did not answer the last time are not waited for either.</param>
     public async Task<ClusterTopology> ProbeAsync(string clusterId, TimeSpan timeout, InstanceKey? dead, CancellationToken cancellationToken, bool isWithoutDemoted = false)
     {
-        var known = await store.GetMembersAsync(clusterId, cancellationToken);
-        var demoted = isWithoutDemoted ? (await store.GetStateAsync(clusterId, cancellationToken)).Demoted : [];
+        var known = await store.Members.ListAsync(clusterId, cancellationToken);
+        var demoted = isWithoutDemoted ? (await store.States.GetAsync(clusterId, cancellationToken)).Demoted : [];
         var probed = await Task.WhenAll(known.Select(async member =>
         {
             if (member.Key == dead || (!member.IsLastCheckValid && demoted.Any(d => d.Matches(member.Snapshot)))) return member with { IsLastCheckValid = false };
             var outcome = await engines.For(member.Key).ProbeAsync(member.Key, timeout, cancellationToken);
             return Apply(member, outcome, time.GetUtcNow());
         }));
-        return Compose(clusterId, probed, await store.GetStateAsync(clusterId, cancellationToken));
+        return Compose(clusterId, probed, await store.States.GetAsync(clusterId, cancellationToken));
     }
 
     /// <summary>The topology as a probe of some of its instances sees it now; the others count as not reachable.</summary>
@@ -47,11 +47,11 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     public async Task<ClusterTopology> LookAsync(string clusterId, IEnumerable<InstanceKey> living, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var asked = living.ToHashSet();
-        var known = await store.GetMembersAsync(clusterId, cancellationToken);
+        var known = await store.Members.ListAsync(clusterId, cancellationToken);
         var seen = await Task.WhenAll(known.Select(async member => asked.Contains(member.Key)
             ? Apply(member, await engines.For(member.Key).ProbeAsync(member.Key, timeout, cancellationToken), time.GetUtcNow())
             : member with { IsLastCheckValid = false }));
-        return Compose(clusterId, seen, await store.GetStateAsync(clusterId, cancellationToken));
+        return Compose(clusterId, seen, await store.States.GetAsync(clusterId, cancellationToken));
     }
 
     /// <summary>The member after a probe.</summary>

@@ -21,12 +21,12 @@ public sealed class Leadership(ManagerHeartbeats managers, ShardLeaseMonitor sha
     {
         while (true)
         {
-            var (lease, version) = await store.GetShardLeaseAsync(shards.Count, 0, cancellationToken);
+            var (lease, version) = await store.ShardLeases.GetAsync(shards.Count, 0, cancellationToken);
             if (lease.Owner == next.Name) return true;
             var handed = new ShardLease(0, next.Name, lease.Term + 1, Beat: 0, time.GetUtcNow());
-            if (await store.TrySaveShardLeaseAsync(shards.Count, handed, version, cancellationToken) is not null) return true;
+            if (await store.ShardLeases.TrySaveAsync(shards.Count, handed, version, cancellationToken) is not null) return true;
             // Its holder gives a sign of life every second.
-            if ((await store.GetShardLeaseAsync(shards.Count, 0, cancellationToken)).Lease.Term != lease.Term) return false;
+            if ((await store.ShardLeases.GetAsync(shards.Count, 0, cancellationToken)).Lease.Term != lease.Term) return false;
         }
     }
 }

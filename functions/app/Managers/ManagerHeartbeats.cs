@@ -110,7 +110,7 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
         await _beating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
-            await store.RemoveManagerAsync(Name, cancellationToken);
+            await store.Managers.RemoveAsync(Name, cancellationToken);
         }
         catch (Exception exception) when (exception is OperationCanceledException or StoreUnavailableException)
         {
@@ -125,12 +125,12 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
         try
         {
             var without = store.DetachedSince;
-            await store.SaveManagerAsync(Describe(), cancellationToken);
+            await store.Managers.SaveAsync(Describe(), cancellationToken);
             var began = time.GetTimestamp();
-            var found = await store.GetManagersAsync(cancellationToken);
+            var found = await store.Managers.ListAsync(cancellationToken);
             if (without != store.DetachedSince) return;
             Take(found, began, without);
-            foreach (var gone in found.Where(manager => IsForgotten(manager.Name))) await store.RemoveManagerAsync(gone.Name, cancellationToken);
+            foreach (var gone in found.Where(manager => IsForgotten(manager.Name))) await store.Managers.RemoveAsync(gone.Name, cancellationToken);
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {

@@ -108,19 +108,19 @@ public sealed class ClusterMonitor(string clusterId, WatchServices services) : I
     {
         if (ReferenceEquals(directory, _loaded)) return;
         // A look at all addresses may be older than what was found since.
-        if (_instances.Keys.Except(directory.Select(d => d.Key)).Any()) directory = (await services.Store.GetDirectoryAsync(cancellationToken)).Of(clusterId);
+        if (_instances.Keys.Except(directory.Select(d => d.Key)).Any()) directory = (await services.Store.Directory.GetAsync(cancellationToken)).Of(clusterId);
         foreach (var gone in _instances.Keys.Except(directory.Select(d => d.Key)).ToList())
         {
             _instances.TryRemove(gone, out _);
             Interlocked.Increment(ref _seen);
             await services.Engines.For(gone).ForgetAsync(gone);
             // An evaluation that began before it was forgotten may have written it once more.
-            await services.Store.RemoveMemberAsync(clusterId, gone, cancellationToken);
+            await services.Store.Members.RemoveAsync(clusterId, gone, cancellationToken);
         }
 
         if (directory.Any(d => !_instances.ContainsKey(d.Key)))
         {
-            foreach (var member in await services.Store.GetMembersAsync(clusterId, cancellationToken))
+            foreach (var member in await services.Store.Members.ListAsync(clusterId, cancellationToken))
             {
                 if (directory.Any(d => d.Key == member.Key)) _instances.TryAdd(member.Key, new InstanceProbeState(member, _share));
                 Interlocked.Increment(ref _seen);
@@ -255,7 +255,7 @@ public sealed class ClusterMonitor(string clusterId, WatchServices services) : I
     // A primary did not answer: a new connection and what its replicas see decide, those included that were discovered since the tick began.
     private async Task LookCloserAsync(InstanceProbeState instance, DurableTaskClient client, CancellationToken cancellationToken)
     {
-        var directory = await services.Store.GetDirectoryAsync(cancellationToken);
+        var directory = await services.Store.Directory.GetAsync(cancellationToken);
         await LoadAsync(directory.Of(clusterId), cancellationToken);
         var replicas = Known().ReplicasOf(instance.Key).Select(r => _instances[r.Key]).ToList();
         var again = services.Engines.For(instance.Key).PingAsync(instance.Key, LivenessTimeout, cancellationToken);
@@ -348,8 +348,8 @@ public sealed class ClusterMonitor(string clusterId, WatchServices services) : I
     // Who only looks takes what all clusters' rounds share, unless it is older than what was read to act upon: nothing that was once seen is forgotten again.
     private async Task<ClusterState> ReadStateAsync(bool isToAct, CancellationToken cancellationToken)
     {
-        if (!isToAct) return await services.Store.GetRecentStateAsync(clusterId, Volatile.Read(ref _asked), cancellationToken);
-        var state = await services.Store.GetStateAsync(clusterId, cancellationToken);
+        if (!isToAct) return await services.Store.States.GetRecentAsync(clusterId, Volatile.Read(ref _asked), cancellationToken);
+        var state = await services.Store.States.GetAsync(clusterId, cancellationToken);
         Volatile.Write(ref _asked, services.Time.GetTimestamp());
         return state;
     }

@@ -40,7 +40,7 @@ public sealed class Prober(
         _ticked = now;
         await BeginAsync(client, cancellationToken);
         await SeedAsync(cancellationToken);
-        var directory = await store.GetRecentDirectoryAsync(cancellationToken);
+        var directory = await store.Directory.GetRecentAsync(cancellationToken);
         if (_watches.Keys.Where(id => !directory.ByCluster.ContainsKey(id)).ToList() is { Count: > 0 } missed) await ForgetAsync(missed, cancellationToken);
         var spread = Spread(directory.ByCluster.Count);
         var running = Task.WhenAll(directory.ByCluster.Where(cluster => shard.Has(cluster.Key)).Select(cluster =>
@@ -64,7 +64,7 @@ public sealed class Prober(
     // What a look missed may have been found again since: what is removed is what is not there now.
     private async Task ForgetAsync(IEnumerable<string> missed, CancellationToken cancellationToken)
     {
-        var directory = await store.GetDirectoryAsync(cancellationToken);
+        var directory = await store.Directory.GetAsync(cancellationToken);
         foreach (var gone in missed.Where(id => !directory.ByCluster.ContainsKey(id)))
         {
             if (_watches.TryRemove(gone, out var watch))
@@ -73,7 +73,7 @@ public sealed class Prober(
                 watch.Dispose();
             }
 
-            await store.RemoveClusterAsync(gone, cancellationToken);
+            await store.Clusters.RemoveAsync(gone, cancellationToken);
         }
     }
 
@@ -103,7 +103,7 @@ public sealed class Prober(
     {
         try
         {
-            var isKnown = await store.FindInstanceAsync(seed, cancellationToken) is not null;
+            var isKnown = await store.Directory.FindAsync(seed, cancellationToken) is not null;
             var failure = isKnown ? null : (await discovery.DiscoverAsync(seed, cancellationToken)).Failure;
             if (failure is not null) Log.SeedNotDiscovered(logger, seed.ToString(), failure.Message);
             if (failure is null or { Kind: ProbeFailureKind.NotAllowed })

@@ -12,11 +12,11 @@ public sealed class ExecuteOperation(OperationPlanning planning, StepExecutor ex
     public async Task<ExecutionResult> RunAsync([ActivityTrigger] OperationStepInput input, FunctionContext context)
     {
         var (plan, cancellationToken) = (input.Plan!, context.CancellationToken);
-        var begun = (await store.GetStepsAsync(input.Ticket.Uid, cancellationToken)).Where(s => s.Target is not null).Select(s => s.Target!.Value).ToHashSet();
+        var begun = (await store.Steps.ListAsync(input.Ticket.Uid, cancellationToken)).Where(s => s.Target is not null).Select(s => s.Target!.Value).ToHashSet();
         // Once something has begun the cluster looks different, and each step looks at its own instance.
         if (begun.Count == 0 && await WhyNotAsync(plan, cancellationToken) is { } reason) return new ExecutionResult(OperationStatus.Refused, [], [reason]);
 
-        await store.ChangeAcceptedAsync(input.Ticket.Uid, accepted => accepted with { PlannedSteps = plan.Steps.Count }, cancellationToken);
+        await store.Accepted.ChangeAsync(input.Ticket.Uid, accepted => accepted with { PlannedSteps = plan.Steps.Count }, cancellationToken);
         var run = new PlanRun(input.Ticket, plan, executor, options.MaxConcurrentReplicaOperations, begun);
         return await run.RunAsync(cancellationToken);
     }

@@ -13,7 +13,7 @@ public sealed class OperationPlanning(TopologyReader reader, OperationPrechecks 
     public async Task<OperationPlan> PlanAsync(OperationRequest request, CancellationToken cancellationToken)
     {
         var topology = await reader.ProbeAsync(request.ClusterId, Evidence.Patient, dead: null, cancellationToken);
-        var policy = Policies.ForOperation(options, topology, request) with { Equivalences = await store.GetEquivalencesAsync(request.ClusterId, cancellationToken) };
+        var policy = Policies.ForOperation(options, topology, request) with { Equivalences = await store.Equivalences.ListAsync(request.ClusterId, cancellationToken) };
         return OperationPlanner.Plan(topology, request, await facts.AddAsync(policy, topology, request, cancellationToken));
     }
 }

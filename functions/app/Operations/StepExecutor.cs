@@ -54,7 +54,7 @@ public sealed class StepExecutor(FencedSessionFactory guard, EngineRegistry engi
 
     /// <summary>Who wants the operation cancelled; null for nobody.</summary>
     public async Task<OperationCancel?> FindCancelAsync(FencingToken ticket, CancellationToken cancellationToken) =>
-        (await store.GetStateAsync(ticket.ClusterId, cancellationToken)).ActiveOperation is { } active && active.Uid == ticket.Uid ? active.Cancel : null;
+        (await store.States.GetAsync(ticket.ClusterId, cancellationToken)).ActiveOperation is { } active && active.Uid == ticket.Uid ? active.Cancel : null;
 
     private async Task WhileInChargeAsync(FencingToken ticket, Func<CancellationToken, Task> run, CancellationToken cancellationToken)
     {

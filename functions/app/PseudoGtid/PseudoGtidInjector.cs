@@ -33,7 +33,7 @@ public sealed class PseudoGtidInjector(string clusterId, WatchServices services)
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
         if (_isLoaded || !services.Options.AutoPseudoGTID) return;
-        _written = (await services.Store.GetPseudoGtidAsync(clusterId, cancellationToken))?.At;
+        _written = (await services.Store.Clusters.GetPseudoGtidAsync(clusterId, cancellationToken))?.At;
         _isLoaded = true;
     }
 
@@ -54,7 +54,7 @@ public sealed class PseudoGtidInjector(string clusterId, WatchServices services)
             await using var session = await services.Engines.For(primary.Key).OpenSessionAsync(primary.Key, ConnectTimeout, cancellationToken);
             // Whoever holds it may be about to take the role away.
             if (!await session.TryLockAsync(FencingToken.LockNameOf(clusterId), TimeSpan.Zero, cancellationToken)) return;
-            var state = await services.Store.GetStateAsync(clusterId, cancellationToken);
+            var state = await services.Store.States.GetAsync(clusterId, cancellationToken);
             if (state.ActiveRecovery is not null || state.Demoted.Any(d => d.Matches(primary))) return;
             var unique = BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
             var statement = PseudoGtidRules.Statement(services.Time.GetUtcNow(), primary.ServerNumber, unique);
@@ -77,7 +77,7 @@ public sealed class PseudoGtidInjector(string clusterId, WatchServices services)
         var (now, steady) = (services.Time.GetUtcNow(), services.Time.GetSteadyNow());
         _written = now;
         if (steady - _marked < MarkEvery) return;
-        await services.Store.SavePseudoGtidAsync(clusterId, new PseudoGtidMark(now), cancellationToken);
+        await services.Store.Clusters.SavePseudoGtidAsync(clusterId, new PseudoGtidMark(now), cancellationToken);
         _marked = steady;
     }
 }

@@ -24,7 +24,7 @@ public sealed class HousekeepingJob(FleetStore store, PrimaryEndpointUpdater pub
     private async Task ExpireAsync(DurableTaskClient client, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        await foreach (var (clusterId, state) in store.GetStatesAsync(cancellationToken))
+        await foreach (var (clusterId, state) in store.States.ListAsync(cancellationToken))
         {
             if (!Expiry.IsDue(state, now) && state.Outbox.Count == 0) continue;
             await client.Entities.SignalEntityAsync(
@@ -34,9 +34,9 @@ public sealed class HousekeepingJob(FleetStore store, PrimaryEndpointUpdater pub
 
     private async Task PublishAsync(CancellationToken cancellationToken)
     {
-        var clusters = await store.GetClustersAsync(cancellationToken);
+        var clusters = await store.Clusters.ListAsync(cancellationToken);
         var known = clusters.Select(cluster => cluster.ClusterId).ToHashSet();
-        var keys = (await store.GetPrimaryKeysAsync(cancellationToken)).ToDictionary(row => row.Key);
+        var keys = (await store.PrimaryEndpoints.ListAsync(cancellationToken)).ToDictionary(row => row.Key);
         await Parallel.ForEachAsync(
             clusters,
             new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken },

@@ -18,22 +18,22 @@ public sealed class Purge(FleetStore store, Ham4DbOptions options, TimeProvider 
     public async Task<int> RunAsync(int limit, CancellationToken cancellationToken)
     {
         var before = time.GetUtcNow().AddDays(-options.AuditPurgeDays);
-        var directory = await store.GetDirectoryAsync(cancellationToken);
+        var directory = await store.Directory.GetAsync(cancellationToken);
         var instances = directory.Select(entry => entry.Key).ToHashSet();
         var clusters = directory.Select(entry => entry.ClusterId).ToHashSet();
         (string Kind, Func<Task<int>> RunAsync)[] kinds =
         [
-            ("audit", () => store.PurgeAuditAsync(before, limit, cancellationToken)),
-            ("recoveries", () => store.PurgeRecoveriesAsync(before, time.GetUtcNow().AddDays(-options.AuditPurgeDays * UnacknowledgedFactor), limit, cancellationToken)),
-            ("operations", () => store.PurgeOperationsAsync(before, limit, cancellationToken)),
-            ("accepted operations", () => store.PurgeAcceptedAsync(before, limit, cancellationToken)),
-            ("calls", () => store.PurgeCallsAsync(time.GetUtcNow(), limit, cancellationToken)),
-            ("detections", () => store.PurgeDetectionsAsync(before, limit, cancellationToken)),
-            ("analysis changes", () => store.PurgeAnalysisChangesAsync(before, limit, cancellationToken)),
+            ("audit", () => store.Audit.PurgeAsync(before, limit, cancellationToken)),
+            ("recoveries", () => store.Recoveries.PurgeAsync(before, time.GetUtcNow().AddDays(-options.AuditPurgeDays * UnacknowledgedFactor), limit, cancellationToken)),
+            ("operations", () => store.Operations.PurgeAsync(before, limit, cancellationToken)),
+            ("accepted operations", () => store.Accepted.PurgeAsync(before, limit, cancellationToken)),
+            ("calls", () => store.Calls.PurgeAsync(time.GetUtcNow(), limit, cancellationToken)),
+            ("detections", () => store.Detections.PurgeAsync(before, limit, cancellationToken)),
+            ("analysis changes", () => store.AnalysisChanges.PurgeAsync(before, limit, cancellationToken)),
             ("topology history", () => PurgeHistoryAsync(clusters, before, limit, cancellationToken)),
-            ("webhooks that were given up", () => store.PurgeDeliveriesAsync(before, limit, cancellationToken)),
-            ("tags", () => store.PurgeTagsAsync(instances, limit, cancellationToken)),
-            ("agents", () => store.PurgeAgentsAsync(time.GetUtcNow().AddHours(-options.UnseenAgentForgetHours), limit, cancellationToken)),
+            ("webhooks that were given up", () => store.Deliveries.PurgeAsync(before, limit, cancellationToken)),
+            ("tags", () => store.Tags.PurgeAsync(instances, limit, cancellationToken)),
+            ("agents", () => store.Agents.PurgeAsync(time.GetUtcNow().AddHours(-options.UnseenAgentForgetHours), limit, cancellationToken)),
             ("pools", () => PurgePoolsAsync(cancellationToken)),
             ("maintenance", () => PurgeMaintenanceAsync(cancellationToken)),
             ("keys of primaries", () => PurgePrimaryKeysAsync(clusters, cancellationToken)),
@@ -67,16 +67,16 @@ public sealed class Purge(FleetStore store, Ham4DbOptions options, TimeProvider 
     private async Task<int> PurgeHistoryAsync(HashSet<string> clusters, DateTimeOffset before, int limit, CancellationToken cancellationToken)
     {
         var removed = 0;
-        foreach (var head in (await store.GetTopologyHeadsAsync(cancellationToken)).Where(head => head.FirstAt < before))
+        foreach (var head in (await store.TopologyHistory.ListHeadsAsync(cancellationToken)).Where(head => head.FirstAt < before))
         {
             if (removed >= limit) break;
             if (head.LastAt < before && !clusters.Contains(head.ClusterId))
             {
-                removed += await store.RemoveTopologyAsync(head.ClusterId, limit, cancellationToken);
+                removed += await store.TopologyHistory.RemoveAsync(head.ClusterId, limit, cancellationToken);
                 continue;
             }
 
-            var (rows, firstAt) = await store.PurgeTopologyAsync(head.ClusterId, before, limit, cancellationToken);
+            var (rows, firstAt) = await store.TopologyHistory.PurgeAsync(head.ClusterId, before, limit, cancellationToken);
             removed += rows;
             if (firstAt > head.FirstAt && rows < limit) await MoveFirstAsync(head.ClusterId, firstAt.Value, cancellationToken);
         }
@@ -86,15 +86,15 @@ public sealed class Purge(FleetStore store, Ham4DbOptions options, TimeProvider 
 
     private async Task MoveFirstAsync(string clusterId, DateTimeOffset firstAt, CancellationToken cancellationToken)
     {
-        if (await store.FindTopologyHeadAsync(clusterId, cancellationToken) is { } head)
-            await store.SaveTopologyHeadAsync(head with { FirstAt = firstAt }, cancellationToken);
+        if (await store.TopologyHistory.FindHeadAsync(clusterId, cancellationToken) is { } head)
+            await store.TopologyHistory.SaveHeadAsync(head with { FirstAt = firstAt }, cancellationToken);
     }
 
     private async Task<int> PurgePoolsAsync(CancellationToken cancellationToken)
     {
         var since = time.GetUtcNow().AddMinutes(-options.InstancePoolExpiryMinutes);
-        var over = (await store.GetPoolsAsync(cancellationToken)).Where(pool => pool.SubmittedAt <= since).ToList();
-        foreach (var pool in over) await store.RemovePoolAsync(pool.Name, cancellationToken);
+        var over = (await store.Pools.ListAsync(cancellationToken)).Where(pool => pool.SubmittedAt <= since).ToList();
+        foreach (var pool in over) await store.Pools.RemoveAsync(pool.Name, cancellationToken);
         return over.Count;
     }
 
@@ -102,27 +102,27 @@ public sealed class Purge(FleetStore store, Ham4DbOptions options, TimeProvider 
     private async Task<int> PurgeMaintenanceAsync(CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        var over = (await store.GetMaintenanceAsync(cancellationToken)).Where(maintenance => !maintenance.IsActive(now)).ToList();
-        foreach (var maintenance in over) await store.RemoveMaintenanceAsync(maintenance.Id, cancellationToken);
+        var over = (await store.Maintenance.ListAsync(cancellationToken)).Where(maintenance => !maintenance.IsActive(now)).ToList();
+        foreach (var maintenance in over) await store.Maintenance.RemoveAsync(maintenance.Id, cancellationToken);
         return over.Count;
     }
 
     private async Task<int> PurgePrimaryKeysAsync(HashSet<string> clusters, CancellationToken cancellationToken)
     {
-        var orphans = (await store.GetPrimaryKeysAsync(cancellationToken)).Where(row => !clusters.Contains(row.ClusterId)).ToList();
-        foreach (var row in orphans) await store.RemovePrimaryKeyAsync(row, cancellationToken);
+        var orphans = (await store.PrimaryEndpoints.ListAsync(cancellationToken)).Where(row => !clusters.Contains(row.ClusterId)).ToList();
+        foreach (var row in orphans) await store.PrimaryEndpoints.RemoveAsync(row, cancellationToken);
         return orphans.Count;
     }
 
     private async Task<int> PurgeDecisionsAsync(HashSet<string> clusters, DateTimeOffset before, int limit, CancellationToken cancellationToken)
     {
-        var orphans = await store.GetStatesAsync(cancellationToken)
+        var orphans = await store.States.ListAsync(cancellationToken)
             .Where(decided => !clusters.Contains(decided.ClusterId) && IsOver(decided.State, before))
             .Select(decided => decided.ClusterId).Take(limit).ToListAsync(cancellationToken);
         foreach (var clusterId in orphans)
         {
-            var (state, version) = await store.GetVersionedStateAsync(clusterId, cancellationToken);
-            if (version is not null && IsOver(state, before)) await store.TryRemoveStateAsync(clusterId, version, cancellationToken);
+            var (state, version) = await store.States.GetVersionedAsync(clusterId, cancellationToken);
+            if (version is not null && IsOver(state, before)) await store.States.TryRemoveAsync(clusterId, version, cancellationToken);
         }
 
         return orphans.Count;

@@ -44,15 +44,15 @@ internal sealed class KeyValuePublisher(KeyValueTargets targets, FleetStore stor
         if (!force && _pauses.IsPaused(target.Name)) return "";
         try
         {
-            var given = (await store.GetPublishedKeysAsync(target.Name, cancellationToken)).ToDictionary(published => published.Row.Key, published => published.Row);
-            var rows = await store.GetPrimaryKeysAsync(cancellationToken);
+            var given = (await store.PublishedKeys.ListAsync(target.Name, cancellationToken)).ToDictionary(published => published.Row.Key, published => published.Row);
+            var rows = await store.PrimaryEndpoints.ListAsync(cancellationToken);
             foreach (var row in rows.Where(row => isMeant(row.Key) && (force || given.GetValueOrDefault(row.Key) != row)))
                 await PublishAsync(target, row.Key, cancellationToken);
             foreach (var gone in given.Keys.Except(rows.Select(row => row.Key)).Where(isMeant).ToList())
             {
                 // What was written there by an earlier version may have been another cluster's.
                 if (PrimaryEndpoint.Above(gone) is { } above && rows.Exists(row => row.Key == above)) await PublishAsync(target, above, cancellationToken);
-                await store.RemovePublishedKeyAsync(target.Name, gone, cancellationToken);
+                await store.PublishedKeys.RemoveAsync(target.Name, gone, cancellationToken);
             }
 
             _pauses.Succeed(target.Name);
@@ -71,12 +71,12 @@ internal sealed class KeyValuePublisher(KeyValueTargets targets, FleetStore stor
     private async Task PublishAsync(IKeyValueTarget target, string key, CancellationToken cancellationToken)
     {
         var fence = await target.ReadFenceAsync(key + Fence.Suffix, cancellationToken);
-        var (found, _) = await store.FindPrimaryEndpointAsync(key, cancellationToken);
+        var (found, _) = await store.PrimaryEndpoints.FindAsync(key, cancellationToken);
         if (found is not { } row) return;
-        var epoch = (await store.GetStateAsync(row.ClusterId, cancellationToken)).Epoch;
+        var epoch = (await store.States.GetAsync(row.ClusterId, cancellationToken)).Epoch;
         if (fence.Epoch > epoch) throw new PublishException($"{target.Name} has {key} of epoch {fence.Epoch}, and ours is {epoch}: another deployment wrote it. Remove {key}{Fence.Suffix} there if that one is gone");
         if (!await target.TryWriteAsync(key + Fence.Suffix, fence, epoch, row.Pairs, cancellationToken)) return;
-        await store.SavePublishedKeyAsync(new PublishedKey(target.Name, row, epoch), cancellationToken);
+        await store.PublishedKeys.SaveAsync(new PublishedKey(target.Name, row, epoch), cancellationToken);
         PublishLog.Published(logger, key, row.Primary, target.Name);
     }
 }

@@ -32,12 +32,12 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
         if (seen?.GetValueOrDefault(key) is { } same && cluster.Primary is { } named && same == Name(key, cluster.ClusterId, named, same, await ResolveAsync(named.Host, cancellationToken))) return same;
 
         // The row is read before what it is written from: should a recovery point it meanwhile, this write is refused.
-        var (row, version) = await store.FindPrimaryEndpointAsync(key, cancellationToken);
+        var (row, version) = await store.PrimaryEndpoints.FindAsync(key, cancellationToken);
         if (row is not null && row.ClusterId != cluster.ClusterId && known.Contains(row.ClusterId)) return null;
         if (await FindPrimaryAsync(cluster.ClusterId, cancellationToken) is not { } primary) return row?.ClusterId == cluster.ClusterId ? row : null;
         var addresses = await ResolveAsync(primary.Host, cancellationToken);
         var wanted = Name(key, cluster.ClusterId, primary, row, addresses);
-        return wanted == row || await store.TrySavePrimaryEndpointAsync(wanted, version, cancellationToken) ? wanted : null;
+        return wanted == row || await store.PrimaryEndpoints.TrySaveAsync(wanted, version, cancellationToken) ? wanted : null;
     }
 
     private static PrimaryEndpoint Name(string key, string clusterId, InstanceKey primary, PrimaryEndpoint? row, IPAddress[] addresses)
@@ -49,9 +49,9 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
 
     private async Task<InstanceKey?> FindPrimaryAsync(string clusterId, CancellationToken cancellationToken)
     {
-        if ((await store.FindClusterAsync(clusterId, cancellationToken))?.Primary is not { } primary) return null;
-        var state = await store.GetStateAsync(clusterId, cancellationToken);
-        var member = await store.FindMemberAsync(clusterId, primary, cancellationToken);
+        if ((await store.Clusters.FindAsync(clusterId, cancellationToken))?.Primary is not { } primary) return null;
+        var state = await store.States.GetAsync(clusterId, cancellationToken);
+        var member = await store.Members.FindAsync(clusterId, primary, cancellationToken);
         return state.ActiveRecovery is null
             && member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }
             && !state.Demoted.Any(d => d.Matches(member.Snapshot))

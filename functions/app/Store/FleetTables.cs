@@ -3,6 +3,7 @@ using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Inventory.Tags;
 using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store;
 
@@ -133,4 +134,10 @@ public static class FleetTables
 
     /// <summary>Row key that sorts oldest first.</summary>
     public static string Rising(DateTimeOffset at, string id) => $"{at.UtcTicks:D19}-{id}";
+
+    /// <summary>Rows with <see cref="Falling"/> keys within a time, both ends included.</summary>
+    public static RowRange Between(string partition, DateTimeOffset from, DateTimeOffset until) => new(partition, Falling(until, ""), Falling(from.AddTicks(-1), ""));
+
+    /// <summary>Rows with <see cref="Falling"/> keys before a time.</summary>
+    public static RowRange OlderThan(string partition, DateTimeOffset before, int limit) => new(partition, Falling(before.AddTicks(-1), ""), Limit: limit);
 }

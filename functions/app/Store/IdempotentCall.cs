@@ -29,4 +29,7 @@ public sealed record IdempotentCall
 
     /// <summary>The answer.</summary>
     public string Body { get; init; } = "";
+
+    /// <summary>How long a call is remembered.</summary>
+    public static readonly TimeSpan Retention = TimeSpan.FromHours(24);
 }

@@ -72,7 +72,7 @@ internal sealed class FleetGauges : IDisposable
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
         var views = await _reader.ReadAllAsync(engine: null, cancellationToken);
-        var recoveries = await _store.GetRecoveriesAsync(cancellationToken).ToListAsync(cancellationToken);
+        var recoveries = await _store.Recoveries.ListAsync(cancellationToken).ToListAsync(cancellationToken);
         var members = views.SelectMany(view => view.Topology.Members.Values).ToList();
         _clusters.Set(views.Count);
         _instances.Count(members, member => [ServiceMetrics.Word(member.IsLastCheckValid)]);
@@ -80,9 +80,9 @@ internal sealed class FleetGauges : IDisposable
         _recoveries.Count(recoveries, recovery => [$"{recovery.Kind}", $"{recovery.Status}"]);
         _unacknowledged.Set(recoveries.Count(recovery => recovery is { EndedAt: not null, Acknowledgement: null }));
         _blocks.Set(views.Count(view => view.State.Block is not null));
-        _disabled.Set((await _store.GetGlobalSwitchAsync(cancellationToken)).AreRecoveriesDisabled ? 1 : 0);
-        var queued = await _store.GetQueuedDeliveriesAsync(cancellationToken).Select(d => (d.Endpoint, Status: "queued")).ToListAsync(cancellationToken);
-        var dead = await _store.GetDeadDeliveriesAsync(cancellationToken).Select(d => (d.Endpoint, Status: "dead")).ToListAsync(cancellationToken);
+        _disabled.Set((await _store.GlobalSwitch.GetAsync(cancellationToken)).AreRecoveriesDisabled ? 1 : 0);
+        var queued = await _store.Deliveries.ListQueuedAsync(cancellationToken).Select(d => (d.Endpoint, Status: "queued")).ToListAsync(cancellationToken);
+        var dead = await _store.Deliveries.ListDeadAsync(cancellationToken).Select(d => (d.Endpoint, Status: "dead")).ToListAsync(cancellationToken);
         _webhooks.Count(queued.Concat(dead), delivery => [delivery.Endpoint, delivery.Status]);
         var (waiting, _) = await _queues.ReadAsync(cancellationToken);
         _waiting.Sum(waiting, queue => [queue.Name], queue => queue.Waiting);

@@ -12,7 +12,7 @@ public sealed class AskBeforeOperation(ApprovalWebhooks asker, HookEvents hooks,
     public async Task<ApprovalResult> RunAsync([ActivityTrigger] OperationStepInput input, FunctionContext context)
     {
         var cancellationToken = context.CancellationToken;
-        var state = await store.GetStateAsync(input.Ticket.ClusterId, cancellationToken);
+        var state = await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken);
         if (state.ActiveOperation is not { } operation || operation.Uid != input.Ticket.Uid)
             return new ApprovalResult($"Operation {input.Ticket.Uid} was superseded by a newer recovery or operation; nothing was changed.");
         var hook = await hooks.OfAsync(HookPoint.PreTakePrimary, operation with { Plan = input.Plan }, state, cancellationToken);

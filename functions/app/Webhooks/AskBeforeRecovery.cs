@@ -12,7 +12,7 @@ public sealed class AskBeforeRecovery(ApprovalWebhooks asker, HookEvents hooks, 
     public async Task<ApprovalResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var cancellationToken = context.CancellationToken;
-        var state = await store.GetStateAsync(input.Ticket.ClusterId, cancellationToken);
+        var state = await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken);
         if (state.ActiveRecovery is not { } recovery || recovery.Uid != input.Ticket.Uid)
             return new ApprovalResult($"Recovery {input.Ticket.Uid} was superseded by a newer recovery; nothing was changed.");
         return await asker.AskAsync(await hooks.BeforeAsync(recovery, input.Plan, state, cancellationToken), input.Ticket, cancellationToken);

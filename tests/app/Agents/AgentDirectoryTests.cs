@@ -62,8 +62,8 @@ public sealed class AgentDirectoryTests : IDisposable
         _time.Advance(TimeSpan.FromHours(2));
         Assert.Empty(_directory.Known);
         Assert.Null(_directory.Find("10.0.0.1:15000"));
-        Assert.Equal(1, await _folder.Store.PurgeAgentsAsync(_time.GetUtcNow().AddHours(-1), 100, Cancellation));
-        Assert.Empty(await _folder.Store.GetAgentsAsync(Cancellation));
+        Assert.Equal(1, await _folder.Store.Agents.PurgeAsync(_time.GetUtcNow().AddHours(-1), 100, Cancellation));
+        Assert.Empty(await _folder.Store.Agents.ListAsync(Cancellation));
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class AgentDirectoryTests : IDisposable
     {
         await _directory.HearAsync(Report(), "db1", Cancellation);
         Assert.False(await _directory.IsHeldAsync(Report(), Cancellation));
-        await _folder.Store.SaveAgentHoldAsync(new AgentHold(Key with { Host = "db1" }, _time.GetUtcNow().AddSeconds(10)), Cancellation);
+        await _folder.Store.Agents.SaveHoldAsync(new AgentHold(Key with { Host = "db1" }, _time.GetUtcNow().AddSeconds(10)), Cancellation);
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.True(await _directory.IsHeldAsync(Report(), Cancellation));
         Assert.False(await _directory.IsHeldAsync(Report() with { Port = 5433 }, Cancellation));
@@ -150,7 +150,7 @@ public sealed class AgentDirectoryTests : IDisposable
 
     private AgentState StateAfter(double seconds) => AgentFreshness.StateOf(Assert.Single(_directory.Known), _time.GetUtcNow().AddSeconds(seconds));
 
-    private async Task<int> CountLossesAsync() => await _folder.Store.GetAuditAsync(instance: null, Cancellation).CountAsync(record => record.Type == "agent-lost", Cancellation);
+    private async Task<int> CountLossesAsync() => await _folder.Store.Audit.ListAsync(instance: null, Cancellation).CountAsync(record => record.Type == "agent-lost", Cancellation);
 
     private AgentDirectory NewDirectory() => new(_folder.Store, new Ham4DbOptions { UnseenAgentForgetHours = 1 }, _time);
 }

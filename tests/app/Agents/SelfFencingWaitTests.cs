@@ -30,7 +30,7 @@ public sealed class SelfFencingWaitTests
 
         Assert.Equal("10.0.1.2:3306", (await recovery).Ok.Key());
         var uid = (await host.GetAsync("/api/audit-recovery")).Raw[0].GetProperty("UID").GetString()!;
-        var steps = await host.Store.GetStepsAsync(uid, ApiHost.Cancellation);
+        var steps = await host.Store.Steps.ListAsync(uid, ApiHost.Cancellation);
         var (wait, promotion) = (steps.Find(step => step.Step == SelfFencingWait.Step), steps.Find(step => step.Step == RecoveryTimeline.Promote)!);
         Assert.Equal(isWaitedFor, wait is not null);
         // What the agent must not take for a sign of life is not said to it.
@@ -48,7 +48,7 @@ public sealed class SelfFencingWaitTests
         await host.BeatAsync(body => (body["engine"], body["address"], body["port"], body["selfFencingSeconds"]) = ("mysql", keys[0].Host, 3306, 1));
         await host.KillAsync(keys[0]);
         var recovery = host.GetAsync("/api/recover/10.0.1.1/3306");
-        while (!(await host.Store.GetAgentHoldsAsync(ApiHost.Cancellation)).Exists(hold => hold.Key == keys[0])) await Task.Delay(10, ApiHost.Cancellation);
+        while (!(await host.Store.Agents.ListHoldsAsync(ApiHost.Cancellation)).Exists(hold => hold.Key == keys[0])) await Task.Delay(10, ApiHost.Cancellation);
         host.Fleet[keys[0]].IsAlive = true;
         Assert.StartsWith("Recovery attempted but no instance promoted", (await recovery).Error, StringComparison.Ordinal);
         Assert.False(host.Fleet[keys[0]].IsReadOnly);

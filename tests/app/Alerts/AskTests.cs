@@ -72,7 +72,7 @@ public sealed class AskTests
         await FailOverAsync(host, keys, noticed.AddMinutes(5));
         await after.UntilAsync(4);
         // Deliveries keep their order no better than the net does: what was told is told when nothing waits any more.
-        await DeliveryTests.UntilAsync(async () => await host.Store.GetQueuedDeliveriesAsync(ApiHost.Cancellation).CountAsync(ApiHost.Cancellation) == 0);
+        await DeliveryTests.UntilAsync(async () => await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).CountAsync(ApiHost.Cancellation) == 0);
 
         Assert.Equal(7, gate.All.Count);
         Assert.Equal(
@@ -90,8 +90,8 @@ public sealed class AskTests
         var id = await DeliveryTests.ClusterAsync(host);
         // As a deployment leaves it that is lost.
         var left = new RecoveryRecord { Uid = "left", ClusterId = id, ClusterName = "db1:3306", ClusterAlias = "shop", Epoch = 7, Kind = RecoveryKind.DeadPrimary, Failed = keys[0], StartedAt = DateTimeOffset.UtcNow.AddHours(-1) };
-        var (state, version) = await host.Store.GetVersionedStateAsync(id, ApiHost.Cancellation);
-        Assert.True(await host.Store.TrySaveStateAsync(id, state with { Epoch = 7, ActiveRecovery = left }, version, ApiHost.Cancellation));
+        var (state, version) = await host.Store.States.GetVersionedAsync(id, ApiHost.Cancellation);
+        Assert.True(await host.Store.States.TrySaveAsync(id, state with { Epoch = 7, ActiveRecovery = left }, version, ApiHost.Cancellation));
         await host.KillAsync(keys[0]);
         Assert.Equal("db2:3306", (await host.GetAsync("/api/recover/db1/3306")).Ok.Key());
         var told = Assert.Single(await after.UntilAsync(1));

@@ -33,8 +33,8 @@ public sealed class DeliveryTests
 
         await UntilAsync(async () => (await StepAsync(host, uid, "tell-ops")) is { } step && step.GetProperty("endedAt").ValueKind == JsonValueKind.String);
         Assert.Equal("", Text((await StepAsync(host, uid, "tell-ops"))!.Value, "error"));
-        Assert.Empty(await host.Store.GetQueuedDeliveriesAsync(ApiHost.Cancellation).ToListAsync(ApiHost.Cancellation));
-        Assert.Empty((await host.Store.GetStateAsync(await ClusterAsync(host), ApiHost.Cancellation)).Outbox);
+        Assert.Empty(await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).ToListAsync(ApiHost.Cancellation));
+        Assert.Empty((await host.Store.States.GetAsync(await ClusterAsync(host), ApiHost.Cancellation)).Outbox);
         Assert.Contains("ham4db_webhook_seconds_count{endpoint=\"ops\",taken=\"yes\"} 1", (await host.GetAsync("/metrics")).Text, StringComparison.Ordinal);
     }
 
@@ -47,7 +47,7 @@ public sealed class DeliveryTests
         var told = await receiver.UntilAsync(3);
         Assert.Equal([$"{uid}-post-primary-failover"], told.Select(t => t.Id).Distinct());
         Assert.Single(told.Select(t => t.Text).Distinct());
-        await UntilAsync(async () => await host.Store.GetQueuedDeliveriesAsync(ApiHost.Cancellation).CountAsync(ApiHost.Cancellation) == 0);
+        await UntilAsync(async () => await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).CountAsync(ApiHost.Cancellation) == 0);
         Assert.Contains("(3 attempts)", Text((await StepAsync(host, uid, "tell-ops"))!.Value, "message"), StringComparison.Ordinal);
     }
 
@@ -61,7 +61,7 @@ public sealed class DeliveryTests
         await receiver.UntilAsync(2);
         clock.Jump(TimeSpan.FromHours(-1));
         isBroken = false;
-        await UntilAsync(async () => await host.Store.GetQueuedDeliveriesAsync(ApiHost.Cancellation).CountAsync(ApiHost.Cancellation) == 0);
+        await UntilAsync(async () => await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).CountAsync(ApiHost.Cancellation) == 0);
         Assert.Single((await receiver.UntilAsync(3)).Select(told => told.Id).Distinct());
     }
 
@@ -137,7 +137,7 @@ public sealed class DeliveryTests
     {
         await using var receiver = await Receiver.StartAsync();
         await using var host = await StartAsync(Hooks.Endpoint(receiver));
-        await host.Store.QueueDeliveryAsync(new WebhookDelivery("gone", Hooks.Event()) { DueAt = DateTimeOffset.UtcNow }, ApiHost.Cancellation);
+        await host.Store.Deliveries.QueueAsync(new WebhookDelivery("gone", Hooks.Event()) { DueAt = DateTimeOffset.UtcNow }, ApiHost.Cancellation);
         await UntilAsync(async () => (await host.GetAsync("/api/v2/webhook-deliveries")).Raw.GetArrayLength() == 1);
         Assert.Equal("it is not configured any more", Text((await host.GetAsync("/api/v2/webhook-deliveries")).Raw[0], "problem"));
     }
@@ -191,7 +191,7 @@ public sealed class DeliveryTests
     internal static async Task<JsonElement?> StepAsync(ApiHost host, string uid, string step) =>
         (await host.GetAsync($"/api/v2/recoveries/{uid}")).Raw.GetProperty("steps").EnumerateArray().Where(s => Text(s, "step") == step).Select(s => (JsonElement?)s).FirstOrDefault();
 
-    internal static async Task<string> ClusterAsync(ApiHost host) => (await host.Store.GetDirectoryAsync(ApiHost.Cancellation)).First().ClusterId;
+    internal static async Task<string> ClusterAsync(ApiHost host) => (await host.Store.Directory.GetAsync(ApiHost.Cancellation)).First().ClusterId;
 
     private static async Task<string> FailOverAsync(ApiHost host)
     {

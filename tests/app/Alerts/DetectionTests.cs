@@ -29,7 +29,7 @@ public sealed class DetectionTests
         Assert.Equal(3, told.Select(t => t.Id).Distinct().Count());
         Assert.Equal("It is dead.", DeliveryTests.Text(told[0].Data, "failureDescription"));
         Assert.All(told, t => Assert.Equal($"ham4db runbook {DeliveryTests.Text(t.Data, "failureType")}", DeliveryTests.Text(t.Data, "runbook")));
-        await DeliveryTests.UntilAsync(async () => !await host.Store.GetQueuedDeliveriesAsync(ApiHost.Cancellation).AnyAsync(ApiHost.Cancellation));
+        await DeliveryTests.UntilAsync(async () => !await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).AnyAsync(ApiHost.Cancellation));
         Assert.Equal(3, receiver.All.Count);
     }
 

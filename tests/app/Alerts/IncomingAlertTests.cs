@@ -100,7 +100,7 @@ public sealed class IncomingAlertTests
     {
         var host = await ApiHost.StartAsync(options => options with { DiscoveryAllowedHosts = allowed });
         var keys = await host.AddClusterAsync("db", alias: "shop");
-        await host.Store.SaveClusterAsync(new() { ClusterId = await DeliveryTests.ClusterAsync(host), Name = "db1:3306", Alias = "shop", Primary = keys[0] }, ApiHost.Cancellation);
+        await host.Store.Clusters.SaveAsync(new() { ClusterId = await DeliveryTests.ClusterAsync(host), Name = "db1:3306", Alias = "shop", Primary = keys[0] }, ApiHost.Cancellation);
         host.Fleet[keys[0]].IsAlive = false;
         return host;
     }

@@ -127,9 +127,9 @@ public sealed class RecoveryCallTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db", alias: "shop");
-        var cluster = (await host.Store.FindInstanceAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
-        var members = await host.Store.GetMembersAsync(cluster, ApiHost.Cancellation);
-        await host.Store.SaveMembersAsync(cluster, [.. members.Select(m => m.Key == keys[0] ? m with { LostAtRestart = "x:91-100" } : m)], ApiHost.Cancellation);
+        var cluster = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
+        var members = await host.Store.Members.ListAsync(cluster, ApiHost.Cancellation);
+        await host.Store.Members.SaveAsync(cluster, [.. members.Select(m => m.Key == keys[0] ? m with { LostAtRestart = "x:91-100" } : m)], ApiHost.Cancellation);
 
         Assert.Equal("db2:3306", (await host.GetAsync("/api/recover/db1/3306")).Ok.Key());
         Assert.True(host.Fleet[keys[0]].IsReadOnly && !host.Fleet[keys[1]].IsReadOnly);

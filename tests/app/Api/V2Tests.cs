@@ -123,10 +123,10 @@ public sealed class V2Tests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFleet>
         await host.AddClusterAsync("db", alias: "shop");
         var id = (await host.GetAsync("/api/v2/clusters/shop")).Raw.GetProperty("cluster").GetProperty("clusterId").GetString()!;
         var now = DateTimeOffset.UtcNow;
-        var (state, version) = await host.Store.GetVersionedStateAsync(id, ApiHost.Cancellation);
+        var (state, version) = await host.Store.States.GetVersionedAsync(id, ApiHost.Cancellation);
         var block = new Functions.Clusters.BlockedRecovery(
             Fakes.ScriptedFleet.Key("db1"), Core.Analysis.AnalysisCode.DeadPrimary, "Recovery x is not acknowledged.", "x", now, now.AddMinutes(30));
-        Assert.True(await host.Store.TrySaveStateAsync(id, state with { Block = block }, version, ApiHost.Cancellation));
+        Assert.True(await host.Store.States.TrySaveAsync(id, state with { Block = block }, version, ApiHost.Cancellation));
 
         var shown = (await host.GetAsync("/api/v2/clusters/shop")).Raw.GetProperty("state").GetProperty("block");
         Assert.Equal("instance code reason blockingUid at until remainingSeconds", shown.Names());

@@ -21,20 +21,20 @@ public sealed class FleetDirectoryTests : IDisposable
         await using var tables = new SqliteTableStore(Path.Combine(_folder, "fleet.db"));
         await using var others = new SqliteTableStore(Path.Combine(_folder, "fleet.db"));
         var (store, elsewhere) = (new FleetStore(tables), new FleetStore(others));
-        await store.SaveDirectoryAsync(Entry(1, "a"), Token);
-        var first = await store.GetDirectoryAsync(Token);
+        await store.Directory.SaveAsync(Entry(1, "a"), Token);
+        var first = await store.Directory.GetAsync(Token);
         Assert.Equal("a", first.Find(Key(1))?.ClusterId);
 
-        await elsewhere.SaveHeartbeatAsync("a", new Heartbeat(DateTimeOffset.UnixEpoch, "other"), Token);
-        Assert.Same(first, await store.GetDirectoryAsync(Token));
+        await elsewhere.Clusters.SaveHeartbeatAsync("a", new Heartbeat(DateTimeOffset.UnixEpoch, "other"), Token);
+        Assert.Same(first, await store.Directory.GetAsync(Token));
 
-        await elsewhere.SaveDirectoryAsync(Entry(2, "b"), Token);
-        var second = await store.GetDirectoryAsync(Token);
+        await elsewhere.Directory.SaveAsync(Entry(2, "b"), Token);
+        var second = await store.Directory.GetAsync(Token);
         Assert.Equal([Key(1), Key(2)], second.Select(entry => entry.Key).Order());
         Assert.Equal(Key(2), Assert.Single(second.ByCluster["b"]).Key);
 
-        await elsewhere.RemoveInstanceAsync(Entry(1, "a"), Token);
-        Assert.False((await store.GetDirectoryAsync(Token)).Contains(Key(1)));
+        await elsewhere.Directory.RemoveAsync(Entry(1, "a"), Token);
+        Assert.False((await store.Directory.GetAsync(Token)).Contains(Key(1)));
     }
 
     [Fact]
@@ -42,13 +42,13 @@ public sealed class FleetDirectoryTests : IDisposable
     {
         await using var tables = new SqliteTableStore(Path.Combine(_folder, "fleet.db"));
         var store = new FleetStore(tables);
-        await store.SaveDirectoryAsync(Entry(1, "a"), Token);
-        await store.GetDirectoryAsync(Token);
-        await store.SaveDirectoryAsync(Entry(2, "a"), Token);
+        await store.Directory.SaveAsync(Entry(1, "a"), Token);
+        await store.Directory.GetAsync(Token);
+        await store.Directory.SaveAsync(Entry(2, "a"), Token);
         for (var i = 0; i < 60; i++)
             await tables.WriteBatchAsync("noise", [.. Enumerable.Range(0, 100).Select(row => new RowWrite(WriteKind.Upsert, $"p{i}", $"{row}", "{}"))], Token);
 
-        Assert.Equal(2, (await store.GetDirectoryAsync(Token)).Count);
+        Assert.Equal(2, (await store.Directory.GetAsync(Token)).Count);
     }
 
     [Fact]
@@ -60,16 +60,16 @@ public sealed class FleetDirectoryTests : IDisposable
         await Parallel.ForEachAsync(Enumerable.Range(0, 200), Token, async (number, stop) =>
         {
             var cluster = $"c{number % 20}";
-            await elsewhere.SaveDirectoryAsync(Entry(number, cluster), stop);
-            var directory = await store.GetDirectoryAsync(stop);
+            await elsewhere.Directory.SaveAsync(Entry(number, cluster), stop);
+            var directory = await store.Directory.GetAsync(stop);
             Assert.Equal(cluster, directory.Find(Key(number))?.ClusterId);
             Assert.Contains(directory.Of(cluster), entry => entry.Key == Key(number));
             Assert.Equal(Key(number), Assert.Single(directory.At($"{number}")).Key);
-            Assert.True(await elsewhere.TrySaveStateAsync($"{number}", new ClusterState { Epoch = number }, version: null, stop));
-            Assert.Equal(number, (await store.GetRecentStateAsync($"{number}", 0, stop)).Epoch);
+            Assert.True(await elsewhere.States.TrySaveAsync($"{number}", new ClusterState { Epoch = number }, version: null, stop));
+            Assert.Equal(number, (await store.States.GetRecentAsync($"{number}", 0, stop)).Epoch);
         });
 
-        var all = await store.GetDirectoryAsync(Token);
+        var all = await store.Directory.GetAsync(Token);
         Assert.Equal((200, 20, 200), (all.Count, all.ByCluster.Count, all.ByCluster.Values.Sum(cluster => cluster.Count)));
     }
 
@@ -78,18 +78,18 @@ public sealed class FleetDirectoryTests : IDisposable
     {
         await using var tables = new SqliteTableStore(Path.Combine(_folder, "fleet.db"));
         var store = new FleetStore(tables);
-        await store.SaveDirectoryAsync(Entry(1, "a"), Token);
-        await store.SaveDirectoryAsync(Entry(2, "a"), Token);
-        var before = await store.GetDirectoryAsync(Token);
-        await store.SaveDirectoryAsync(Entry(1, "b") with { ServerId = "new" }, Token);
+        await store.Directory.SaveAsync(Entry(1, "a"), Token);
+        await store.Directory.SaveAsync(Entry(2, "a"), Token);
+        var before = await store.Directory.GetAsync(Token);
+        await store.Directory.SaveAsync(Entry(1, "b") with { ServerId = "new" }, Token);
 
-        var directory = await store.GetDirectoryAsync(Token);
+        var directory = await store.Directory.GetAsync(Token);
         Assert.Equal(("b", 2, 0, 1), (directory.Find(Key(1))?.ClusterId, directory.Count, directory.At("1").Count(), directory.At("NEW").Count()));
         Assert.Equal([Key(2)], directory.Of("a").Select(entry => entry.Key));
         Assert.Equal("a", before.Find(Key(1))?.ClusterId);
-        await store.RemoveInstanceAsync(Entry(2, "a"), Token);
-        Assert.Empty((await store.GetDirectoryAsync(Token)).Of("a"));
-        Assert.False((await store.GetDirectoryAsync(Token)).ByCluster.ContainsKey("a"));
+        await store.Directory.RemoveAsync(Entry(2, "a"), Token);
+        Assert.Empty((await store.Directory.GetAsync(Token)).Of("a"));
+        Assert.False((await store.Directory.GetAsync(Token)).ByCluster.ContainsKey("a"));
     }
 
     [Fact]
@@ -97,9 +97,9 @@ public sealed class FleetDirectoryTests : IDisposable
     {
         await using var tables = new SqliteTableStore(Path.Combine(_folder, "fleet.db"));
         var (store, written) = (new FleetStore(new SilentFeedStore(tables)), new FleetStore(tables));
-        Assert.Equal(0, (await store.GetRecentStateAsync("a", 0, Token)).Epoch);
-        Assert.True(await written.TrySaveStateAsync("a", new ClusterState { Epoch = 7 }, version: null, Token));
-        Assert.Equal((7, 0), ((await store.GetStateAsync("a", Token)).Epoch, (await store.GetRecentStateAsync("a", 0, Token)).Epoch));
+        Assert.Equal(0, (await store.States.GetRecentAsync("a", 0, Token)).Epoch);
+        Assert.True(await written.States.TrySaveAsync("a", new ClusterState { Epoch = 7 }, version: null, Token));
+        Assert.Equal((7, 0), ((await store.States.GetAsync("a", Token)).Epoch, (await store.States.GetRecentAsync("a", 0, Token)).Epoch));
     }
 
     private static InstanceKey Key(int number) => new(DatabaseEngine.MySql, $"db{number}", 3306);

@@ -32,20 +32,20 @@ public sealed class PollingCacheTests : IDisposable
     public async Task All_clusters_of_a_round_share_one_look_and_the_next_round_sees_what_was_changed()
     {
         for (var i = 0; i < 50; i++) await SaveAsync(i, epoch: 1);
-        var states = await Task.WhenAll(Enumerable.Range(0, 50).Select(i => _store.GetRecentStateAsync($"c{i}", 0, Token)));
+        var states = await Task.WhenAll(Enumerable.Range(0, 50).Select(i => _store.States.GetRecentAsync($"c{i}", 0, Token)));
         Assert.All(states, state => Assert.Equal(1, state.Epoch));
-        Assert.Equal(50, (await _store.GetRecentDirectoryAsync(Token)).Count);
+        Assert.Equal(50, (await _store.Directory.GetRecentAsync(Token)).Count);
         Assert.Equal((0, 2), (_tables.Reads, _tables.Queries));
 
         await ChangeAsync(7, epoch: 2);
-        await _folder.Store.RemoveInstanceAsync(Entry(8), Token);
-        Assert.Equal((1, 2), ((await _store.GetRecentStateAsync("c7", 0, Token)).Epoch, (await _store.GetStateAsync("c7", Token)).Epoch));
+        await _folder.Store.Directory.RemoveAsync(Entry(8), Token);
+        Assert.Equal((1, 2), ((await _store.States.GetRecentAsync("c7", 0, Token)).Epoch, (await _store.States.GetAsync("c7", Token)).Epoch));
 
         _time.Advance(Round);
-        Assert.Equal(2, (await _store.GetRecentStateAsync("c7", 0, Token)).Epoch);
-        Assert.False((await _store.GetRecentDirectoryAsync(Token)).Contains(Entry(8).Key));
+        Assert.Equal(2, (await _store.States.GetRecentAsync("c7", 0, Token)).Epoch);
+        Assert.False((await _store.Directory.GetRecentAsync(Token)).Contains(Entry(8).Key));
         // What did not change is the same object, so that whoever compares sees it at once.
-        Assert.Same(states[3], await _store.GetRecentStateAsync("c3", 0, Token));
+        Assert.Same(states[3], await _store.States.GetRecentAsync("c3", 0, Token));
         Assert.Equal(4, _tables.Queries);
     }
 
@@ -54,29 +54,29 @@ public sealed class PollingCacheTests : IDisposable
     {
         await SaveAsync(1, epoch: 1);
         _tables.IsBroken = true;
-        await Assert.ThrowsAsync<StoreUnavailableException>(() => _store.GetRecentDirectoryAsync(Token));
+        await Assert.ThrowsAsync<StoreUnavailableException>(() => _store.Directory.GetRecentAsync(Token));
         _tables.IsBroken = false;
-        Assert.Single(await _store.GetRecentDirectoryAsync(Token));
+        Assert.Single(await _store.Directory.GetRecentAsync(Token));
 
         _time.Advance(Round);
         _tables.IsBroken = true;
-        await Assert.ThrowsAsync<StoreUnavailableException>(() => _store.GetRecentDirectoryAsync(Token));
+        await Assert.ThrowsAsync<StoreUnavailableException>(() => _store.Directory.GetRecentAsync(Token));
     }
 
     [Fact]
     public async Task Who_has_read_a_row_since_is_not_told_what_was_before()
     {
         await SaveAsync(1, epoch: 1);
-        Assert.Equal(1, (await _store.GetRecentStateAsync("c1", 0, Token)).Epoch);
+        Assert.Equal(1, (await _store.States.GetRecentAsync("c1", 0, Token)).Epoch);
         _time.Advance(Round / 10);
         await ChangeAsync(1, epoch: 2);
-        Assert.Equal(2, (await _store.GetStateAsync("c1", Token)).Epoch);
+        Assert.Equal(2, (await _store.States.GetAsync("c1", Token)).Epoch);
         var read = _time.GetTimestamp();
-        Assert.Equal((1, 2), ((await _store.GetRecentStateAsync("c1", 0, Token)).Epoch, (await _store.GetRecentStateAsync("c1", read, Token)).Epoch));
+        Assert.Equal((1, 2), ((await _store.States.GetRecentAsync("c1", 0, Token)).Epoch, (await _store.States.GetRecentAsync("c1", read, Token)).Epoch));
 
         _time.Advance(Round);
         var reads = _tables.Reads;
-        Assert.Equal(2, (await _store.GetRecentStateAsync("c1", read, Token)).Epoch);
+        Assert.Equal(2, (await _store.States.GetRecentAsync("c1", read, Token)).Epoch);
         Assert.Equal(reads, _tables.Reads);
     }
 
@@ -84,13 +84,13 @@ public sealed class PollingCacheTests : IDisposable
 
     private async Task SaveAsync(int number, long epoch)
     {
-        await _folder.Store.SaveDirectoryAsync(Entry(number), Token);
-        Assert.True(await _folder.Store.TrySaveStateAsync($"c{number}", new ClusterState { Epoch = epoch }, version: null, Token));
+        await _folder.Store.Directory.SaveAsync(Entry(number), Token);
+        Assert.True(await _folder.Store.States.TrySaveAsync($"c{number}", new ClusterState { Epoch = epoch }, version: null, Token));
     }
 
     private async Task ChangeAsync(int number, long epoch)
     {
-        var (state, version) = await _folder.Store.GetVersionedStateAsync($"c{number}", Token);
-        Assert.True(await _folder.Store.TrySaveStateAsync($"c{number}", state with { Epoch = epoch }, version, Token));
+        var (state, version) = await _folder.Store.States.GetVersionedAsync($"c{number}", Token);
+        Assert.True(await _folder.Store.States.TrySaveAsync($"c{number}", state with { Epoch = epoch }, version, Token));
     }
 }

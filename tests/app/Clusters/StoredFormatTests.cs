@@ -25,7 +25,7 @@ public sealed class StoredFormatTests
             var state = cluster.GetProperty("state");
             Assert.Equal(48631, Assert.Single(state.GetProperty("demoted").EnumerateArray()).GetProperty("key").GetProperty("port").GetInt32());
             // It was given for an hour.
-            Assert.Equal(PromotionRule.Prefer, Assert.Single((await host.Store.GetStateAsync(cluster.GetProperty("cluster").GetProperty("clusterId").GetString()!, ApiHost.Cancellation)).PromotionRules).Value.Rule);
+            Assert.Equal(PromotionRule.Prefer, Assert.Single((await host.Store.States.GetAsync(cluster.GetProperty("cluster").GetProperty("clusterId").GetString()!, ApiHost.Cancellation)).PromotionRules).Value.Rule);
             Assert.Equal("disk", Member(cluster, 47963).GetProperty("downtime").GetProperty("reason").GetString());
 
             var recoveries = (await host.GetAsync("/api/v2/recoveries")).Raw;

@@ -59,7 +59,7 @@ public sealed class ClusterMonitorTests : IDisposable
 
     private async Task<Task> BeginAsync(ClusterMonitor watch, ServiceProvider services)
     {
-        var directory = await services.GetRequiredService<FleetStore>().GetDirectoryAsync(Token);
+        var directory = await services.GetRequiredService<FleetStore>().Directory.GetAsync(Token);
         // Nothing is found, and so no client is asked for anything.
         return watch.TickAsync(directory.Of(Cluster), client: null!, TimeSpan.Zero, Spread, Token);
     }
@@ -75,8 +75,8 @@ public sealed class ClusterMonitorTests : IDisposable
         foreach (var key in _fleet.AddCluster("db", replicas: 1))
         {
             var snapshot = _fleet[key].Snapshot(_fleet);
-            await _folder.Store.SaveMembersAsync(Cluster, [new ClusterMember { LastChecked = _time.GetUtcNow(), Snapshot = snapshot }], Token);
-            await _folder.Store.SaveDirectoryAsync(new DirectoryEntry(key, Cluster, snapshot.ServerId, _time.GetUtcNow()), Token);
+            await _folder.Store.Members.SaveAsync(Cluster, [new ClusterMember { LastChecked = _time.GetUtcNow(), Snapshot = snapshot }], Token);
+            await _folder.Store.Directory.SaveAsync(new DirectoryEntry(key, Cluster, snapshot.ServerId, _time.GetUtcNow()), Token);
         }
 
         return services.BuildServiceProvider();

@@ -172,7 +172,7 @@ public sealed class DiscoveryTests
         var keys = await host.AddClusterAsync("db");
         var clusterId = (await host.Store.GetClusterIdAsync(keys[0]))!;
         var running = new RecoveryRecord { Uid = "u", ClusterId = clusterId, Failed = keys[0] };
-        Assert.True(await host.Store.TrySaveStateAsync(clusterId, new ClusterState { ActiveRecovery = running }, null, ApiHost.Cancellation));
+        Assert.True(await host.Store.States.TrySaveAsync(clusterId, new ClusterState { ActiveRecovery = running }, null, ApiHost.Cancellation));
         host.Fleet.AddAddress(host.Fleet[keys[2]], ScriptedFleet.Key("pod-7"));
         host.Fleet[keys[1]].Source = ScriptedFleet.Key("pod-7");
         host.Fleet.Remove(keys[2]);
@@ -189,7 +189,7 @@ public sealed class DiscoveryTests
         var keys = await host.AddClusterAsync("db");
         host.Fleet[keys[1]].ServerId = "11111111-71ca-11e1-9e33-c80aa9429562";
         await host.TendAsync();
-        Assert.Equal(host.Fleet[keys[1]].ServerId, (await host.Store.FindInstanceAsync(keys[1], ApiHost.Cancellation))!.ServerId);
+        Assert.Equal(host.Fleet[keys[1]].ServerId, (await host.Store.Directory.FindAsync(keys[1], ApiHost.Cancellation))!.ServerId);
         Assert.Contains("\"server-replaced\"", (await host.GetAsync("/api/audit")).Text);
     }
 
@@ -206,11 +206,11 @@ public sealed class DiscoveryTests
         Assert.Equal(["db1:3306", "db2:3306", "db3:3306"], await host.KnownAsync());
 
         _ = (await host.GetAsync("/api/forget/db3/3306")).Ok;
-        await host.Store.SaveForgottenAsync(new(ScriptedFleet.Key("db3"), DateTimeOffset.UtcNow.AddSeconds(-1)), ApiHost.Cancellation);
+        await host.Store.Forgotten.SaveAsync(new(ScriptedFleet.Key("db3"), DateTimeOffset.UtcNow.AddSeconds(-1)), ApiHost.Cancellation);
         await host.TendAsync();
         await host.TendAsync();
         Assert.Equal(["db1:3306", "db2:3306", "db3:3306"], await host.KnownAsync());
-        Assert.Empty(await host.Store.GetForgottenAsync(ApiHost.Cancellation));
+        Assert.Empty(await host.Store.Forgotten.ListAsync(ApiHost.Cancellation));
     }
 
     [Fact]
@@ -225,9 +225,9 @@ public sealed class DiscoveryTests
         Assert.Equal(3, (await host.KnownAsync()).Length);
 
         var demoted = new DemotedInstance { Key = keys[2], RecoveryUid = "u" };
-        Assert.True(await host.Store.TrySaveStateAsync(clusterId, new ClusterState { Demoted = [demoted] }, null, ApiHost.Cancellation));
-        var members = (await host.Store.GetMembersAsync(clusterId, ApiHost.Cancellation)).Select(m => m.IsLastCheckValid ? m : m with { Snapshot = m.Snapshot with { SeenAt = DateTimeOffset.UtcNow.AddHours(-2) } });
-        await host.Store.SaveMembersAsync(clusterId, members, ApiHost.Cancellation);
+        Assert.True(await host.Store.States.TrySaveAsync(clusterId, new ClusterState { Demoted = [demoted] }, null, ApiHost.Cancellation));
+        var members = (await host.Store.Members.ListAsync(clusterId, ApiHost.Cancellation)).Select(m => m.IsLastCheckValid ? m : m with { Snapshot = m.Snapshot with { SeenAt = DateTimeOffset.UtcNow.AddHours(-2) } });
+        await host.Store.Members.SaveAsync(clusterId, members, ApiHost.Cancellation);
         await host.TendAsync();
         Assert.Equal(["db1:3306", "db3:3306"], await host.KnownAsync());
         Assert.Contains("UnseenInstanceForgetHours", (await host.GetAsync("/api/audit")).Text);
@@ -269,7 +269,7 @@ public sealed class DiscoveryTests
         host.Fleet[others[0]].IsReceiving = host.Fleet[others[0]].IsApplying = true;
         await host.TendAsync();
         await host.TendAsync();
-        Assert.Single((await host.Store.GetDirectoryAsync(ApiHost.Cancellation)).Select(d => d.ClusterId).Distinct());
+        Assert.Single((await host.Store.Directory.GetAsync(ApiHost.Cancellation)).Select(d => d.ClusterId).Distinct());
     }
 
     private static void Set(Ham4DbOptions options, string name, object value) => OptionKey.Find(name)!.Set(options, value);

@@ -44,7 +44,7 @@ public sealed class HeartbeatTests : IDisposable
         for (var round = 0; round <= 12; round++)
         {
             await ReactAsync(watch, reaction, members);
-            var beat = await watch.Store.GetHeartbeatAsync(Cluster, Token);
+            var beat = await watch.Store.Clusters.GetHeartbeatAsync(Cluster, Token);
             beats.Add(beat!.At);
             // Before the next round too, and were that late, everybody who looks finds it up to date.
             Assert.All(members, member => Assert.True(Freshness.Of(member, beat, PollSeconds, _time.GetUtcNow().AddSeconds(PollSeconds - 1)).IsUpToDate));
@@ -67,9 +67,9 @@ public sealed class HeartbeatTests : IDisposable
         members[1] = TopologyReader.Apply(members[1], new ProbeOutcome(null, new ProbeFailure(ProbeFailureKind.Timeout, "It did not answer.")), _time.GetUtcNow());
         await ReactAsync(watch, reaction, members);
 
-        var written = await watch.Store.GetMembersAsync(Cluster, Token);
+        var written = await watch.Store.Members.ListAsync(Cluster, Token);
         Assert.Equal([true, false], written.Select(member => member.IsLastCheckValid));
-        Assert.Equal(_time.GetUtcNow().AddSeconds(-PollSeconds), (await watch.Store.GetHeartbeatAsync(Cluster, Token))!.At);
+        Assert.Equal(_time.GetUtcNow().AddSeconds(-PollSeconds), (await watch.Store.Clusters.GetHeartbeatAsync(Cluster, Token))!.At);
     }
 
     private static ServiceProvider BuildServices(ITableStore tables, TimeProvider time)

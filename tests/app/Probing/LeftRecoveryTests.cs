@@ -32,7 +32,7 @@ public sealed class LeftRecoveryTests
         // It may still go on.
         host.Fleet[keys[0]].IsAlive = false;
         for (var i = 0; i < 3; i++) await TickAsync(host, watch, cluster);
-        Assert.Equal("left", (await host.Store.GetStateAsync(cluster, Token)).ActiveRecovery?.Uid);
+        Assert.Equal("left", (await host.Store.States.GetAsync(cluster, Token)).ActiveRecovery?.Uid);
         Assert.All(keys.Skip(1), key => Assert.True(host.Fleet[key].IsReadOnly));
 
         await client.TerminateInstanceAsync(RecoverCluster.InstanceId(cluster), output: null, Token);
@@ -52,8 +52,8 @@ public sealed class LeftRecoveryTests
             DurableNames.RecoverCluster, request, new StartOrchestrationOptions(RecoverCluster.InstanceId(cluster), DateTimeOffset.UtcNow.AddHours(1)), Token);
         await client.TerminateInstanceAsync(RecoverCluster.InstanceId(cluster), output: null, Token);
 
-        await EventuallyAsync(host, watch, cluster, async () => (await host.Store.GetStateAsync(cluster, Token)).ActiveRecovery is null);
-        await EventuallyAsync(host, watch, cluster, async () => await host.Store.FindRecoveryAsync("left", Token) is { EndedAt: not null });
+        await EventuallyAsync(host, watch, cluster, async () => (await host.Store.States.GetAsync(cluster, Token)).ActiveRecovery is null);
+        await EventuallyAsync(host, watch, cluster, async () => await host.Store.Recoveries.FindAsync("left", Token) is { EndedAt: not null });
         await AssertIsEndedAsync(host);
         Assert.All(keys.Skip(1), key => Assert.True(host.Fleet[key].IsReadOnly));
     }
@@ -63,12 +63,12 @@ public sealed class LeftRecoveryTests
     {
         await using var host = await StartAsync();
         var (keys, cluster) = await ClusterAsync(host);
-        var (state, version) = await host.Store.GetVersionedStateAsync(cluster, Token);
+        var (state, version) = await host.Store.States.GetVersionedAsync(cluster, Token);
         var foreign = new RecoveryRecord { Uid = "foreign", ClusterId = cluster, Failed = keys[0] };
-        Assert.True(await host.Store.TrySaveStateAsync(cluster, state with { ActiveRecovery = foreign }, version, Token));
+        Assert.True(await host.Store.States.TrySaveAsync(cluster, state with { ActiveRecovery = foreign }, version, Token));
 
         await Decide.AskAsync<object?>(host.Service<DurableTaskClient>(), cluster, ClusterOperations.AbandonRecovery, "foreign", Token);
-        Assert.Equal("foreign", (await host.Store.GetStateAsync(cluster, Token)).ActiveRecovery?.Uid);
+        Assert.Equal("foreign", (await host.Store.States.GetAsync(cluster, Token)).ActiveRecovery?.Uid);
     }
 
     private static Task<ApiHost> StartAsync() => ApiHost.StartAsync(options => options with { RecoverMasterClusterFilters = ["*"] });
@@ -91,7 +91,7 @@ public sealed class LeftRecoveryTests
 
     private static async Task AssertIsEndedAsync(ApiHost host)
     {
-        var left = await host.Store.FindRecoveryAsync("left", Token);
+        var left = await host.Store.Recoveries.FindAsync("left", Token);
         Assert.Equal((RecoveryStatus.Failed, true), (left!.Status, left.IsAbandoned));
     }
 
@@ -108,7 +108,7 @@ public sealed class LeftRecoveryTests
 
     private static async Task TickAsync(ApiHost host, ClusterMonitor watch, string cluster)
     {
-        var directory = await host.Store.GetDirectoryAsync(Token);
+        var directory = await host.Store.Directory.GetAsync(Token);
         await watch.TickAsync(directory.Of(cluster), host.Service<DurableTaskClient>(), TimeSpan.Zero, TimeSpan.Zero, Token);
     }
 }

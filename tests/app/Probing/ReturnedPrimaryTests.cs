@@ -51,13 +51,13 @@ public sealed class ReturnedPrimaryTests : IDisposable
         (primary.IsAlive, isLogClosed) = (true, false);
         await TickAsync(watch, services);
 
-        Assert.Equal($"{primary.ServerId}:91-100", (await _folder.Store.GetMembersAsync(Cluster, Token)).Single(m => m.Key == primary.Key).LostAtRestart);
+        Assert.Equal($"{primary.ServerId}:91-100", (await _folder.Store.Members.ListAsync(Cluster, Token)).Single(m => m.Key == primary.Key).LostAtRestart);
     }
 
     private async Task TickAsync(ClusterMonitor watch, ServiceProvider services)
     {
         _time.Advance(Second * 10);
-        var directory = await services.GetRequiredService<FleetStore>().GetDirectoryAsync(Token);
+        var directory = await services.GetRequiredService<FleetStore>().Directory.GetAsync(Token);
         await watch.TickAsync(directory.Of(Cluster), new DeafDurableClient(_ => null), TimeSpan.Zero, TimeSpan.Zero, Token);
     }
 
@@ -72,8 +72,8 @@ public sealed class ReturnedPrimaryTests : IDisposable
         foreach (var key in keys)
         {
             var snapshot = _fleet[key].Snapshot(_fleet) with { SeenAt = DateTimeOffset.UtcNow - (Second * 20), ExecutedGtidSet = key == keys[0] ? primaryKnown : known };
-            await _folder.Store.SaveMembersAsync(Cluster, [new ClusterMember { LastChecked = snapshot.SeenAt, Snapshot = snapshot }], Token);
-            await _folder.Store.SaveDirectoryAsync(new DirectoryEntry(key, Cluster, snapshot.ServerId, _time.GetUtcNow()), Token);
+            await _folder.Store.Members.SaveAsync(Cluster, [new ClusterMember { LastChecked = snapshot.SeenAt, Snapshot = snapshot }], Token);
+            await _folder.Store.Directory.SaveAsync(new DirectoryEntry(key, Cluster, snapshot.ServerId, _time.GetUtcNow()), Token);
         }
 
         return services.BuildServiceProvider();

@@ -84,11 +84,11 @@ public sealed class StaleMemoryTests : IDisposable
         await using var host = await StartAsync();
         var cluster = await ClusterAsync(host, (await host.AddClusterAsync("db"))[0]);
         var (prober, client) = (host.Service<Prober>(), host.Service<DurableTaskClient>());
-        await host.Store.SavePseudoGtidAsync(cluster, new PseudoGtidMark(DateTimeOffset.UtcNow), Token);
+        await host.Store.Clusters.SavePseudoGtidAsync(cluster, new PseudoGtidMark(DateTimeOffset.UtcNow), Token);
         await EventuallyAsync(async () =>
         {
             await prober.TickAsync(client, Token);
-            return await host.Store.FindClusterAsync(cluster, Token) is not null;
+            return await host.Store.Clusters.FindAsync(cluster, Token) is not null;
         });
 
         _tables.MissOnce(FleetTables.Directory);
@@ -98,14 +98,14 @@ public sealed class StaleMemoryTests : IDisposable
             return _tables.HasMissed(FleetTables.Directory);
         });
         await prober.TickAsync(client, Token);
-        Assert.NotNull(await host.Store.GetPseudoGtidAsync(cluster, Token));
-        Assert.NotNull(await host.Store.FindClusterAsync(cluster, Token));
+        Assert.NotNull(await host.Store.Clusters.GetPseudoGtidAsync(cluster, Token));
+        Assert.NotNull(await host.Store.Clusters.FindAsync(cluster, Token));
 
-        foreach (var entry in (await host.Store.GetDirectoryAsync(Token)).ToList()) await host.Store.RemoveInstanceAsync(entry, Token);
+        foreach (var entry in (await host.Store.Directory.GetAsync(Token)).ToList()) await host.Store.Directory.RemoveAsync(entry, Token);
         await EventuallyAsync(async () =>
         {
             await prober.TickAsync(client, Token);
-            return await host.Store.GetPseudoGtidAsync(cluster, Token) is null;
+            return await host.Store.Clusters.GetPseudoGtidAsync(cluster, Token) is null;
         });
     }
 
@@ -127,14 +127,14 @@ public sealed class StaleMemoryTests : IDisposable
     {
         while (true)
         {
-            var (state, version) = await host.Store.GetVersionedStateAsync(cluster, Token);
-            if (await host.Store.TrySaveStateAsync(cluster, decide(state), version, Token)) return;
+            var (state, version) = await host.Store.States.GetVersionedAsync(cluster, Token);
+            if (await host.Store.States.TrySaveAsync(cluster, decide(state), version, Token)) return;
         }
     }
 
     private static async Task TickAsync(ApiHost host, ClusterMonitor watch, string cluster)
     {
-        var directory = await host.Store.GetDirectoryAsync(Token);
+        var directory = await host.Store.Directory.GetAsync(Token);
         await watch.TickAsync(directory.Of(cluster), host.Service<DurableTaskClient>(), TimeSpan.Zero, TimeSpan.Zero, Token);
     }
 

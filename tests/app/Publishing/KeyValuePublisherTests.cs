@@ -154,8 +154,8 @@ public sealed class KeyValuePublisherTests
     private static async Task<IReadOnlyList<InstanceKey>> AddAsync(ApiHost host)
     {
         var keys = await host.AddClusterAsync("127.0.0.", alias: "shop");
-        var id = (await host.Store.FindInstanceAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
-        await host.Store.SaveClusterAsync(new ClusterRecord { ClusterId = id, Name = keys[0].ToString(), Alias = "shop", Primary = keys[0] }, ApiHost.Cancellation);
+        var id = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
+        await host.Store.Clusters.SaveAsync(new ClusterRecord { ClusterId = id, Name = keys[0].ToString(), Alias = "shop", Primary = keys[0] }, ApiHost.Cancellation);
         return keys;
     }
 

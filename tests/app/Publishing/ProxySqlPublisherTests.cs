@@ -119,8 +119,8 @@ public sealed class ProxySqlPublisherTests
     private static async Task<IReadOnlyList<InstanceKey>> AddAsync(ApiHost host, string network = "127.0.0.", string alias = "shop")
     {
         var keys = await host.AddClusterAsync(network, alias: alias);
-        var id = (await host.Store.FindInstanceAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
-        await host.Store.SaveClusterAsync(new ClusterRecord { ClusterId = id, Name = keys[0].ToString(), Alias = alias, Primary = keys[0] }, ApiHost.Cancellation);
+        var id = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
+        await host.Store.Clusters.SaveAsync(new ClusterRecord { ClusterId = id, Name = keys[0].ToString(), Alias = alias, Primary = keys[0] }, ApiHost.Cancellation);
         return keys;
     }
 }

@@ -25,7 +25,7 @@ public sealed class InstanceRepairTests
         await using var host = await ApiHost.StartAsync();
         var (keys, input) = await PrepareAsync(host);
         host.Fleet[keys[1]].IsReadOnly = !otherIsWritable;
-        if (wasBegun) await host.Store.SaveStepAsync(new RecoveryStepRecord("r1", RecoveryTimeline.Fence, keys[0], "", DateTimeOffset.UtcNow, EndedAt: null, Error: ""), ApiHost.Cancellation);
+        if (wasBegun) await host.Store.Steps.SaveAsync(new RecoveryStepRecord("r1", RecoveryTimeline.Fence, keys[0], "", DateTimeOffset.UtcNow, EndedAt: null, Error: ""), ApiHost.Cancellation);
         var repair = ActivatorUtilities.CreateInstance<InstanceRepair>(host.Services);
         var stop = () => repair.StopDuplicateAsync(input, input.Plan!.Steps[0], ApiHost.Cancellation);
 
@@ -45,7 +45,7 @@ public sealed class InstanceRepairTests
         var (keys, input) = await PrepareAsync(host, demotedBy);
         var watch = new Reaction(input.Ticket.ClusterId, ActivatorUtilities.GetServiceOrCreateInstance<WatchServices>(host.Services))
         {
-            State = await host.Store.GetStateAsync(input.Ticket.ClusterId, ApiHost.Cancellation),
+            State = await host.Store.States.GetAsync(input.Ticket.ClusterId, ApiHost.Cancellation),
         };
         var answer = new LivenessOutcome(IsAlive: true, IsWritable: true, null);
         Assert.Equal(isFenced, await watch.FenceIfDemotedAsync(host.Fleet[keys[0]].Snapshot(host.Fleet), answer, ApiHost.Cancellation));
@@ -55,11 +55,11 @@ public sealed class InstanceRepairTests
     private static async Task<(IReadOnlyList<InstanceKey> Keys, RecoveryStepInput Input)> PrepareAsync(ApiHost host, string demotedBy = "r1")
     {
         var keys = await host.AddClusterAsync("db");
-        var id = (await host.Store.GetDirectoryAsync(ApiHost.Cancellation)).First(e => e.Key == keys[0]).ClusterId;
-        var (state, version) = await host.Store.GetVersionedStateAsync(id, ApiHost.Cancellation);
+        var id = (await host.Store.Directory.GetAsync(ApiHost.Cancellation)).First(e => e.Key == keys[0]).ClusterId;
+        var (state, version) = await host.Store.States.GetVersionedAsync(id, ApiHost.Cancellation);
         var recovery = new RecoveryRecord { Uid = "r1", ClusterId = id, Kind = RecoveryKind.DuplicatePrimary, Failed = keys[0], Epoch = 1 };
         var demoted = new DemotedInstance { Key = keys[0], ServerId = host.Fleet[keys[0]].ServerId, RecoveryUid = demotedBy };
-        Assert.True(await host.Store.TrySaveStateAsync(id, state with { Epoch = 1, ActiveRecovery = recovery, Demoted = [demoted] }, version, ApiHost.Cancellation));
+        Assert.True(await host.Store.States.TrySaveAsync(id, state with { Epoch = 1, ActiveRecovery = recovery, Demoted = [demoted] }, version, ApiHost.Cancellation));
         var plan = new RecoveryPlan
         {
             Kind = RecoveryKind.DuplicatePrimary,

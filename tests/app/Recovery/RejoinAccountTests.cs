@@ -21,7 +21,7 @@ public sealed class RejoinAccountTests
         (primary.Source, primary.IsReadOnly) = (null, false);
         var clusterId = (await host.Store.GetClusterIdAsync(keys[0]))!;
         var state = new ClusterState { Epoch = 1, Demoted = [new DemotedInstance { Key = keys[0], RecoveryUid = "u" }] };
-        Assert.True(await host.Store.TrySaveStateAsync(clusterId, state, null, ApiHost.Cancellation));
+        Assert.True(await host.Store.States.TrySaveAsync(clusterId, state, null, ApiHost.Cancellation));
 
         var report = await host.Service<RejoinOldPrimary>().RejoinAsync(new FencingToken(clusterId, "u", 1), keys[0], keys[1], start: true, TimeSpan.Zero, ApiHost.Cancellation);
 

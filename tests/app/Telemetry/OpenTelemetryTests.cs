@@ -26,7 +26,7 @@ public sealed class OpenTelemetryTests
         await host.Service<FleetGauges>().RefreshAsync(ApiHost.Cancellation);
 
         var recovery = await WaitForAsync(host.Store);
-        var steps = await host.Store.GetStepsAsync(recovery.Uid, ApiHost.Cancellation);
+        var steps = await host.Store.Steps.ListAsync(recovery.Uid, ApiHost.Cancellation);
         var span = await FindAsync(collector.Spans, s => s["ham4db.recovery.uid"] == recovery.Uid);
         Assert.Equal(("recovery", "", "DeadPrimary", "Succeeded", "shop", "db1:3306", "db2:3306"),
             (span.Name, span.Parent, span["ham4db.recovery.kind"], span["ham4db.recovery.status"], span["ham4db.cluster.alias"], span["ham4db.failed"], span["ham4db.successor"]));
@@ -119,7 +119,7 @@ public sealed class OpenTelemetryTests
         var end = DateTimeOffset.UtcNow + Patience;
         while (true)
         {
-            var ended = await store.GetRecoveriesAsync(ApiHost.Cancellation).Where(r => r.EndedAt is not null).ToListAsync(ApiHost.Cancellation);
+            var ended = await store.Recoveries.ListAsync(ApiHost.Cancellation).Where(r => r.EndedAt is not null).ToListAsync(ApiHost.Cancellation);
             if (ended is [var recovery]) return recovery;
             Assert.True(DateTimeOffset.UtcNow < end, "No recovery ended.");
             await Task.Delay(20, ApiHost.Cancellation);

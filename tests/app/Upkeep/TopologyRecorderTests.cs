@@ -35,7 +35,7 @@ public sealed class TopologyRecorderTests : IDisposable
         foreach (var (at, text) in expected) Assert.Equal(text, Text(await ReadAsync(at)));
         foreach (var (at, text) in expected) Assert.Equal(text, Text(await ReadAsync(at.AddSeconds(59))));
         Assert.Null(await HistoricTopology.ReadAsync(_folder.Store, "c", Start.AddTicks(-1), Cancellation));
-        var head = await _folder.Store.FindTopologyHeadAsync("c", Cancellation);
+        var head = await _folder.Store.TopologyHistory.FindHeadAsync("c", Cancellation);
         Assert.Equal((Start, Start.AddMinutes(5), Start, 5), (head!.FirstAt, head.LastAt, head.SnapshotAt, head.ChangesSince));
     }
 
@@ -96,7 +96,7 @@ public sealed class TopologyRecorderTests : IDisposable
         _fleet[keys[1]].IsReceiving = false;
         _time.Advance(TimeSpan.FromSeconds(1));
         var replica = HistoricInstance.Of(Topology()).Single(i => i.Key == keys[1]);
-        await _folder.Store.SaveTopologyChangeAsync("c", [new TopologyChange(_time.GetUtcNow(), true, 1, 2, [replica], [])], Cancellation);
+        await _folder.Store.TopologyHistory.SaveAsync("c", [new TopologyChange(_time.GetUtcNow(), true, 1, 2, [replica], [])], Cancellation);
         Assert.Equal(2, (await ReadAsync(_time.GetUtcNow())).Instances.Count);
     }
 
@@ -130,7 +130,7 @@ public sealed class TopologyRecorderTests : IDisposable
         await HistoricTopology.ReadAsync(_folder.Store, "c", at, Cancellation) ?? throw new InvalidOperationException($"There is no history at {at:u}.");
 
     private async Task<List<TopologyChange>> RowsAsync() =>
-        await _folder.Store.GetTopologyChangesAsync("c", DateTimeOffset.MaxValue, Cancellation).ToListAsync(Cancellation);
+        await _folder.Store.TopologyHistory.ListAsync("c", DateTimeOffset.MaxValue, Cancellation).ToListAsync(Cancellation);
 
     private ClusterTopology Topology() => new("c", _fleet.Servers.Select(s => new ClusterMember { Snapshot = s.Snapshot(_fleet) }));
 }

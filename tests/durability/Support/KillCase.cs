@@ -42,7 +42,7 @@ public sealed class KillCase(Rig rig, Boundary? boundary)
         Assert.InRange(recovery.Epoch, before.Epoch + 1, before.Epoch + (rig.HasStandby ? 2 : 1));
         await CheckServersAsync(old, recovery, writer, later);
         await CheckTimelineAsync(recovery);
-        Assert.Equal(recovery.Successor, (await rig.Store.FindPrimaryEndpointAsync(rig.PrimaryKeyName, CancellationToken.None)).Row!.Primary);
+        Assert.Equal(recovery.Successor, (await rig.Store.PrimaryEndpoints.FindAsync(rig.PrimaryKeyName, CancellationToken.None)).Row!.Primary);
         return boundary is null ? [.. rig.Manager.Changes.Skip(known)] : [];
     }
 
@@ -71,7 +71,7 @@ public sealed class KillCase(Rig rig, Boundary? boundary)
 
     private async Task CheckTimelineAsync(RecoveryRecord recovery)
     {
-        var steps = await rig.Store.GetStepsAsync(recovery.Uid, CancellationToken.None);
+        var steps = await rig.Store.Steps.ListAsync(recovery.Uid, CancellationToken.None);
         Assert.NotEmpty(steps);
         Assert.All(steps, s => Assert.NotNull(s.EndedAt));
         Assert.All(steps, s => Assert.True(s.Error is "" or RecoveryStepRecord.Interrupted, s.Error));

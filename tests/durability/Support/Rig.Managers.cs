@@ -19,7 +19,7 @@ public sealed partial class Rig
         var shard = Enumerable.Range(0, ThisManager.Shards).Single(index => new Shard(index, ThisManager.Shards).Has(ClusterId));
         await UntilAsync("both managers have their share", async () =>
         {
-            var owners = (await Store.GetShardLeasesAsync(ThisManager.Shards, CancellationToken.None)).Select(row => row.Lease.Owner).ToList();
+            var owners = (await Store.ShardLeases.ListAsync(ThisManager.Shards, CancellationToken.None)).Select(row => row.Lease.Owner).ToList();
             if (owners.Count != ThisManager.Shards || new[] { Manager, _standby }.Any(manager => owners.Count(owner => owner == manager.Name) != ThisManager.Shards / 2)) return false;
             if (owners[shard] != Manager.Name) (Manager, _standby) = (_standby, Manager);
             return true;

@@ -51,13 +51,13 @@ public sealed partial class Rig
     public async Task AssertWholeAsync(OperationRecord operation, string what)
     {
         Assert.True(operation is { Status: OperationStatus.Succeeded, Errors.Count: 0 }, $"{what}: {operation.Status} {string.Join(' ', operation.Errors)}\n{await DescribeAsync()}");
-        var steps = await Store.GetStepsAsync(operation.Uid, CancellationToken.None);
+        var steps = await Store.Steps.ListAsync(operation.Uid, CancellationToken.None);
         Assert.All(steps, s => Assert.True(s.EndedAt is not null && s.Error is "" or RecoveryStepRecord.Interrupted, $"{what}: {s.Step} {s.Error}"));
     }
 
     private async Task<OperationRecord?> FindOperationAsync(string uid)
     {
-        await foreach (var operation in Store.GetOperationsAsync(CancellationToken.None))
+        await foreach (var operation in Store.Operations.ListAsync(CancellationToken.None))
             if (operation.Uid == uid) return operation;
         return null;
     }

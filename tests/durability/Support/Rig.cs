@@ -68,7 +68,7 @@ public sealed partial class Rig : IAsyncDisposable
         {
             await rig.UntilAsync("all instances are found and well", rig.IsFoundAsync);
             var key = new PrimaryEndpoint(rig.PrimaryKeyName, rig.ClusterId, rig.KeyOf(rig.Topology.Primary), "", "");
-            await rig.Store.TrySavePrimaryEndpointAsync(key, version: null, CancellationToken.None);
+            await rig.Store.PrimaryEndpoints.TrySaveAsync(key, version: null, CancellationToken.None);
             return rig;
         }
         catch
@@ -150,12 +150,12 @@ public sealed partial class Rig : IAsyncDisposable
 
     public DatabaseServer ServerOf(InstanceKey key) => Topology.Servers.Single(s => s.Port == key.Port);
 
-    public Task<ClusterState> StateAsync() => Store.GetStateAsync(ClusterId, CancellationToken.None);
+    public Task<ClusterState> StateAsync() => Store.States.GetAsync(ClusterId, CancellationToken.None);
 
     public async Task<IReadOnlyList<RecoveryRecord>> RecoveriesAsync()
     {
         List<RecoveryRecord> all = [];
-        await foreach (var recovery in Store.GetRecoveriesAsync(CancellationToken.None))
+        await foreach (var recovery in Store.Recoveries.ListAsync(CancellationToken.None))
         {
             if (recovery.ClusterId == ClusterId) all.Add(recovery);
         }
@@ -165,7 +165,7 @@ public sealed partial class Rig : IAsyncDisposable
 
     /// <summary>Who everybody is told is the primary.</summary>
     public async Task<InstanceKey> PrimaryAsync() =>
-        (await Store.FindClusterAsync(ClusterId, CancellationToken.None))?.Primary ?? throw new InvalidOperationException("no primary");
+        (await Store.Clusters.FindAsync(ClusterId, CancellationToken.None))?.Primary ?? throw new InvalidOperationException("no primary");
 
     public WriterProbe NewWriter() => new(
         async _ =>
@@ -179,17 +179,17 @@ public sealed partial class Rig : IAsyncDisposable
     {
         List<string> lines = [];
         foreach (var server in Topology.Servers) lines.Add(server.IsRunning ? $"{await ServerStatus.ReadAsync(server)}" : $"{server.Port} is down");
-        foreach (var cluster in await Store.GetClustersAsync(CancellationToken.None))
+        foreach (var cluster in await Store.Clusters.ListAsync(CancellationToken.None))
         {
             lines.Add($"cluster {cluster.ClusterId} primary {cluster.Primary} findings {string.Join(", ", cluster.Findings.Select(f => $"{f.Code}@{f.Instance}"))}");
-            var state = await Store.GetStateAsync(cluster.ClusterId, CancellationToken.None);
+            var state = await Store.States.GetAsync(cluster.ClusterId, CancellationToken.None);
             lines.Add($"epoch {state.Epoch} active {state.ActiveRecovery?.Uid} demoted {string.Join(", ", state.Demoted)} downtimes {string.Join(", ", state.Downtimes.Keys)} block {state.Block?.Reason}");
         }
 
         foreach (var recovery in (await RecoveriesAsync()).Take(2))
         {
             lines.Add($"recovery {recovery.Uid} {recovery.Status} {recovery.Code} {recovery.Failed} -> {recovery.Successor} {string.Join(" / ", recovery.Errors)}");
-            lines.AddRange((await Store.GetStepsAsync(recovery.Uid, CancellationToken.None)).Select(s => $"  {s.StartedAt:HH:mm:ss.fff} {s.EndedAt:ss.fff} {s.Step} {s.Target} {s.Error}"));
+            lines.AddRange((await Store.Steps.ListAsync(recovery.Uid, CancellationToken.None)).Select(s => $"  {s.StartedAt:HH:mm:ss.fff} {s.EndedAt:ss.fff} {s.Step} {s.Target} {s.Error}"));
         }
 
         return $"{string.Join('\n', lines)}\n{Manager}\nthe one before it ended with:\n{_lastWords}{(_standby is null ? "" : $"\nthe other one:\n{_standby}")}";
@@ -207,11 +207,11 @@ public sealed partial class Rig : IAsyncDisposable
 
     private async Task<bool> IsFoundAsync()
     {
-        if (await Store.GetClustersAsync(CancellationToken.None) is not [{ Primary: { } primary } cluster] || primary != KeyOf(Topology.Primary)) return false;
+        if (await Store.Clusters.ListAsync(CancellationToken.None) is not [{ Primary: { } primary } cluster] || primary != KeyOf(Topology.Primary)) return false;
         ClusterId = cluster.ClusterId;
-        var members = await Store.GetMembersAsync(ClusterId, CancellationToken.None);
+        var members = await Store.Members.ListAsync(ClusterId, CancellationToken.None);
         return members.Count == Topology.Servers.Count
-            && (await Store.GetDirectoryAsync(CancellationToken.None)).Count == Topology.Servers.Count
+            && (await Store.Directory.GetAsync(CancellationToken.None)).Count == Topology.Servers.Count
             && members.All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true });
     }
 }

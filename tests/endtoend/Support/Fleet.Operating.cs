@@ -45,16 +45,16 @@ public sealed partial class Fleet
 
     public Task<RecoveryRequest> TakeoverRequestAsync(int? designated) => TakeoverRequestAsync(designated is { } server ? Key(server) : null);
 
-    public Task<List<ClusterMember>> MembersAsync() => Store.GetMembersAsync(ClusterId, CancellationToken.None);
+    public Task<List<ClusterMember>> MembersAsync() => Store.Members.ListAsync(ClusterId, CancellationToken.None);
 
-    public async Task<IReadOnlyList<Finding>> FindingsAsync() => (await Store.FindClusterAsync(ClusterId, CancellationToken.None))?.Findings ?? [];
+    public async Task<IReadOnlyList<Finding>> FindingsAsync() => (await Store.Clusters.FindAsync(ClusterId, CancellationToken.None))?.Findings ?? [];
 
     public Task WaitForFindingAsync(AnalysisCode code, int server) =>
         WaitForAsync($"{code} is found at server {server}", async () => (await FindingsAsync()).Any(f => f.Code == code && f.Instance == Key(server)));
 
     /// <summary>Waits until the app sees every instance, with one primary that all others follow directly or through others.</summary>
     public Task WaitUntilWellAsync(int primary) => WaitForAsync($"all is well below server {primary}", async () =>
-        (await Store.FindClusterAsync(ClusterId, CancellationToken.None))?.Primary == Key(primary)
+        (await Store.Clusters.FindAsync(ClusterId, CancellationToken.None))?.Primary == Key(primary)
         && (await MembersAsync()).All(m => m.IsLastCheckValid && (m.Key == Key(primary) ? m.Snapshot is { IsReadOnly: false, Replication: null } : m.Snapshot.Replication is { IsRunning: true })));
 
     /// <summary>Watches for a while that no recovery is opened; what would open one is already true.</summary>

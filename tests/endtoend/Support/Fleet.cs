@@ -38,10 +38,10 @@ public sealed partial class Fleet : WatchedApp
             await fleet.StartHostAsync(cancellationToken);
             await fleet.WaitForAsync("all instances are discovered and well", async () =>
             {
-                var clusters = await fleet.Store.GetClustersAsync(cancellationToken);
+                var clusters = await fleet.Store.Clusters.ListAsync(cancellationToken);
                 if (clusters is not [{ Primary: { } primary } cluster] || primary != fleet.Key(0)) return false;
                 fleet.ClusterId = cluster.ClusterId;
-                var members = await fleet.Store.GetMembersAsync(cluster.ClusterId, cancellationToken);
+                var members = await fleet.Store.Members.ListAsync(cluster.ClusterId, cancellationToken);
                 return members.Count == topology.Layout.SourceOf.Count
                     && members.All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true });
             });

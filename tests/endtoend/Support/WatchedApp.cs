@@ -47,11 +47,11 @@ public abstract class WatchedApp : IAsyncDisposable
     /// <summary>Who the app says is the primary.</summary>
     public async ValueTask<(string Host, int Port)> FindPrimaryAsync(CancellationToken cancellationToken)
     {
-        var primary = (await Store.FindClusterAsync(ClusterId, cancellationToken))?.Primary ?? throw new InvalidOperationException("no primary");
+        var primary = (await Store.Clusters.FindAsync(ClusterId, cancellationToken))?.Primary ?? throw new InvalidOperationException("no primary");
         return (primary.Host, primary.Port);
     }
 
-    public Task<ClusterState> StateAsync() => Store.GetStateAsync(ClusterId, CancellationToken.None);
+    public Task<ClusterState> StateAsync() => Store.States.GetAsync(ClusterId, CancellationToken.None);
 
     /// <summary>Waits for the recovery that follows a fault.</summary>
     public async Task<RecoveryRecord> WaitForRecoveryAsync(TimeSpan? limit = null)
@@ -74,7 +74,7 @@ public abstract class WatchedApp : IAsyncDisposable
     /// <summary>A takeover as a person asks for it; without a designated instance the planner chooses.</summary>
     public async Task<RecoveryRequest> TakeoverRequestAsync(InstanceKey? designated)
     {
-        var cluster = await Store.FindClusterAsync(ClusterId, CancellationToken.None);
+        var cluster = await Store.Clusters.FindAsync(ClusterId, CancellationToken.None);
         return new RecoveryRequest
         {
             ClusterId = ClusterId,
@@ -109,18 +109,18 @@ public abstract class WatchedApp : IAsyncDisposable
     public async Task<string> DescribeAsync()
     {
         var lines = new List<string>();
-        foreach (var cluster in await Store.GetClustersAsync(CancellationToken.None))
+        foreach (var cluster in await Store.Clusters.ListAsync(CancellationToken.None))
         {
             lines.Add($"cluster {cluster.ClusterId} primary {cluster.Primary} findings {string.Join(", ", cluster.Findings.Select(f => $"{f.Code}@{f.Instance}"))}");
-            lines.AddRange((await Store.GetMembersAsync(cluster.ClusterId, CancellationToken.None)).Select(m =>
+            lines.AddRange((await Store.Members.ListAsync(cluster.ClusterId, CancellationToken.None)).Select(m =>
                 $"  {m.Key} valid={m.IsLastCheckValid} ro={m.Snapshot.IsReadOnly} source={m.Snapshot.Replication?.Source} io={m.Snapshot.Replication?.Receiver} sql={m.Snapshot.Replication?.Applier} gtid={m.Snapshot.ExecutedGtidSet} errant={m.ErrantGtidSet} {m.LastCheckError}"));
-            var state = await Store.GetStateAsync(cluster.ClusterId, CancellationToken.None);
-            lines.AddRange((await Store.GetStepsAsync((state.ActiveRecovery ?? state.LastRecovery)?.Uid ?? "", CancellationToken.None)).Select(s =>
+            var state = await Store.States.GetAsync(cluster.ClusterId, CancellationToken.None);
+            lines.AddRange((await Store.Steps.ListAsync((state.ActiveRecovery ?? state.LastRecovery)?.Uid ?? "", CancellationToken.None)).Select(s =>
                 $"  {s.StartedAt:HH:mm:ss.fff}-{s.EndedAt:HH:mm:ss.fff} {s.Step} {s.Target} {s.Error}"));
             lines.Add("  state " + FleetJson.Write(state));
         }
 
-        await foreach (var audit in Store.GetAuditAsync(instance: null, CancellationToken.None)) lines.Add($"  {audit.At:HH:mm:ss.fff} {audit.Type} {audit.Message}");
+        await foreach (var audit in Store.Audit.ListAsync(instance: null, CancellationToken.None)) lines.Add($"  {audit.At:HH:mm:ss.fff} {audit.Type} {audit.Message}");
         return string.Join('\n', lines);
     }
 

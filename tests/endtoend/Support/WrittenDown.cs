@@ -32,19 +32,19 @@ public sealed class WrittenDown
         await fleet.WaitForAsync("the history knows all instances as they are", async () =>
             await HistoricTopology.ReadAsync(fleet.Store, fleet.ClusterId, DateTimeOffset.MaxValue, Cancelled) is { } now && IsWell(now, fleet));
         var written = new WrittenDown(fleet, DateTimeOffset.UtcNow);
-        Assert.Equal(fleet.Key(0), (await fleet.Store.FindPrimaryEndpointAsync(written.PrimaryEndpoint, Cancelled)).Row?.Primary);
+        Assert.Equal(fleet.Key(0), (await fleet.Store.PrimaryEndpoints.FindAsync(written.PrimaryEndpoint, Cancelled)).Row?.Primary);
         return written;
     }
 
     /// <summary>Makes sure that the failover is.</summary>
     public async Task AssertAsync(RecoveryRecord recovery)
     {
-        Assert.Equal(recovery.Successor, (await _fleet.Store.FindPrimaryEndpointAsync(PrimaryEndpoint, Cancelled)).Row?.Primary);
+        Assert.Equal(recovery.Successor, (await _fleet.Store.PrimaryEndpoints.FindAsync(PrimaryEndpoint, Cancelled)).Row?.Primary);
         Assert.True(IsWell((await HistoricTopology.ReadAsync(_fleet.Store, _fleet.ClusterId, _before, Cancelled))!, _fleet));
         await _fleet.WaitForAsync("the history knows the new primary", async () =>
             (await HistoricTopology.ReadAsync(_fleet.Store, _fleet.ClusterId, DateTimeOffset.MaxValue, Cancelled))!
                 .Instances[recovery.Successor!.Value].Role == InstanceRole.Primary);
-        var changes = await _fleet.Store.GetAnalysisChangesAsync(Cancelled).Where(c => c.Instance == recovery.Failed).ToListAsync(Cancelled);
+        var changes = await _fleet.Store.AnalysisChanges.ListAsync(Cancelled).Where(c => c.Instance == recovery.Failed).ToListAsync(Cancelled);
         Assert.Contains(changes, change => change.Code == recovery.Code);
 
         using var http = new HttpClient { BaseAddress = new Uri($"http://{_fleet.Options.ListenAddress}") };

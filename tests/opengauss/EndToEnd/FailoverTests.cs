@@ -22,7 +22,7 @@ public sealed class FailoverTests
         var cascade = await fleet.MemberAsync(3);
         Assert.Equal((true, ServerState.Normal), (cascade.Snapshot.Condition?.IsCascade, cascade.Snapshot.Condition?.State));
         Assert.InRange(fleet.Node(cascade.Snapshot.Replication!.Source), 1, 2);
-        var cluster = Assert.Single(await fleet.Store.GetClustersAsync(Cancelled));
+        var cluster = Assert.Single(await fleet.Store.Clusters.ListAsync(Cancelled));
         Assert.Equal((DurabilityClass.Synchronous, "orders"), (cluster.Durability, cluster.Alias));
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
@@ -74,11 +74,11 @@ public sealed class FailoverTests
     {
         await using var fleet = await OpenGaussFleet.StartAsync(new() { Layout = new TopologyLayout([-1, 0, 0]) });
         fleet.Agents[0].Kill();
-        await fleet.WaitForAsync("it is unreachable, and its standbys still stream", async () => (await fleet.Store.GetClustersAsync(Cancelled))[0].Findings
+        await fleet.WaitForAsync("it is unreachable, and its standbys still stream", async () => (await fleet.Store.Clusters.ListAsync(Cancelled))[0].Findings
             .Any(f => f.Instance == fleet.Key(0) && f.Code is AnalysisCode.UnreachablePrimary or AnalysisCode.UnreachablePrimaryWithLaggingReplicas));
         await fleet.Topology.Primary.ExecuteAsync("INSERT INTO writes VALUES (1, 'x')", Cancelled);
         await fleet.Agents[0].StartAsync();
-        await fleet.WaitForAsync("all is well again", async () => (await fleet.MemberAsync(0)).IsLastCheckValid && (await fleet.Store.GetClustersAsync(Cancelled))[0].Findings.All(f => f.Instance != fleet.Key(0)));
+        await fleet.WaitForAsync("all is well again", async () => (await fleet.MemberAsync(0)).IsLastCheckValid && (await fleet.Store.Clusters.ListAsync(Cancelled))[0].Findings.All(f => f.Instance != fleet.Key(0)));
         Assert.Null((await fleet.StateAsync()).LastRecovery);
         Assert.False(await fleet.Topology.Primary.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
 
@@ -117,7 +117,7 @@ public sealed class FailoverTests
         Assert.Null(outcome.Successor);
         Assert.Contains(outcome.Errors, e => e.Contains("(CM) decides over the roles of this cluster", StringComparison.Ordinal));
         fleet.Topology.Primary.Kill();
-        await fleet.WaitForAsync("it is dead, and left to the manager", async () => (await fleet.Store.GetClustersAsync(Cancelled))[0].Findings.Any(f =>
+        await fleet.WaitForAsync("it is dead, and left to the manager", async () => (await fleet.Store.Clusters.ListAsync(Cancelled))[0].Findings.Any(f =>
             f.Code == AnalysisCode.DeadPrimary && f.Action == FindingAction.Detect && f.Description.EndsWith("(CM) decides over this cluster's roles: it is observed only.", StringComparison.Ordinal)));
         Assert.Equal(RecoveryStatus.Failed, (await fleet.StateAsync()).LastRecovery?.Status);
         Assert.All(await fleet.MembersAsync(), m => Assert.True(m.Key == fleet.Key(0) || m.Snapshot.IsReadOnly));

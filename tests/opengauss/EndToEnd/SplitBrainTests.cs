@@ -31,11 +31,11 @@ public sealed class SplitBrainTests
         Assert.True(recovery is { Status: RecoveryStatus.Succeeded, Kind: RecoveryKind.DuplicatePrimary } && recovery.Failed == fleet.Key(0) && recovery.Successor == fleet.Key(2), await fleet.DescribeAsync());
         Assert.Equal(PlanStepKind.StopDuplicatePrimary, Assert.Single(recovery.Plan!.Steps).Kind);
         await fleet.WaitForRejoinAsync(0, 2);
-        await fleet.WaitForAsync("there is one primary", async () => (await DuplicatesAsync(fleet)).Count == 0 && (await fleet.Store.FindClusterAsync(fleet.ClusterId, Cancelled))?.Primary == fleet.Key(2));
+        await fleet.WaitForAsync("there is one primary", async () => (await DuplicatesAsync(fleet)).Count == 0 && (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))?.Primary == fleet.Key(2));
         Assert.False(await usurper.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
         await fleet.WaitForAsync("it has what the other has", async () => await old.QueryAsync<long>("SELECT count(*) FROM writes", Cancelled) == 1000);
     }
 
     private static async Task<IReadOnlyList<Finding>> DuplicatesAsync(OpenGaussFleet fleet) =>
-        [.. (await fleet.Store.GetClustersAsync(Cancelled))[0].Findings.Where(f => f.Code == AnalysisCode.DuplicatePrimary)];
+        [.. (await fleet.Store.Clusters.ListAsync(Cancelled))[0].Findings.Where(f => f.Code == AnalysisCode.DuplicatePrimary)];
 }

@@ -35,9 +35,9 @@ public sealed class StandbyTests
         Assert.True(failed is { Status: RecoveryStatus.Failed, Kind: RecoveryKind.DeadStandby, Plan.Steps: [{ Kind: PlanStepKind.StartStandby }] } && failed.Failed == fleet.Key(2), await fleet.DescribeAsync());
         Assert.Contains(failed.Errors, e => e.Contains($"was started {InstanceRepair.MostStarts} times", StringComparison.Ordinal));
         Assert.Equal(InstanceRepair.MostStarts, (await StartsAsync(fleet, 2)).Count);
-        Assert.Equal(InstanceRepair.MostStarts, (await fleet.Store.GetStepsAsync(failed.Uid, Cancelled)).Count(s => s.Step == "start-standby" && s.Error.Length > 0));
+        Assert.Equal(InstanceRepair.MostStarts, (await fleet.Store.Steps.ListAsync(failed.Uid, Cancelled)).Count(s => s.Step == "start-standby" && s.Error.Length > 0));
         List<string> audited = [];
-        await foreach (var audit in fleet.Store.GetAuditAsync(fleet.Key(2), Cancelled)) audited.Add(audit.Type);
+        await foreach (var audit in fleet.Store.Audit.ListAsync(fleet.Key(2), Cancelled)) audited.Add(audit.Type);
         Assert.Equal(InstanceRepair.MostStarts, audited.Count(type => type == "start-standby"));
     }
 

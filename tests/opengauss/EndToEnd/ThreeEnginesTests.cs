@@ -39,11 +39,11 @@ public sealed class ThreeEnginesTests
         var clusters = new Dictionary<InstanceKey, string>();
         await fleet.WaitForAsync("three clusters of three are known and well", async () =>
         {
-            var known = await fleet.Store.GetClustersAsync(Cancelled);
+            var known = await fleet.Store.Clusters.ListAsync(Cancelled);
             foreach (var primary in primaries)
             {
                 if (known.FirstOrDefault(c => c.Primary == primary) is not { } cluster) return false;
-                var members = await fleet.Store.GetMembersAsync(cluster.ClusterId, Cancelled);
+                var members = await fleet.Store.Members.ListAsync(cluster.ClusterId, Cancelled);
                 if (members.Count != 3 || !members.All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true })) return false;
                 clusters[primary] = cluster.ClusterId;
             }
@@ -59,11 +59,11 @@ public sealed class ThreeEnginesTests
         foreach (var (old, cluster) in clusters)
         {
             RecoveryRecord? recovery = null;
-            await fleet.WaitForAsync($"the recovery of {old} ended", async () => (recovery = (await fleet.Store.GetStateAsync(cluster, Cancelled)).LastRecovery) is not null);
+            await fleet.WaitForAsync($"the recovery of {old} ended", async () => (recovery = (await fleet.Store.States.GetAsync(cluster, Cancelled)).LastRecovery) is not null);
             Assert.True(recovery!.Status == RecoveryStatus.Succeeded && recovery.Failed == old, await fleet.DescribeAsync());
             await fleet.WaitForAsync($"the successor of {old} is a primary that a replica follows", async () =>
             {
-                var members = await fleet.Store.GetMembersAsync(cluster, Cancelled);
+                var members = await fleet.Store.Members.ListAsync(cluster, Cancelled);
                 return members.Single(m => m.Key == recovery.Successor) is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, IsReplica: false } }
                     && members.Any(m => m.IsLastCheckValid && m.Snapshot.Replication is { IsRunning: true } r && r.Source == recovery.Successor);
             });

@@ -62,7 +62,7 @@ internal sealed class OpenGaussFleet : WatchedApp
             await fleet.StartHostAsync();
             await fleet.WaitForAsync("all instances are discovered and well", async () =>
             {
-                if ((await fleet.Store.GetClustersAsync(CancellationToken.None)).FirstOrDefault(c => c.Primary == fleet.Key(0)) is not { } cluster) return false;
+                if ((await fleet.Store.Clusters.ListAsync(CancellationToken.None)).FirstOrDefault(c => c.Primary == fleet.Key(0)) is not { } cluster) return false;
                 fleet.ClusterId = cluster.ClusterId;
                 var members = await fleet.MembersAsync();
                 return members.Count == servers.Nodes.Count && members.All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true });
@@ -81,7 +81,7 @@ internal sealed class OpenGaussFleet : WatchedApp
 
     public int Node(InstanceKey key) => Topology.Nodes.ToList().FindIndex(n => n.Host == key.Host && n.Port == key.Port);
 
-    public async Task<IReadOnlyList<ClusterMember>> MembersAsync() => await Store.GetMembersAsync(ClusterId, CancellationToken.None);
+    public async Task<IReadOnlyList<ClusterMember>> MembersAsync() => await Store.Members.ListAsync(ClusterId, CancellationToken.None);
 
     public async Task<ClusterMember> MemberAsync(int node) => (await MembersAsync()).Single(m => m.Key == Key(node));
 

@@ -13,9 +13,9 @@ internal sealed class OtherManager(OpenGaussFleet fleet, int shunned)
         await StartHostAsync();
         await WaitForAsync("the other manager knows all instances", async () =>
         {
-            if (await Store.GetClustersAsync(CancellationToken.None) is not [var cluster]) return false;
+            if (await Store.Clusters.ListAsync(CancellationToken.None) is not [var cluster]) return false;
             ClusterId = cluster.ClusterId;
-            return (await Store.GetMembersAsync(ClusterId, CancellationToken.None)).Count(m => m.IsLastCheckValid) == fleet.Agents.Count;
+            return (await Store.Members.ListAsync(ClusterId, CancellationToken.None)).Count(m => m.IsLastCheckValid) == fleet.Agents.Count;
         });
     }
 

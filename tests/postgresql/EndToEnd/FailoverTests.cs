@@ -20,7 +20,7 @@ public sealed class FailoverTests
         await using var fleet = await PostgreSqlFleet.StartAsync(Synchronous);
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
-        Assert.Equal(DurabilityClass.Synchronous, Assert.Single(await fleet.Store.GetClustersAsync(Cancelled)).Durability);
+        Assert.Equal(DurabilityClass.Synchronous, Assert.Single(await fleet.Store.Clusters.ListAsync(Cancelled)).Durability);
 
         var failedAt = RunClock.Now;
         if (hangs) fleet.Topology.Primary.Hang();
@@ -126,7 +126,7 @@ public sealed class FailoverTests
         await using var fleet = await PostgreSqlFleet.StartAsync(new PostgreSqlTopologyOptions());
         await fleet.Topology.Nodes[2].ExecuteAsync("SELECT pg_promote()", Cancelled);
         await fleet.WaitForAsync("both are found to be primaries", async () =>
-            (await fleet.Store.GetClustersAsync(Cancelled))[0].Findings.Where(f => f.Code == AnalysisCode.DuplicatePrimary).Select(f => f.Instance).Order().SequenceEqual(new[] { fleet.Key(0), fleet.Key(2) }.Order()));
+            (await fleet.Store.Clusters.ListAsync(Cancelled))[0].Findings.Where(f => f.Code == AnalysisCode.DuplicatePrimary).Select(f => f.Instance).Order().SequenceEqual(new[] { fleet.Key(0), fleet.Key(2) }.Order()));
 
         fleet.Topology.Primary.Kill();
         await fleet.WaitForAsync("a third one is not promoted", async () =>

@@ -117,7 +117,7 @@ public sealed class OlderStateTests
             await fleet.WaitForAsync("all have been looked at since", async () => (await fleet.MembersAsync()).All(m => m is { IsLastCheckValid: true } && m.Snapshot.SeenAt > back));
         }
 
-        var codes = await fleet.Store.GetAnalysisChangesAsync(Cancelled).Select(change => change.Code).ToListAsync(Cancelled);
+        var codes = await fleet.Store.AnalysisChanges.ListAsync(Cancelled).Select(change => change.Code).ToListAsync(Cancelled);
         Assert.NotEmpty(codes);
         Assert.DoesNotContain(AnalysisCode.OutdatedPrimary, codes);
     }
@@ -126,7 +126,7 @@ public sealed class OlderStateTests
         fleet.WaitForAsync("the agent registered", () => Task.FromResult(fleet.Services.GetRequiredService<AgentDirectory>().Find(fleet.Key(node)) is { IsLive: true }));
 
     private static Task WaitUntilToldAsync(PostgreSqlFleet fleet) => fleet.WaitForAsync(
-        "it is said", async () => (await fleet.Store.FindClusterAsync(fleet.ClusterId, Cancelled))!.Findings.Any(f => f is { Code: AnalysisCode.OutdatedPrimary, Action: FindingAction.Detect }));
+        "it is said", async () => (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))!.Findings.Any(f => f is { Code: AnalysisCode.OutdatedPrimary, Action: FindingAction.Detect }));
 
     /// <summary>While no manager is there, the primary dies and comes back with an older state.</summary>
     private static async Task ReturnOlderAsync(PostgreSqlFleet fleet, int writes, string token = "own", bool isFollowed = false)

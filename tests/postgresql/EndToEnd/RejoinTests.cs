@@ -124,12 +124,12 @@ public sealed class RejoinTests
     // It may be stopped again before it has answered anybody.
     private static Task<string> ReturnAsync(PostgreSqlNode node) => node.RunAsync("pg_ctl", ["-D", node.DataFolder, "-l", node.LogPath, "-W", "start"], Cancelled);
 
-    private static Task<List<RecoveryStepRecord>> StepsAsync(PostgreSqlFleet fleet, RecoveryRecord recovery) => fleet.Store.GetStepsAsync(recovery.Uid, Cancelled);
+    private static Task<List<RecoveryStepRecord>> StepsAsync(PostgreSqlFleet fleet, RecoveryRecord recovery) => fleet.Store.Steps.ListAsync(recovery.Uid, Cancelled);
 
     private static async Task WaitForRejoinAsync(PostgreSqlFleet fleet)
     {
         await fleet.WaitForAsync("it has rejoined", async () => (await fleet.StateAsync()).Demoted.Count == 0, Patience);
-        var primary = (await fleet.Store.FindClusterAsync(fleet.ClusterId, Cancelled))!.Primary!.Value;
+        var primary = (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))!.Primary!.Value;
         await fleet.WaitForAsync("it streams from the new primary", async () =>
             (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(0)) is { IsLastCheckValid: true, Snapshot.Replication: { IsRunning: true } status } && status.Source == primary, Patience);
     }
@@ -139,7 +139,7 @@ public sealed class RejoinTests
         var steps = await StepsAsync(fleet, recovery);
         var (stop, back) = (steps.First(step => step.Step == RejoinByRebuild.Stop), steps.First(step => step.Step == "rejoin-old-primary"));
         Assert.True(stop.Error.Length == 0 && stop.EndedAt <= back.StartedAt);
-        var audit = await fleet.Store.GetAuditAsync(instance: null, Cancelled).ToListAsync(Cancelled);
+        var audit = await fleet.Store.Audit.ListAsync(instance: null, Cancelled).ToListAsync(Cancelled);
         Assert.Contains(audit, record => record.Type == "register-agent");
     }
 }

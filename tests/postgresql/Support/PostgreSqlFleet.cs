@@ -37,7 +37,7 @@ public sealed class PostgreSqlFleet : WatchedApp
             await fleet.StartHostAsync();
             await fleet.WaitForAsync("all instances are discovered and well", async () =>
             {
-                if (await fleet.Store.GetClustersAsync(CancellationToken.None) is not [{ Primary: { } primary } cluster] || primary != fleet.Key(0)) return false;
+                if (await fleet.Store.Clusters.ListAsync(CancellationToken.None) is not [{ Primary: { } primary } cluster] || primary != fleet.Key(0)) return false;
                 fleet.ClusterId = cluster.ClusterId;
                 var members = await fleet.MembersAsync();
                 return members.Count == fleet.Topology.Nodes.Count && members.All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true });
@@ -55,7 +55,7 @@ public sealed class PostgreSqlFleet : WatchedApp
 
     public PostgreSqlNode Node(InstanceKey key) => Topology.Nodes.Single(n => n.Host == key.Host && n.Port == key.Port);
 
-    public async Task<IReadOnlyList<ClusterMember>> MembersAsync() => await Store.GetMembersAsync(ClusterId, CancellationToken.None);
+    public async Task<IReadOnlyList<ClusterMember>> MembersAsync() => await Store.Members.ListAsync(ClusterId, CancellationToken.None);
 
     /// <summary>A client that writes wherever the app says the primary is.</summary>
     public WriterProbe StartWriter() => new(FindPrimaryAsync, WriterOptions.PostgreSql);

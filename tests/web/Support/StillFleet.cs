@@ -42,10 +42,10 @@ internal sealed class StillFleet : IAsyncDisposable
     /// <summary>Puts into a cluster's history that its last instance was writable for a moment.</summary>
     public async Task RecordAsync(string cluster)
     {
-        var (recorder, reader, last) = (new TopologyRecorder(Store, TimeProvider.System), _host.Services.GetRequiredService<TopologyReader>(), (await Store.GetMembersAsync(cluster, Cancelled))[^1]);
+        var (recorder, reader, last) = (new TopologyRecorder(Store, TimeProvider.System), _host.Services.GetRequiredService<TopologyReader>(), (await Store.Members.ListAsync(cluster, Cancelled))[^1]);
         foreach (var isReadOnly in new[] { last.Snapshot.IsReadOnly, !last.Snapshot.IsReadOnly, last.Snapshot.IsReadOnly })
         {
-            await Store.SaveMembersAsync(cluster, [last with { Snapshot = last.Snapshot with { IsReadOnly = isReadOnly } }], Cancelled);
+            await Store.Members.SaveAsync(cluster, [last with { Snapshot = last.Snapshot with { IsReadOnly = isReadOnly } }], Cancelled);
             await recorder.RecordAsync(await reader.ReadAsync(cluster, Cancelled), Cancelled);
         }
     }
@@ -91,17 +91,17 @@ internal sealed class StillFleet : IAsyncDisposable
             .. BenchFleet.Cluster(id, size, intermediates).Select(m => m with { LastChecked = now, ErrantGtidSet = "", Snapshot = m.Snapshot with { SeenAt = now, DataCenter = m.Snapshot.ServerNumber % 2 == 0 ? "east" : "west" } })
                 .Select((m, i) => change?.Invoke(i, m) ?? m),
         ];
-        foreach (var member in members) await Store.SaveDirectoryAsync(new DirectoryEntry(member.Key, id, member.Snapshot.ServerId, now), Cancelled);
-        await Store.SaveMembersAsync(id, members, Cancelled);
-        await Store.SaveHeartbeatAsync(id, new Heartbeat(now, "test"), Cancelled);
-        await Store.SaveClusterAsync(new ClusterRecord { ClusterId = id, Name = members[0].Key.ToString(), Alias = alias, Primary = members[0].Key, Outlook = members is [{ IsLastCheckValid: true }, var next, ..] ? new(next.Key, []) : null }, Cancelled);
+        foreach (var member in members) await Store.Directory.SaveAsync(new DirectoryEntry(member.Key, id, member.Snapshot.ServerId, now), Cancelled);
+        await Store.Members.SaveAsync(id, members, Cancelled);
+        await Store.Clusters.SaveHeartbeatAsync(id, new Heartbeat(now, "test"), Cancelled);
+        await Store.Clusters.SaveAsync(new ClusterRecord { ClusterId = id, Name = members[0].Key.ToString(), Alias = alias, Primary = members[0].Key, Outlook = members is [{ IsLastCheckValid: true }, var next, ..] ? new(next.Key, []) : null }, Cancelled);
     }
 
     /// <summary>Changes the decisions about a cluster.</summary>
     public async Task DecideAsync(string cluster, Func<ClusterState, ClusterState> change)
     {
-        var (state, version) = await Store.GetVersionedStateAsync(cluster, Cancelled);
-        Assert.True(await Store.TrySaveStateAsync(cluster, change(state), version, Cancelled));
+        var (state, version) = await Store.States.GetVersionedAsync(cluster, Cancelled);
+        Assert.True(await Store.States.TrySaveAsync(cluster, change(state), version, Cancelled));
     }
 
     public async ValueTask DisposeAsync()

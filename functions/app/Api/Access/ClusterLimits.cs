@@ -60,7 +60,7 @@ internal sealed class ClusterLimits(FleetLookup lookup, FleetStore store)
 
     // An operation or a recovery that was asked for, or one that began by itself.
     private async Task<string?> OfUidAsync(string uid, CancellationToken cancellationToken) =>
-        (await store.FindAcceptedAsync(uid, cancellationToken))?.ClusterId ?? (await store.FindRecoveryAsync(uid, cancellationToken))?.ClusterId;
+        (await store.Accepted.FindAsync(uid, cancellationToken))?.ClusterId ?? (await store.Recoveries.FindAsync(uid, cancellationToken))?.ClusterId;
 
     private static bool IsV2Cluster(RouteEndpoint endpoint) => endpoint.RoutePattern.RawText?.TrimStart('/').StartsWith(V2Clusters, StringComparison.Ordinal) == true;
 }

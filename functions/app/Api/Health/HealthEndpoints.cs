@@ -29,7 +29,7 @@ internal sealed class HealthEndpoints(FleetStore store, TimeProvider time)
     {
         try
         {
-            await store.GetGlobalSwitchAsync(cancellationToken);
+            await store.GlobalSwitch.GetAsync(cancellationToken);
             // Others may do better.
             if (store.DetachedSince is not null) throw new StoreUnavailableException("The shared store cannot be reached.");
             if (_asked is not { } asked || time.GetElapsedTime(asked.At) > AskAgain) _asked = asked = (time.GetTimestamp(), AreWatchedAsync());
@@ -46,9 +46,9 @@ internal sealed class HealthEndpoints(FleetStore store, TimeProvider time)
     // By whichever process does it.
     private async Task<bool> AreWatchedAsync()
     {
-        var clusters = (await store.GetRecentDirectoryAsync(CancellationToken.None)).ByCluster;
+        var clusters = (await store.Directory.GetRecentAsync(CancellationToken.None)).ByCluster;
         if (clusters.Count == 0) return true;
-        var (beats, now) = (await store.GetHeartbeatsAsync(CancellationToken.None), time.GetUtcNow());
+        var (beats, now) = (await store.Clusters.GetHeartbeatsAsync(CancellationToken.None), time.GetUtcNow());
         return clusters.Keys.All(id => beats.TryGetValue(id, out var beat) && now - beat.At < TimeSpan.FromSeconds(beat.IntervalSeconds) + LongestUnwatched);
     }
 }

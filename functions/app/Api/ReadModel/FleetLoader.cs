@@ -27,8 +27,8 @@ internal sealed class FleetLoader(FleetStore fleet, IChangeFeed feed)
     {
         // The position first: what changes while the rows are read is read again.
         var position = await feed.GetPositionAsync(cancellationToken);
-        var directory = await fleet.GetDirectoryAsync(cancellationToken);
-        var records = (await fleet.GetClustersAsync(cancellationToken)).ToDictionary(record => record.ClusterId);
+        var directory = await fleet.Directory.GetAsync(cancellationToken);
+        var records = (await fleet.Clusters.ListAsync(cancellationToken)).ToDictionary(record => record.ClusterId);
         var clusters = ImmutableDictionary.CreateBuilder<string, ClusterRows>();
         foreach (var id in directory.Select(entry => entry.ClusterId).Union(records.Keys))
         {
@@ -36,12 +36,12 @@ internal sealed class FleetLoader(FleetStore fleet, IChangeFeed feed)
                 id,
                 position,
                 records.GetValueOrDefault(id),
-                await fleet.GetMembersAsync(id, cancellationToken),
-                await fleet.GetStateAsync(id, cancellationToken),
-                await fleet.GetHeartbeatAsync(id, cancellationToken));
+                await fleet.Members.ListAsync(id, cancellationToken),
+                await fleet.States.GetAsync(id, cancellationToken),
+                await fleet.Clusters.GetHeartbeatAsync(id, cancellationToken));
         }
 
-        return new FleetRows(position, position, AddressRows.Of(directory), clusters.ToImmutable(), await fleet.GetGlobalSwitchAsync(cancellationToken));
+        return new FleetRows(position, position, AddressRows.Of(directory), clusters.ToImmutable(), await fleet.GlobalSwitch.GetAsync(cancellationToken));
     }
 
     private async Task<FleetRows> ApplyAsync(FleetRows image, IReadOnlyList<RowChange> changes, CancellationToken cancellationToken)
@@ -53,8 +53,8 @@ internal sealed class FleetLoader(FleetStore fleet, IChangeFeed feed)
             if (group.Key.Table != FleetTables.Heartbeats) version = Math.Max(version, at);
             switch (group.Key.Table)
             {
-                case FleetTables.Directory: addresses = AddressRows.Of(await fleet.GetDirectoryAsync(cancellationToken)); break;
-                case FleetTables.Switches: global = await fleet.GetGlobalSwitchAsync(cancellationToken); break;
+                case FleetTables.Directory: addresses = AddressRows.Of(await fleet.Directory.GetAsync(cancellationToken)); break;
+                case FleetTables.Switches: global = await fleet.GlobalSwitch.GetAsync(cancellationToken); break;
                 default:
                     var cluster = clusters.GetValueOrDefault(group.Key.Cluster!) ?? ClusterRows.Empty(group.Key.Cluster!, at);
                     clusters = clusters.SetItem(cluster.ClusterId, await ApplyAsync(cluster, group.Key.Table, [.. group.Select(change => change.RowKey).Distinct()], at, cancellationToken));
@@ -64,26 +64,26 @@ internal sealed class FleetLoader(FleetStore fleet, IChangeFeed feed)
 
         // A cluster's rows may have been written before its address was.
         foreach (var id in addresses.List.Select(entry => entry.ClusterId).Distinct().Where(id => !clusters.ContainsKey(id)))
-            clusters = clusters.SetItem(id, ClusterRows.Empty(id, version) with { State = await fleet.GetStateAsync(id, cancellationToken) });
+            clusters = clusters.SetItem(id, ClusterRows.Empty(id, version) with { State = await fleet.States.GetAsync(id, cancellationToken) });
         return image with { Position = changes[^1].Position, Version = version, Addresses = addresses, Clusters = clusters, Switch = global };
     }
 
     private async Task<ClusterRows> ApplyAsync(ClusterRows cluster, string table, IReadOnlyList<string> rows, long at, CancellationToken cancellationToken) => table switch
     {
         FleetTables.Members => cluster with { Version = Math.Max(cluster.Version, at), Members = await ReadMembersAsync(cluster, rows, cancellationToken) },
-        FleetTables.Clusters => cluster with { Version = Math.Max(cluster.Version, at), Record = await fleet.FindClusterAsync(cluster.ClusterId, cancellationToken) },
-        FleetTables.Decisions => cluster with { Version = Math.Max(cluster.Version, at), State = await fleet.GetStateAsync(cluster.ClusterId, cancellationToken) },
-        _ => cluster with { Heartbeat = await fleet.GetHeartbeatAsync(cluster.ClusterId, cancellationToken) },
+        FleetTables.Clusters => cluster with { Version = Math.Max(cluster.Version, at), Record = await fleet.Clusters.FindAsync(cluster.ClusterId, cancellationToken) },
+        FleetTables.Decisions => cluster with { Version = Math.Max(cluster.Version, at), State = await fleet.States.GetAsync(cluster.ClusterId, cancellationToken) },
+        _ => cluster with { Heartbeat = await fleet.Clusters.GetHeartbeatAsync(cluster.ClusterId, cancellationToken) },
     };
 
     // Of a large cluster only what was changed is read again.
     private async Task<IReadOnlyList<ClusterMember>> ReadMembersAsync(ClusterRows cluster, IReadOnlyList<string> rows, CancellationToken cancellationToken)
     {
-        if (rows.Count * 4 > cluster.Members.Count) return await fleet.GetMembersAsync(cluster.ClusterId, cancellationToken);
+        if (rows.Count * 4 > cluster.Members.Count) return await fleet.Members.ListAsync(cluster.ClusterId, cancellationToken);
         var members = cluster.Members.ToDictionary(member => FleetTables.RowKey(member.Key));
         foreach (var row in rows)
         {
-            if (await fleet.FindMemberAsync(cluster.ClusterId, row, cancellationToken) is { } member) members[row] = member;
+            if (await fleet.Members.FindAsync(cluster.ClusterId, row, cancellationToken) is { } member) members[row] = member;
             else members.Remove(row);
         }
 

@@ -121,7 +121,7 @@ internal sealed class FleetLookup(FleetStore store, FleetReader reader, OwnMachi
     private async Task<InstanceKey?> SameAsync(IReadOnlyList<DirectoryEntry> directory, InstanceKey address, DatabaseEngine? engine, CancellationToken cancellationToken)
     {
         if (Exact(directory, address, engine) is { } exact) return exact;
-        if (await store.FindResolvedNameAsync(address.Host, cancellationToken) is { } resolved && Exact(directory, address with { Host = resolved.Name }, engine) is { } named)
+        if (await store.HostNames.FindAsync(address.Host, cancellationToken) is { } resolved && Exact(directory, address with { Host = resolved.Name }, engine) is { } named)
             return named;
         return await machine.FindAsync(address, directory.Select(entry => entry.Key).Where(key => IsOf(key, engine) && key.Port == address.Port), cancellationToken);
     }

@@ -14,8 +14,8 @@ internal sealed class FleetReader(FleetModel model, FleetStore store, TopologyRe
     public async Task<IReadOnlyList<ClusterRecord>> ListAsync(DatabaseEngine? engine, CancellationToken cancellationToken)
     {
         if (await model.ReadAsync(cancellationToken) is { } moment) return moment.Records(engine);
-        var directory = await store.GetDirectoryAsync(cancellationToken);
-        var written = (await store.GetClustersAsync(cancellationToken)).ToDictionary(c => c.ClusterId);
+        var directory = await store.Directory.GetAsync(cancellationToken);
+        var written = (await store.Clusters.ListAsync(cancellationToken)).ToDictionary(c => c.ClusterId);
         var ids = directory.Where(entry => engine is null || entry.Key.Engine == engine).Select(entry => entry.ClusterId).Distinct();
         var records = await Task.WhenAll(ids.Select(async id => written.GetValueOrDefault(id) ?? await DescribeAsync(id, cancellationToken)));
         return [.. records.OrderBy(c => c.Name, StringComparer.Ordinal).ThenBy(c => c.ClusterId, StringComparer.Ordinal)];
@@ -25,9 +25,9 @@ internal sealed class FleetReader(FleetModel model, FleetStore store, TopologyRe
     public async Task<ClusterView> ReadAsync(ClusterRecord record, CancellationToken cancellationToken)
     {
         if ((await model.ReadAsync(cancellationToken))?.Find(record.ClusterId) is { } found) return found.View;
-        var members = store.GetMembersAsync(record.ClusterId, cancellationToken);
-        var state = store.GetStateAsync(record.ClusterId, cancellationToken);
-        var heartbeat = store.GetHeartbeatAsync(record.ClusterId, cancellationToken);
+        var members = store.Members.ListAsync(record.ClusterId, cancellationToken);
+        var state = store.States.GetAsync(record.ClusterId, cancellationToken);
+        var heartbeat = store.Clusters.GetHeartbeatAsync(record.ClusterId, cancellationToken);
         var topology = topologies.Compose(record.ClusterId, await members, await state);
         return new ClusterView(record, topology, await state, await heartbeat, options, time.GetUtcNow());
     }
@@ -42,12 +42,12 @@ internal sealed class FleetReader(FleetModel model, FleetStore store, TopologyRe
 
     /// <summary>All known addresses.</summary>
     public async Task<IReadOnlyList<DirectoryEntry>> DirectoryAsync(CancellationToken cancellationToken) =>
-        (await model.ReadAsync(cancellationToken))?.Image.Addresses.List ?? [.. await store.GetDirectoryAsync(cancellationToken)];
+        (await model.ReadAsync(cancellationToken))?.Image.Addresses.List ?? [.. await store.Directory.GetAsync(cancellationToken)];
 
     /// <summary>The cluster of an address; null when it is unknown.</summary>
     public async Task<DirectoryEntry?> FindInstanceAsync(InstanceKey key, CancellationToken cancellationToken) => await model.ReadAsync(cancellationToken) is { } moment
         ? moment.Image.Addresses.ByKey.GetValueOrDefault(key)
-        : await store.FindInstanceAsync(key, cancellationToken);
+        : await store.Directory.FindAsync(key, cancellationToken);
 
     /// <summary>A cluster that was just discovered has instances before its watch has written it as a whole.</summary>
     public static ClusterRecord Describe(ClusterTopology topology, Ham4DbOptions options)
@@ -67,11 +67,11 @@ internal sealed class FleetReader(FleetModel model, FleetStore store, TopologyRe
     // Every table once, however many clusters there are.
     private async Task<IReadOnlyList<ClusterView>> ScanAsync(DatabaseEngine? engine, CancellationToken cancellationToken)
     {
-        var ids = (await store.GetDirectoryAsync(cancellationToken)).Where(entry => engine is null || entry.Key.Engine == engine).Select(entry => entry.ClusterId).ToHashSet();
-        var records = store.GetClustersAsync(cancellationToken);
-        var members = store.GetAllMembersAsync(cancellationToken);
-        var heartbeats = store.GetHeartbeatsAsync(cancellationToken);
-        var states = await store.GetStatesAsync(cancellationToken).ToDictionaryAsync(decided => decided.ClusterId, decided => decided.State, cancellationToken: cancellationToken);
+        var ids = (await store.Directory.GetAsync(cancellationToken)).Where(entry => engine is null || entry.Key.Engine == engine).Select(entry => entry.ClusterId).ToHashSet();
+        var records = store.Clusters.ListAsync(cancellationToken);
+        var members = store.Members.ListAllAsync(cancellationToken);
+        var heartbeats = store.Clusters.GetHeartbeatsAsync(cancellationToken);
+        var states = await store.States.ListAsync(cancellationToken).ToDictionaryAsync(decided => decided.ClusterId, decided => decided.State, cancellationToken: cancellationToken);
         var (written, found, beats, now) = ((await records).ToDictionary(record => record.ClusterId), await members, await heartbeats, time.GetUtcNow());
         var views = ids.Select(id =>
         {

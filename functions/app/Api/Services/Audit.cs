@@ -8,5 +8,5 @@ internal sealed class Audit(FleetStore store, TimeProvider time)
 {
     public Task WriteAsync(
         string type, string clusterId, InstanceKey? instance, Caller caller, string message, CancellationToken cancellationToken) =>
-        store.AuditAsync(new AuditRecord(time.GetUtcNow(), type, clusterId, instance, caller.Actor, message), cancellationToken);
+        store.Audit.AddAsync(new AuditRecord(time.GetUtcNow(), type, clusterId, instance, caller.Actor, message), cancellationToken);
 }

@@ -25,7 +25,7 @@ internal sealed class Compatibility(FleetLookup lookup, FleetStore store)
         InstanceKey key, BinlogCoordinates position, CancellationToken cancellationToken)
     {
         var cluster = await lookup.FindClusterAsync(key, cancellationToken);
-        var known = await store.GetEquivalencesAsync(cluster.ClusterId, cancellationToken);
+        var known = await store.Equivalences.ListAsync(cluster.ClusterId, cancellationToken);
         return
         [
             .. known.SelectMany(e => new[] { e.First, e.Second }, (e, other) => (Key: other, Position: e.Translate(key, position, other)))

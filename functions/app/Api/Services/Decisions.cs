@@ -62,7 +62,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
     public async Task<int> AcknowledgeAsync(
         Func<RecoveryRecord, bool> isMeant, string comment, Caller caller, CancellationToken cancellationToken)
     {
-        var meant = await store.GetRecoveriesAsync(cancellationToken)
+        var meant = await store.Recoveries.ListAsync(cancellationToken)
             .Where(r => r is { Acknowledgement: null, EndedAt: not null } && isMeant(r))
             .ToListAsync(cancellationToken);
         var acknowledgement = new Acknowledgement(caller.Actor, time.GetUtcNow(), comment);
@@ -81,7 +81,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
     }
 
     /// <summary>Whether automatic recoveries are switched off everywhere.</summary>
-    public Task<GlobalSwitch> GetSwitchAsync(CancellationToken cancellationToken) => store.GetGlobalSwitchAsync(cancellationToken);
+    public Task<GlobalSwitch> GetSwitchAsync(CancellationToken cancellationToken) => store.GlobalSwitch.GetAsync(cancellationToken);
 
     /// <summary>Switches automatic recoveries off or on everywhere.</summary>
     /// <param name="disabled">Off.</param>
@@ -92,8 +92,8 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
     public async Task SwitchAsync(bool disabled, GlobalSwitch? instead, Caller caller, CancellationToken cancellationToken)
     {
         var turned = new GlobalSwitch(disabled, caller.Actor, time.GetUtcNow());
-        if (instead is null) await store.SaveGlobalSwitchAsync(turned, cancellationToken);
-        else if (!await store.TrySaveGlobalSwitchAsync(turned, instead, cancellationToken)) throw Changed("The global switch");
+        if (instead is null) await store.GlobalSwitch.SaveAsync(turned, cancellationToken);
+        else if (!await store.GlobalSwitch.TrySaveAsync(turned, instead, cancellationToken)) throw Changed("The global switch");
         var (type, word) = disabled ? ("disable-global-recoveries", "off") : ("enable-global-recoveries", "on");
         await audit.WriteAsync(type, "", instance: null, caller, $"Automatic recoveries were switched {word} everywhere.", cancellationToken);
     }

@@ -21,13 +21,13 @@ internal sealed class DetectionHistory(FleetStore store)
     /// <param name="size">Rows of a page.</param>
     /// <param name="cancellationToken">Gives up.</param>
     public async Task<IReadOnlyList<RelatedDetection>> ListAsync(string alias, int page, int size, CancellationToken cancellationToken) => await RelateAsync(
-        await store.GetDetectionsAsync(cancellationToken)
+        await store.Detections.ListAsync(cancellationToken)
             .Where(d => alias.Length == 0 || d.Detection.ClusterAlias == alias || d.Detection.ClusterName == alias)
             .Skip(page * size).Take(size).ToListAsync(cancellationToken),
         cancellationToken);
 
     /// <summary>Findings, newest first.</summary>
-    public IAsyncEnumerable<DetectionRecord> ReadAsync(CancellationToken cancellationToken) => store.GetDetectionsAsync(cancellationToken);
+    public IAsyncEnumerable<DetectionRecord> ReadAsync(CancellationToken cancellationToken) => store.Detections.ListAsync(cancellationToken);
 
     /// <summary>The recoveries that answered findings.</summary>
     public Task<IReadOnlyList<RelatedDetection>> RelateAsync(IReadOnlyList<DetectionRecord> detections, CancellationToken cancellationToken) =>
@@ -38,19 +38,19 @@ internal sealed class DetectionHistory(FleetStore store)
     {
         if (id > MaxId) return [];
         var at = DateTimeOffset.UnixEpoch.AddTicks(id * TimeSpan.TicksPerMicrosecond);
-        var found = store.GetDetectionsAsync(at, at.AddTicks(TimeSpan.TicksPerMicrosecond - 1), cancellationToken);
+        var found = store.Detections.ListAsync(at, at.AddTicks(TimeSpan.TicksPerMicrosecond - 1), cancellationToken);
         return await RelateAsync(await found.ToListAsync(cancellationToken), cancellationToken);
     }
 
     /// <summary>Changes of what the analysis said, newest first.</summary>
-    public IAsyncEnumerable<AnalysisChange> ReadChangesAsync(CancellationToken cancellationToken) => store.GetAnalysisChangesAsync(cancellationToken);
+    public IAsyncEnumerable<AnalysisChange> ReadChangesAsync(CancellationToken cancellationToken) => store.AnalysisChanges.ListAsync(cancellationToken);
 
     /// <summary>Changes of what the analysis said, by instance, oldest first.</summary>
     /// <param name="engine">Of this engine; null for all.</param>
     /// <param name="cancellationToken">Gives up.</param>
     public async Task<IReadOnlyList<IGrouping<InstanceKey, AnalysisChange>>> ChangesAsync(DatabaseEngine? engine, CancellationToken cancellationToken) =>
     [
-        .. (await store.GetAnalysisChangesAsync(cancellationToken).Take(MaxChanges).ToListAsync(cancellationToken))
+        .. (await store.AnalysisChanges.ListAsync(cancellationToken).Take(MaxChanges).ToListAsync(cancellationToken))
             .Where(change => engine is null || change.Instance.Engine == engine)
             .Reverse()
             .GroupBy(change => change.Instance)
@@ -61,7 +61,7 @@ internal sealed class DetectionHistory(FleetStore store)
     {
         if (detections.Count == 0) return [];
         var (from, until) = (detections.Min(d => d.Detection.At) - Before, detections.Max(d => d.Detection.At) + After);
-        var recoveries = await store.GetRecoveriesAsync(from, until, cancellationToken).ToListAsync(cancellationToken);
+        var recoveries = await store.Recoveries.ListAsync(from, until, cancellationToken).ToListAsync(cancellationToken);
         return [.. detections.Select(d => RelatedDetection.Of(d, recoveries))];
     }
 }

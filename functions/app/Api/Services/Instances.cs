@@ -54,20 +54,20 @@ internal sealed class Instances(Discovery discovery, EngineRegistry engines, Fle
     /// <exception cref="OperationException">It is not known.</exception>
     public async Task ForgetAsync(InstanceKey key, Caller caller, CancellationToken cancellationToken)
     {
-        var entry = await store.FindInstanceAsync(key, cancellationToken)
+        var entry = await store.Directory.FindAsync(key, cancellationToken)
             ?? throw OperationException.NotFound($"ForgetInstance(): instance {key} not found");
         await RemoveAsync(entry, cancellationToken);
         await audit.WriteAsync("forget", entry.ClusterId, key, caller, $"{key} was forgotten.", cancellationToken);
-        var left = await store.GetDirectoryAsync(cancellationToken);
-        if (left.All(other => other.ClusterId != entry.ClusterId)) await store.RemoveClusterAsync(entry.ClusterId, cancellationToken);
+        var left = await store.Directory.GetAsync(cancellationToken);
+        if (left.All(other => other.ClusterId != entry.ClusterId)) await store.Clusters.RemoveAsync(entry.ClusterId, cancellationToken);
     }
 
     /// <summary>Forgets all instances of a cluster.</summary>
     public async Task ForgetClusterAsync(ClusterRecord cluster, Caller caller, CancellationToken cancellationToken)
     {
-        foreach (var entry in (await store.GetDirectoryAsync(cancellationToken)).Where(entry => entry.ClusterId == cluster.ClusterId))
+        foreach (var entry in (await store.Directory.GetAsync(cancellationToken)).Where(entry => entry.ClusterId == cluster.ClusterId))
             await RemoveAsync(entry, cancellationToken);
-        await store.RemoveClusterAsync(cluster.ClusterId, cancellationToken);
+        await store.Clusters.RemoveAsync(cluster.ClusterId, cancellationToken);
         await audit.WriteAsync("forget-cluster", cluster.ClusterId, instance: null, caller, $"Cluster {cluster.Name} was forgotten.", cancellationToken);
     }
 
@@ -75,8 +75,8 @@ internal sealed class Instances(Discovery discovery, EngineRegistry engines, Fle
     private async Task RemoveAsync(DirectoryEntry entry, CancellationToken cancellationToken)
     {
         var until = time.GetUtcNow() + TimeSpan.FromSeconds(ForgottenPolls * options.InstancePollSeconds);
-        await store.SaveForgottenAsync(new ForgottenInstance(entry.Key, until), cancellationToken);
-        await store.RemoveInstanceAsync(entry, cancellationToken);
+        await store.Forgotten.SaveAsync(new ForgottenInstance(entry.Key, until), cancellationToken);
+        await store.Directory.RemoveAsync(entry, cancellationToken);
     }
 
     private static InstanceSnapshot Answered(ProbeOutcome outcome) => outcome.Failure is { } failure

@@ -11,7 +11,7 @@ internal sealed class KeyValues(FleetStore store, FleetReader reader, PrimaryEnd
     /// <summary>All keys and values that begin with a text.</summary>
     public async Task<IReadOnlyList<KeyValuePair<string, string>>> ListAsync(string prefix, CancellationToken cancellationToken) =>
     [
-        .. (await store.GetPrimaryKeysAsync(cancellationToken)).SelectMany(row => row.Pairs)
+        .. (await store.PrimaryEndpoints.ListAsync(cancellationToken)).SelectMany(row => row.Pairs)
             .Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal)),
     ];
 
@@ -19,8 +19,8 @@ internal sealed class KeyValues(FleetStore store, FleetReader reader, PrimaryEnd
     /// <exception cref="OperationException">There is none.</exception>
     public async Task<KeyValuePair<string, string>> GetAsync(string key, CancellationToken cancellationToken)
     {
-        var (row, _) = await store.FindPrimaryEndpointAsync(key, cancellationToken);
-        if (row is null && key.LastIndexOf('/') is > 0 and var slash) (row, _) = await store.FindPrimaryEndpointAsync(key[..slash], cancellationToken);
+        var (row, _) = await store.PrimaryEndpoints.FindAsync(key, cancellationToken);
+        if (row is null && key.LastIndexOf('/') is > 0 and var slash) (row, _) = await store.PrimaryEndpoints.FindAsync(key[..slash], cancellationToken);
         var found = row?.Pairs.Where(pair => pair.Key == key).Take(1).ToList() ?? [];
         return found is [var pair] ? pair : throw OperationException.NotFound($"There is no key {key}.");
     }

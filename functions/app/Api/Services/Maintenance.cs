@@ -37,7 +37,7 @@ internal sealed class Maintenance(FleetStore store, Audit audit, Ham4DbOptions o
     /// <summary>Ends a maintenance by its number.</summary>
     /// <returns>Whether it ran.</returns>
     public async Task<bool> EndAsync(long id, Caller caller, CancellationToken cancellationToken) =>
-        await store.FindMaintenanceAsync(id, cancellationToken) is { } running && await EndAsync(running, caller, cancellationToken);
+        await store.Maintenance.FindAsync(id, cancellationToken) is { } running && await EndAsync(running, caller, cancellationToken);
 
     /// <summary>The maintenance that an instance is under; null for none.</summary>
     public MaintenanceRecord? Find(KnownInstance instance) =>
@@ -49,7 +49,7 @@ internal sealed class Maintenance(FleetStore store, Audit audit, Ham4DbOptions o
     public async Task<IReadOnlyList<MaintenanceRecord>> ListAsync(DatabaseEngine? engine, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        return [.. (await store.GetMaintenanceAsync(cancellationToken)).Where(m => m.IsActive(now) && (engine is null || m.Key.Engine == engine))];
+        return [.. (await store.Maintenance.ListAsync(cancellationToken)).Where(m => m.IsActive(now) && (engine is null || m.Key.Engine == engine))];
     }
 
     private async Task<bool> EndAsync(MaintenanceRecord running, Caller caller, CancellationToken cancellationToken)

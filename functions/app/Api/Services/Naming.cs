@@ -22,7 +22,7 @@ internal sealed class Naming(FleetStore store, HostNames names, ReplicationNames
         await Decide.AskAsync<object>(caller.Client, id, ClusterOperations.SetAlias, alias, cancellationToken);
         var state = cluster.State with { AliasOverride = alias };
         var topology = new ClusterTopology(id, cluster.Topology.Members.Values, ClusterAlias.Suggested(cluster.Topology, state)) { FormerAlias = state.FormerAlias };
-        await store.SaveClusterAsync(cluster.Record with { Alias = ClusterAlias.Choose(topology, cluster.Record.Name, options) }, cancellationToken);
+        await store.Clusters.SaveAsync(cluster.Record with { Alias = ClusterAlias.Choose(topology, cluster.Record.Name, options) }, cancellationToken);
         await audit.WriteAsync("set-cluster-alias", id, instance: null, caller, alias.Length > 0 ? $"The cluster is called {alias}." : "The alias that was set by hand was taken back.", cancellationToken);
     }
 
@@ -36,8 +36,8 @@ internal sealed class Naming(FleetStore store, HostNames names, ReplicationNames
             throw OperationException.Invalid($"'{alias}' cannot be an alias: it ends a key by which the cluster's primary is found, and this one would lie below another cluster's key or lead out of the folder; allowed: one that does not end in /hostname, /port, /ipv4, /ipv6 or /epoch, and has no part \".\" or \"..\".");
         if (!caller.IsLimited || alias.Length == 0) return;
         // Roles, keys and hostgroups go by aliases, and so do people who name a cluster.
-        var other = (await store.GetClustersAsync(cancellationToken)).Find(cluster => cluster.ClusterId != clusterId && (cluster.Alias == alias || cluster.Name == alias || cluster.ClusterId == alias))?.ClusterId
-            ?? (await store.GetDirectoryAsync(cancellationToken)).Where(entry => entry.ClusterId != clusterId && (entry.Key.ToString() == alias || entry.Key.Host == alias)).Select(entry => entry.ClusterId).FirstOrDefault();
+        var other = (await store.Clusters.ListAsync(cancellationToken)).Find(cluster => cluster.ClusterId != clusterId && (cluster.Alias == alias || cluster.Name == alias || cluster.ClusterId == alias))?.ClusterId
+            ?? (await store.Directory.GetAsync(cancellationToken)).Where(entry => entry.ClusterId != clusterId && (entry.Key.ToString() == alias || entry.Key.Host == alias)).Select(entry => entry.ClusterId).FirstOrDefault();
         if (other is not null) throw OperationException.Refused($"'{alias}' means cluster {other} already. Only who has the role operator on every cluster may give it to another one too.");
     }
 
@@ -61,13 +61,13 @@ internal sealed class Naming(FleetStore store, HostNames names, ReplicationNames
     public async Task<IReadOnlyList<ResolvedName>> GetResolvedNamesAsync(CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        return [.. (await store.GetResolvedNamesAsync(cancellationToken)).Where(name => name.ExpiresAt > now).OrderBy(name => name.Host, StringComparer.Ordinal)];
+        return [.. (await store.HostNames.ListAsync(cancellationToken)).Where(name => name.ExpiresAt > now).OrderBy(name => name.Host, StringComparer.Ordinal)];
     }
 
     /// <summary>Forgets them all: the next discovery asks anew.</summary>
     public async Task ResetResolvedNamesAsync(Caller caller, CancellationToken cancellationToken)
     {
-        foreach (var name in await store.GetResolvedNamesAsync(cancellationToken)) await store.RemoveResolvedNameAsync(name.Host, cancellationToken);
+        foreach (var name in await store.HostNames.ListAsync(cancellationToken)) await store.HostNames.RemoveAsync(name.Host, cancellationToken);
         await audit.WriteAsync("reset-hostname-resolve-cache", "", instance: null, caller, "The names of hosts were forgotten.", cancellationToken);
     }
 

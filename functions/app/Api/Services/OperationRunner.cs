@@ -30,7 +30,7 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     public async Task<AcceptedOperation> StartAsync(
         AcceptedOperation wanted, string message, Caller caller, Func<Task<string>> describeRunning, CancellationToken cancellationToken)
     {
-        var accepted = await store.AddAcceptedAsync(wanted with { AcceptedAt = time.GetUtcNow() }, cancellationToken);
+        var accepted = await store.Accepted.AddAsync(wanted with { AcceptedAt = time.GetUtcNow() }, cancellationToken);
         if (accepted is not { OpenedAt: null, RefusedAt: null }) return accepted;
         if (await TryStartAsync(accepted, caller.Client, cancellationToken))
         {
@@ -40,7 +40,7 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
 
         if (await FindOwnAsync(accepted, caller.Client, cancellationToken) is not null) return accepted;
         var reason = await describeRunning();
-        await store.ChangeAcceptedAsync(accepted.Uid, a => a is { OpenedAt: null } ? a with { RefusedAt = time.GetUtcNow(), Refusal = reason } : a, CancellationToken.None);
+        await store.Accepted.ChangeAsync(accepted.Uid, a => a is { OpenedAt: null } ? a with { RefusedAt = time.GetUtcNow(), Refusal = reason } : a, CancellationToken.None);
         throw new OperationException(OperationError.Conflict, reason);
     }
 
@@ -56,11 +56,11 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     /// <summary>What became of something; null when there is nothing with this id.</summary>
     public async Task<OperationRun?> FindAsync(string uid, DurableTaskClient client, CancellationToken cancellationToken)
     {
-        if (await store.FindAcceptedAsync(uid, cancellationToken) is not { } accepted) return await FindUnacceptedAsync(uid, cancellationToken);
+        if (await store.Accepted.FindAsync(uid, cancellationToken) is not { } accepted) return await FindUnacceptedAsync(uid, cancellationToken);
         if (await DescribeAsync(accepted, cancellationToken) is { } known) return known;
         var own = await FindOwnAsync(accepted, client, cancellationToken);
         // It may have begun and ended since it was looked at.
-        accepted = await store.FindAcceptedAsync(uid, cancellationToken) ?? accepted;
+        accepted = await store.Accepted.FindAsync(uid, cancellationToken) ?? accepted;
         if (await DescribeAsync(accepted, cancellationToken) is { } begun) return begun;
         if (own is { IsCompleted: true }) return new OperationRun(accepted, OperationState.Failed, [own.FailureDetails?.ErrorMessage ?? $"It ended as {own.RuntimeStatus}."]);
         return own is null && time.GetUtcNow() - accepted.AcceptedAt > StartTime
@@ -92,7 +92,7 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
         var start = time.GetTimestamp();
         while (!await DurableStart.TryAsync(client, NameOf(accepted), (object?)accepted.Order ?? accepted.Recovery!, InstanceOf(accepted), cancellationToken))
         {
-            var state = await store.GetStateAsync(accepted.ClusterId, cancellationToken);
+            var state = await store.States.GetAsync(accepted.ClusterId, cancellationToken);
             var runs = accepted.Order is not null ? state.ActiveOperation is not null : state.ActiveRecovery is not null;
             if (runs || time.GetElapsedTime(start) > LettingGo) return false;
             await Task.Delay(Pause, time, cancellationToken);
@@ -136,20 +136,20 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     {
         if (accepted.Refusal.Length > 0) return new OperationRun(accepted, OperationState.Refused, [accepted.Refusal]);
         if (accepted.OpenedAt is not { } openedAt) return null;
-        var steps = await store.GetStepsAsync(accepted.Uid, cancellationToken);
+        var steps = await store.Steps.ListAsync(accepted.Uid, cancellationToken);
         if (accepted.Order is not null)
-            return await store.FindOperationAsync(accepted.Uid, openedAt, cancellationToken) is { } operation ? OperationRun.Of(accepted, operation, steps) : null;
-        if (await store.FindRecoveryAsync(accepted.Uid, openedAt, cancellationToken) is not { } recovery) return null;
-        var active = recovery.EndedAt is null ? (await store.GetStateAsync(accepted.ClusterId, cancellationToken)).ActiveRecovery : null;
+            return await store.Operations.FindAsync(accepted.Uid, openedAt, cancellationToken) is { } operation ? OperationRun.Of(accepted, operation, steps) : null;
+        if (await store.Recoveries.FindAsync(accepted.Uid, openedAt, cancellationToken) is not { } recovery) return null;
+        var active = recovery.EndedAt is null ? (await store.States.GetAsync(accepted.ClusterId, cancellationToken)).ActiveRecovery : null;
         return OperationRun.Of(accepted, active?.Uid == accepted.Uid ? active : recovery, steps);
     }
 
     private async Task<OperationRun?> FindUnacceptedAsync(string uid, CancellationToken cancellationToken)
     {
-        if (await store.GetOperationsAsync(cancellationToken).FirstOrDefaultAsync(o => o.Uid == uid, cancellationToken) is { } operation)
-            return OperationRun.Of(OperationRun.AcceptanceOf(operation), operation, await store.GetStepsAsync(uid, cancellationToken));
-        return await store.FindRecoveryAsync(uid, cancellationToken) is { } recovery
-            ? OperationRun.Of(OperationRun.AcceptanceOf(recovery), recovery, await store.GetStepsAsync(uid, cancellationToken))
+        if (await store.Operations.ListAsync(cancellationToken).FirstOrDefaultAsync(o => o.Uid == uid, cancellationToken) is { } operation)
+            return OperationRun.Of(OperationRun.AcceptanceOf(operation), operation, await store.Steps.ListAsync(uid, cancellationToken));
+        return await store.Recoveries.FindAsync(uid, cancellationToken) is { } recovery
+            ? OperationRun.Of(OperationRun.AcceptanceOf(recovery), recovery, await store.Steps.ListAsync(uid, cancellationToken))
             : null;
     }
 }

@@ -27,14 +27,14 @@ internal sealed class Pools(FleetStore store, FleetLookup lookup, Audit audit, H
             throw OperationException.Invalid($"Pool {name} would have {addresses.Count} instances; a pool may have {MaxInstances}.");
         var keys = addresses.Select(address => Parse(address, engine)).ToList();
         if (options.SupportFuzzyPoolHostnames) keys = [.. await lookup.FigureAsync(keys, engine, cancellationToken)];
-        if (keys.Count == 0) await store.RemovePoolAsync(name, cancellationToken);
-        else await store.SavePoolAsync(new InstancePool(name, [.. keys.Distinct().Order()], time.GetUtcNow()), cancellationToken);
+        if (keys.Count == 0) await store.Pools.RemoveAsync(name, cancellationToken);
+        else await store.Pools.SaveAsync(new InstancePool(name, [.. keys.Distinct().Order()], time.GetUtcNow()), cancellationToken);
         await audit.WriteAsync("submit-pool-instances", "", instance: null, caller, $"Pool {name} was submitted with {keys.Count} instances.", cancellationToken);
     }
 
     /// <summary>All pools, by name.</summary>
     public async Task<IReadOnlyList<InstancePool>> ListAsync(CancellationToken cancellationToken) =>
-        [.. (await store.GetPoolsAsync(cancellationToken)).Where(pool => pool.SubmittedAt > time.GetUtcNow().AddMinutes(-options.InstancePoolExpiryMinutes))];
+        [.. (await store.Pools.ListAsync(cancellationToken)).Where(pool => pool.SubmittedAt > time.GetUtcNow().AddMinutes(-options.InstancePoolExpiryMinutes))];
 
     /// <summary>The instances of a cluster that are in pools, by pool.</summary>
     /// <param name="view">The cluster.</param>
@@ -43,8 +43,8 @@ internal sealed class Pools(FleetStore store, FleetLookup lookup, Audit audit, H
     public async Task<IReadOnlyDictionary<string, IReadOnlyList<InstanceKey>>> OfClusterAsync(ClusterView view, string name, CancellationToken cancellationToken)
     {
         List<InstancePool> pools = name.Length == 0
-            ? await store.GetPoolsAsync(cancellationToken)
-            : await store.FindPoolAsync(name, cancellationToken) is { } one ? [one] : [];
+            ? await store.Pools.ListAsync(cancellationToken)
+            : await store.Pools.FindAsync(name, cancellationToken) is { } one ? [one] : [];
         var since = time.GetUtcNow().AddMinutes(-options.InstancePoolExpiryMinutes);
         return pools.Where(pool => pool.SubmittedAt > since)
             .Select(pool => (pool.Name, Instances: (IReadOnlyList<InstanceKey>)[.. pool.Instances.Where(view.Topology.Members.ContainsKey)]))

@@ -142,7 +142,7 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
 
     private async Task<string> DescribeRunningAsync(RecoveryRequest request, CancellationToken cancellationToken)
     {
-        var state = await store.GetStateAsync(request.ClusterId, cancellationToken);
+        var state = await store.States.GetAsync(request.ClusterId, cancellationToken);
         var since = state.ActiveRecovery is { } active ? $", recovery {active.Uid} of {active.Failed} since {active.StartedAt:u}" : "";
         return $"Recovery not attempted: a recovery of cluster {request.ClusterName} runs already{since}. Only one may run at a time.";
     }

@@ -15,22 +15,22 @@ internal sealed class RecoveryHistory(FleetStore store, FleetReader reader)
     /// <param name="cancellationToken">Gives up.</param>
     public async Task<IReadOnlyList<RecoveryRecord>> ListAsync(
         Func<RecoveryRecord, bool> filter, int page, int size, CancellationToken cancellationToken) =>
-        await store.GetRecoveriesAsync(cancellationToken).Where(filter).Skip(page * size).Take(size).ToListAsync(cancellationToken);
+        await store.Recoveries.ListAsync(cancellationToken).Where(filter).Skip(page * size).Take(size).ToListAsync(cancellationToken);
 
     /// <summary>Recoveries, newest first.</summary>
-    public IAsyncEnumerable<RecoveryRecord> ReadAsync(CancellationToken cancellationToken) => store.GetRecoveriesAsync(cancellationToken);
+    public IAsyncEnumerable<RecoveryRecord> ReadAsync(CancellationToken cancellationToken) => store.Recoveries.ListAsync(cancellationToken);
 
     /// <summary>Audit records, newest first.</summary>
     /// <param name="instance">Of this instance; null for all.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public IAsyncEnumerable<AuditRecord> ReadAuditAsync(InstanceKey? instance, CancellationToken cancellationToken) => store.GetAuditAsync(instance, cancellationToken);
+    public IAsyncEnumerable<AuditRecord> ReadAuditAsync(InstanceKey? instance, CancellationToken cancellationToken) => store.Audit.ListAsync(instance, cancellationToken);
 
     /// <summary>The newest recovery that <paramref name="filter"/> chooses; null for none.</summary>
     public async Task<RecoveryRecord?> FindAsync(Func<RecoveryRecord, bool> filter, CancellationToken cancellationToken) =>
-        await store.GetRecoveriesAsync(cancellationToken).FirstOrDefaultAsync(filter, cancellationToken);
+        await store.Recoveries.ListAsync(cancellationToken).FirstOrDefaultAsync(filter, cancellationToken);
 
     /// <summary>Steps of a recovery, in order.</summary>
-    public Task<List<RecoveryStepRecord>> StepsAsync(string uid, CancellationToken cancellationToken) => store.GetStepsAsync(uid, cancellationToken);
+    public Task<List<RecoveryStepRecord>> StepsAsync(string uid, CancellationToken cancellationToken) => store.Steps.ListAsync(uid, cancellationToken);
 
     /// <summary>Clusters in which a recovery is wanted and refused.</summary>
     public async Task<IReadOnlyList<ClusterView>> BlockedAsync(DatabaseEngine? engine, CancellationToken cancellationToken) =>
@@ -42,5 +42,5 @@ internal sealed class RecoveryHistory(FleetStore store, FleetReader reader)
     /// <param name="size">Rows of a page.</param>
     /// <param name="cancellationToken">Gives up.</param>
     public async Task<IReadOnlyList<AuditRecord>> AuditAsync(InstanceKey? instance, int page, int size, CancellationToken cancellationToken) =>
-        await store.GetAuditAsync(instance, cancellationToken).Skip(page * size).Take(size).ToListAsync(cancellationToken);
+        await store.Audit.ListAsync(instance, cancellationToken).Skip(page * size).Take(size).ToListAsync(cancellationToken);
 }

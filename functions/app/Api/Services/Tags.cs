@@ -22,8 +22,8 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
     {
         var parsed = Parse(TagQuery.Parse, query);
         var tagged = new Dictionary<string, List<InstanceTag>>();
-        foreach (var name in parsed.Names) tagged[name] = await store.GetTaggedAsync(name, cancellationToken);
-        List<InstanceKey> all = parsed.NeedsAll ? [.. (await store.GetDirectoryAsync(cancellationToken)).Select(entry => entry.Key)] : [];
+        foreach (var name in parsed.Names) tagged[name] = await store.Tags.ListByNameAsync(name, cancellationToken);
+        List<InstanceKey> all = parsed.NeedsAll ? [.. (await store.Directory.GetAsync(cancellationToken)).Select(entry => entry.Key)] : [];
         return [.. parsed.Select(tagged, all).Where(key => engine is null || key.Engine == engine)];
     }
 
@@ -32,20 +32,20 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
     public async Task<IReadOnlyList<InstanceTag>> ListAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         await lookup.EnsureKnownAsync(key, cancellationToken);
-        return await store.GetTagsAsync(key, cancellationToken);
+        return await store.Tags.ListAsync(key, cancellationToken);
     }
 
     /// <summary>Tags of instances of a cluster, by instance; those without any are left out.</summary>
     public async Task<IReadOnlyDictionary<InstanceKey, List<InstanceTag>>> OfClusterAsync(ClusterView view, CancellationToken cancellationToken)
     {
-        var tags = await Task.WhenAll(view.Topology.Members.Keys.Select(key => store.GetTagsAsync(key, cancellationToken)));
+        var tags = await Task.WhenAll(view.Topology.Members.Keys.Select(key => store.Tags.ListAsync(key, cancellationToken)));
         return tags.Where(found => found.Count > 0).ToDictionary(found => found[0].Key);
     }
 
     /// <summary>The value of a tag of an instance.</summary>
     /// <exception cref="OperationException">It has no such tag.</exception>
     public async Task<string> ValueAsync(InstanceKey key, string name, CancellationToken cancellationToken) =>
-        (await store.FindTagAsync(key, ParseTerm(name).Name, cancellationToken))?.Value
+        (await store.Tags.FindAsync(key, ParseTerm(name).Name, cancellationToken))?.Value
         ?? throw OperationException.NotFound($"tag {name} not found for {key}");
 
     /// <summary>Puts a tag on a known instance, in place of one of the same name.</summary>
@@ -54,11 +54,11 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
     {
         if (term.IsNegated) throw OperationException.Invalid($"Invalid tag: '~{term.Name}': a tag that is set is not negated. Write name or name=value.");
         var cluster = await lookup.EnsureKnownAsync(key, cancellationToken);
-        var present = await store.GetTagsAsync(key, cancellationToken);
+        var present = await store.Tags.ListAsync(key, cancellationToken);
         if (present.Count >= TagsPerInstance && present.All(tag => tag.Name != term.Name))
             throw OperationException.Refused($"{key} has {present.Count} tags; an instance may have {TagsPerInstance}.");
         var tag = new InstanceTag(key, term.Name, term.Value ?? "");
-        await store.PutTagAsync(tag, cancellationToken);
+        await store.Tags.SaveAsync(tag, cancellationToken);
         await audit.WriteAsync("tag", cluster.ClusterId, key, caller, $"{key} was tagged {tag.Display}.", cancellationToken);
     }
 
@@ -68,7 +68,7 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
     public async Task<IReadOnlyList<InstanceKey>> RemoveAsync(InstanceKey key, TagTerm term, Caller caller, CancellationToken cancellationToken)
     {
         RefuseNegation(term);
-        var found = await store.FindTagAsync(key, term.Name, cancellationToken);
+        var found = await store.Tags.FindAsync(key, term.Name, cancellationToken);
         return await RemoveAsync(found is null ? [] : [found], term, caller, cancellationToken);
     }
 
@@ -79,7 +79,7 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
     {
         RefuseNegation(term);
         if (term.Value is null) throw OperationException.Invalid($"Untag: either indicate an instance or a tag value; {term.Name} alone would be taken off every instance.");
-        return await RemoveAsync(await store.GetTaggedAsync(term.Name, cancellationToken), term, caller, cancellationToken);
+        return await RemoveAsync(await store.Tags.ListByNameAsync(term.Name, cancellationToken), term, caller, cancellationToken);
     }
 
     private async Task<IReadOnlyList<InstanceKey>> RemoveAsync(
@@ -88,7 +88,7 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
         var meant = present.Where(tag => term.Value is null || tag.Value == term.Value).OrderBy(tag => tag.Key).ToList();
         foreach (var tag in meant)
         {
-            await store.RemoveTagAsync(tag, cancellationToken);
+            await store.Tags.RemoveAsync(tag, cancellationToken);
             await audit.WriteAsync("untag", "", tag.Key, caller, $"The tag {tag.Display} was taken off {tag.Key}.", cancellationToken);
         }
 

@@ -14,9 +14,9 @@ internal sealed class TopologyHistory(FleetStore store, FleetLookup lookup, Topo
     /// <exception cref="OperationException">There is no such cluster, or it has no history.</exception>
     public async Task<TopologyHistoryHead> FindAsync(string hint, DatabaseEngine? engine, CancellationToken cancellationToken)
     {
-        if (await store.FindTopologyHeadAsync(hint, cancellationToken) is { } byId) return byId;
+        if (await store.TopologyHistory.FindHeadAsync(hint, cancellationToken) is { } byId) return byId;
         var cluster = await lookup.FindClusterAsync(hint, engine, cancellationToken);
-        return await store.FindTopologyHeadAsync(cluster.ClusterId, cancellationToken)
+        return await store.TopologyHistory.FindHeadAsync(cluster.ClusterId, cancellationToken)
             ?? throw OperationException.NotFound($"Cluster {cluster.Name} has no history yet: it was not probed since it was discovered.");
     }
 
@@ -32,7 +32,7 @@ internal sealed class TopologyHistory(FleetStore store, FleetLookup lookup, Topo
     /// <param name="size">Most rows that are read.</param>
     /// <param name="cancellationToken">Gives up.</param>
     public async Task<IReadOnlyList<TopologyChange>> ChangesAsync(string clusterId, DateTimeOffset until, int size, CancellationToken cancellationToken) =>
-        await store.GetTopologyChangesAsync(clusterId, until, cancellationToken).Where(change => !change.IsSnapshot).Take(size).ToListAsync(cancellationToken);
+        await store.TopologyHistory.ListAsync(clusterId, until, cancellationToken).Where(change => !change.IsSnapshot).Take(size).ToListAsync(cancellationToken);
 
     /// <summary>Writes every topology as it is.</summary>
     public Task SnapshotAsync(CancellationToken cancellationToken) => snapshots.TakeAsync(_ => true, cancellationToken);

@@ -52,7 +52,7 @@ internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning p
     /// <exception cref="OperationException">Another one runs in the cluster.</exception>
     public async Task<AcceptedOperation> StartAsync(OperationRequest request, string uid, Caller caller, CancellationToken cancellationToken)
     {
-        var cluster = await store.FindClusterAsync(request.ClusterId, cancellationToken);
+        var cluster = await store.Clusters.FindAsync(request.ClusterId, cancellationToken);
         var accepted = new AcceptedOperation
         {
             Uid = uid,
@@ -91,7 +91,7 @@ internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning p
     }
 
     /// <summary>Operations, newest first.</summary>
-    public IAsyncEnumerable<OperationRecord> ReadAsync(CancellationToken cancellationToken) => store.GetOperationsAsync(cancellationToken);
+    public IAsyncEnumerable<OperationRecord> ReadAsync(CancellationToken cancellationToken) => store.Operations.ListAsync(cancellationToken);
 
     private static string Describe(OperationRequest request)
     {
@@ -102,7 +102,7 @@ internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning p
 
     private async Task<string> DescribeRunningAsync(OperationRequest request, CancellationToken cancellationToken)
     {
-        var state = await store.GetStateAsync(request.ClusterId, cancellationToken);
+        var state = await store.States.GetAsync(request.ClusterId, cancellationToken);
         var running = OperationGate.Refuse(state) ?? "Another operation of the cluster runs; one at a time per cluster.";
         return $"{request.Kind} was not begun. {running}";
     }

@@ -12,8 +12,8 @@ internal sealed class WebhookService(FleetStore store, WebhookQueue queue, Audit
     /// <exception cref="OperationException">The status is none.</exception>
     public IAsyncEnumerable<WebhookDelivery> ListAsync(string? status, CancellationToken cancellationToken) => status switch
     {
-        null or "" or "dead" => store.GetDeadDeliveriesAsync(cancellationToken),
-        "queued" => store.GetQueuedDeliveriesAsync(cancellationToken),
+        null or "" or "dead" => store.Deliveries.ListDeadAsync(cancellationToken),
+        "queued" => store.Deliveries.ListQueuedAsync(cancellationToken),
         _ => throw OperationException.Invalid($"status is '{status}'; allowed: queued, dead."),
     };
 
@@ -21,7 +21,7 @@ internal sealed class WebhookService(FleetStore store, WebhookQueue queue, Audit
     /// <exception cref="OperationException">It is not among those given up.</exception>
     public async Task<IReadOnlyList<string>> ReplayAsync(string id, Caller caller, CancellationToken cancellationToken)
     {
-        var dead = await store.GetDeadDeliveriesAsync(cancellationToken).FirstOrDefaultAsync(delivery => delivery.Id == id, cancellationToken)
+        var dead = await store.Deliveries.ListDeadAsync(cancellationToken).FirstOrDefaultAsync(delivery => delivery.Id == id, cancellationToken)
             ?? throw OperationException.NotFound($"There is no delivery {id} that was given up.");
         return await ReplayAsync([dead], caller, cancellationToken);
     }
@@ -34,7 +34,7 @@ internal sealed class WebhookService(FleetStore store, WebhookQueue queue, Audit
     public async Task<IReadOnlyList<string>> ReplayAllAsync(string? endpoint, Caller caller, CancellationToken cancellationToken)
     {
         if (!string.IsNullOrEmpty(endpoint)) Find(endpoint);
-        var dead = await store.GetDeadDeliveriesAsync(cancellationToken)
+        var dead = await store.Deliveries.ListDeadAsync(cancellationToken)
             .Where(delivery => string.IsNullOrEmpty(endpoint) || delivery.Endpoint == endpoint).ToListAsync(cancellationToken);
         return await ReplayAsync(dead, caller, cancellationToken);
     }

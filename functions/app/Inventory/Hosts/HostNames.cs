@@ -18,7 +18,7 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
     /// <summary>The address under which the instance at an address is known.</summary>
     public async Task<InstanceKey> ResolveAsync(InstanceKey key, CancellationToken cancellationToken)
     {
-        if (await store.FindResolvedNameAsync(key.Host, cancellationToken) is { } known && known.ExpiresAt > time.GetUtcNow()) return key with { Host = known.Name };
+        if (await store.HostNames.FindAsync(key.Host, cancellationToken) is { } known && known.ExpiresAt > time.GetUtcNow()) return key with { Host = known.Name };
         if (options.HostnameResolveMethod is "none" or "default") return key;
         string name;
         var expiry = Expiry;
@@ -32,7 +32,7 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
         }
 
         if (!IsAccepted(name)) name = key.Host;
-        await store.SaveResolvedNameAsync(new ResolvedName(key.Host, name, time.GetUtcNow() + expiry), cancellationToken);
+        await store.HostNames.SaveAsync(new ResolvedName(key.Host, name, time.GetUtcNow() + expiry), cancellationToken);
         return key with { Host = name };
     }
 
@@ -51,7 +51,7 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
 
     /// <summary>Remembers the name of a host.</summary>
     public Task RememberAsync(string host, string name, CancellationToken cancellationToken) =>
-        store.SaveResolvedNameAsync(new ResolvedName(host, name, time.GetUtcNow() + Expiry), cancellationToken);
+        store.HostNames.SaveAsync(new ResolvedName(host, name, time.GetUtcNow() + Expiry), cancellationToken);
 
     private bool IsAccepted(string name) => options.RejectHostnameResolvePattern.Length == 0 || !Patterns.IsMatch(options.RejectHostnameResolvePattern, name);
 

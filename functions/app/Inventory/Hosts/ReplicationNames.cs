@@ -13,10 +13,10 @@ public sealed class ReplicationNames(FleetStore store, EngineRegistry engines, H
     /// <exception cref="InstanceOperationException">The registered name leads nowhere, or elsewhere.</exception>
     public async ValueTask<InstanceKey> ForReplicasAsync(InstanceKey source, CancellationToken cancellationToken)
     {
-        if (await store.FindInstanceAsync(source, cancellationToken) is not { } entry) return source;
-        var state = await store.GetStateAsync(entry.ClusterId, cancellationToken);
+        if (await store.Directory.FindAsync(source, cancellationToken) is not { } entry) return source;
+        var state = await store.States.GetAsync(entry.ClusterId, cancellationToken);
         if (!state.VirtualNames.TryGetValue(FleetTables.RowKey(source), out var name)) return source;
-        var member = (await store.GetMembersAsync(entry.ClusterId, cancellationToken)).Find(m => m.Key == source);
+        var member = (await store.Members.ListAsync(entry.ClusterId, cancellationToken)).Find(m => m.Key == source);
         return member is not null && await WhyNotAsync(member.Snapshot, name, cancellationToken) is { } reason
             ? throw new InstanceOperationException(reason)
             : source with { Host = name };

@@ -68,8 +68,8 @@ public sealed class ShardCoordinator(
         await _taking.WaitAsync(cancellationToken);
         try
         {
-            var found = await store.GetShardLeasesAsync(board.Count, cancellationToken);
-            var (lease, version) = found.Where(row => row.Lease.Shard == message.Shard).DefaultIfEmpty((FleetStore.NoLease(message.Shard), null)).First();
+            var found = await store.ShardLeases.ListAsync(board.Count, cancellationToken);
+            var (lease, version) = found.Where(row => row.Lease.Shard == message.Shard).DefaultIfEmpty((ShardLease.Unowned(message.Shard), null)).First();
             if (!message.Fits(lease) || managers.IsForOthers(message.Shard)) return null;
             if (!ShardBalance.Takes([.. found.Select(row => row.Lease)], ThisProcess, message, managers.IsShared ? managers.Living.Count(manager => manager.Name != lease.Owner) : null))
             {
@@ -94,7 +94,7 @@ public sealed class ShardCoordinator(
         while (true)
         {
             var taken = new ShardLease(lease.Shard, ThisProcess, term + 1, Beat: 0, time.GetUtcNow());
-            if (await store.TrySaveShardLeaseAsync(board.Count, taken, version, cancellationToken) is { } saved)
+            if (await store.ShardLeases.TrySaveAsync(board.Count, taken, version, cancellationToken) is { } saved)
             {
                 ShardLog.Taken(logger, lease.Shard, ThisProcess, before.Length > 0 ? before : "nobody");
                 var shard = new Shard(lease.Shard, board.Count);
@@ -105,7 +105,7 @@ public sealed class ShardCoordinator(
             }
 
             // An owner that offers a shard goes on giving signs of life.
-            (lease, version) = await store.GetShardLeaseAsync(board.Count, lease.Shard, cancellationToken);
+            (lease, version) = await store.ShardLeases.GetAsync(board.Count, lease.Shard, cancellationToken);
             if (lease.Term != term || lease.Owner != before) return null;
         }
     }

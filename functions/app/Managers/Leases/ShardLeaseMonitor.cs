@@ -51,10 +51,10 @@ public sealed class ShardLeaseMonitor(FleetStore store, IShardQueue queue, ThisM
     {
         try
         {
-            var leases = (await store.GetShardLeasesAsync(Count, cancellationToken)).Select(found => found.Lease).ToDictionary(lease => lease.Shard);
+            var leases = (await store.ShardLeases.ListAsync(Count, cancellationToken)).Select(found => found.Lease).ToDictionary(lease => lease.Shard);
             _lead = leases.GetValueOrDefault(0)?.Owner ?? "";
             for (var shard = 0; shard < Count; shard++)
-                await LookAtAsync(leases.GetValueOrDefault(shard) ?? FleetStore.NoLease(shard), cancellationToken);
+                await LookAtAsync(leases.GetValueOrDefault(shard) ?? ShardLease.Unowned(shard), cancellationToken);
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {

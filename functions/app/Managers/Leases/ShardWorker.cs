@@ -117,7 +117,7 @@ internal sealed class ShardWorker(
         try
         {
             var (began, renewed) = (time.GetTimestamp(), _lease with { Beat = _lease.Beat + 1, At = time.GetUtcNow() });
-            if (await store.TrySaveShardLeaseAsync(shard.Of, renewed, _version, _stop.Token) is { } saved) (_lease, _version) = (renewed, saved);
+            if (await store.ShardLeases.TrySaveAsync(shard.Of, renewed, _version, _stop.Token) is { } saved) (_lease, _version) = (renewed, saved);
             else await LookWhoHasItAsync();
             if (!_isLost) Volatile.Write(ref _renewedAt, began);
             if (isOffer && !_isLost) await queue.SendAsync(new ShardMessage(shard.Index, shard.Of, _lease.Term, Beat: null), TimeSpan.Zero, _stop.Token);
@@ -135,7 +135,7 @@ internal sealed class ShardWorker(
     // An earlier write that was not answered may have been made.
     private async Task LookWhoHasItAsync()
     {
-        var (found, version) = await store.GetShardLeaseAsync(shard.Of, shard.Index, _stop.Token);
+        var (found, version) = await store.ShardLeases.GetAsync(shard.Of, shard.Index, _stop.Token);
         if (found.Owner == _lease.Owner && found.Term == _lease.Term && version is not null)
         {
             (_lease, _version) = (found, version);
@@ -155,10 +155,10 @@ internal sealed class ShardWorker(
             while (true)
             {
                 // The last sign of life was cut off, and may be written yet.
-                var (found, version) = await store.GetShardLeaseAsync(shard.Of, shard.Index, limit.Token);
+                var (found, version) = await store.ShardLeases.GetAsync(shard.Of, shard.Index, limit.Token);
                 if (found.Owner != _lease.Owner || found.Term != _lease.Term) return;
                 var free = found with { Owner = "", Beat = found.Beat + 1, At = time.GetUtcNow() };
-                if (await store.TrySaveShardLeaseAsync(shard.Of, free, version, limit.Token) is null) continue;
+                if (await store.ShardLeases.TrySaveAsync(shard.Of, free, version, limit.Token) is null) continue;
                 await queue.SendAsync(new ShardMessage(shard.Index, shard.Of, free.Term, free.Beat), TimeSpan.Zero, limit.Token);
                 return;
             }

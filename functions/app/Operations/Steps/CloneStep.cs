@@ -28,12 +28,12 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
     public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var donor = run.Step.Source!.Value;
-        var begun = (await store.GetStepsAsync(run.Ticket.Uid, cancellationToken)).FirstOrDefault(s => s.Step == Begun && s.Target == run.Step.Target);
+        var begun = (await store.Steps.ListAsync(run.Ticket.Uid, cancellationToken)).FirstOrDefault(s => s.Step == Begun && s.Target == run.Step.Target);
         if (begun is null)
         {
             var (offered, now) = ((await run.ProbeAsync(donor, cancellationToken)).ExecutedGtidSet, time.GetUtcNow());
             begun = new RecoveryStepRecord(run.Ticket.Uid, Begun, run.Step.Target, offered, now, now, Error: "");
-            await store.SaveStepAsync(begun, cancellationToken);
+            await store.Steps.SaveAsync(begun, cancellationToken);
             await CopyAsync(run, donor, cancellationToken);
         }
         else if (!await run.Session.IsCloningAsync(cancellationToken) && !await IsCopyAsync(run, await run.Session.ProbeAsync(cancellationToken), begun, cancellationToken))
@@ -73,7 +73,7 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
         if (!await IsCopyAsync(run, snapshot, begun, cancellationToken))
             throw new InstanceOperationException($"{run.Step.Target} is not a copy of {run.Step.Source}: the copy failed, and its error log says why");
         await session.SetReadOnlyAsync(readOnly: true, cancellationToken);
-        if ((await store.GetStateAsync(run.Ticket.ClusterId, cancellationToken)).Demoted.Any(d => d.Matches(snapshot))) return;
+        if ((await store.States.GetAsync(run.Ticket.ClusterId, cancellationToken)).Demoted.Any(d => d.Matches(snapshot))) return;
         var primary = run.Step.Others[0];
         if (snapshot.Replication?.Source != primary)
         {

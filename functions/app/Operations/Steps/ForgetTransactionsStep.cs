@@ -24,12 +24,12 @@ internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time
     public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var snapshot = await run.ProbeTargetAsync(cancellationToken);
-        var begun = (await store.GetStepsAsync(run.Ticket.Uid, cancellationToken)).FirstOrDefault(s => s.Step == Remembered && s.Target == run.Step.Target);
+        var begun = (await store.Steps.ListAsync(run.Ticket.Uid, cancellationToken)).FirstOrDefault(s => s.Step == Remembered && s.Target == run.Step.Target);
         if (begun is null)
         {
             var now = time.GetUtcNow();
             begun = new RecoveryStepRecord(run.Ticket.Uid, Remembered, run.Step.Target, await ComputeAsync(run, snapshot, cancellationToken), now, now, Error: "");
-            await store.SaveStepAsync(begun, cancellationToken);
+            await store.Steps.SaveAsync(begun, cancellationToken);
         }
 
         await ReplaceAsync(run, begun.Message, cancellationToken);
@@ -74,7 +74,7 @@ internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time
         var (executed, errant) = (GtidSet.Parse(snapshot.GtidKind, snapshot.ExecutedGtidSet), GtidSet.Parse(snapshot.GtidKind, run.Step.Value));
         if (snapshot.GtidKind == GtidKind.Oracle) return $"{executed.Subtract(errant)}";
         // MariaDB's positions hide what came before the errant transactions: it is what the source had, or the successor when it was promoted.
-        var state = await store.GetStateAsync(run.Ticket.ClusterId, cancellationToken);
+        var state = await store.States.GetAsync(run.Ticket.ClusterId, cancellationToken);
         var common = state.Demoted.FirstOrDefault(d => d.Matches(snapshot)) is { } demoted ? demoted.PromotedAt : snapshot.Replication?.AppliedGtidSet ?? "";
         return common.Length > 0
             ? common

@@ -16,7 +16,7 @@ internal sealed class PositionMoves(FleetStore store, TimeProvider time)
     {
         await run.Session.RepointAsync(run.Step.Source!.Value, new RepointOptions { Position = position }, cancellationToken);
         if (run.Step.From is not { } from) return;
-        await store.SaveEquivalenceAsync(
+        await store.Equivalences.SaveAsync(
             run.Ticket.ClusterId, new PositionEquivalence(from, executed, run.Step.Source.Value, position), time.GetUtcNow(), cancellationToken);
     }
 }

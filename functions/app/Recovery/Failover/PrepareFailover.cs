@@ -106,7 +106,7 @@ public sealed class PrepareFailover(
 
     private async Task<IReadOnlyList<InstanceKey>> FindStrandedAsync(ClusterTopology topology, RecoveryPlan plan, RecoveryStepInput input, CancellationToken cancellationToken)
     {
-        var before = await store.GetStateAsync(input.Ticket.ClusterId, cancellationToken);
+        var before = await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken);
         IEnumerable<InstanceKey> replicas = before.LastRecovery is { IsAbandoned: true, Plan.Candidate: { } left } ? input.Request.Replicas.Append(left) : input.Request.Replicas;
         return [.. replicas.Distinct().Where(key => key != plan.OldPrimary && key != plan.Candidate && topology.Members.GetValueOrDefault(key) is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: true } })];
     }

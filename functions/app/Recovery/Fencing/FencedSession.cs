@@ -37,7 +37,7 @@ public sealed class FencedSession(IInstanceSession session, FencingToken ticket,
     /// <summary>Throws unless <paramref name="ticket"/> is that of the cluster's active recovery or operation.</summary>
     public static async Task EnsureInChargeAsync(FleetStore store, FencingToken ticket, CancellationToken cancellationToken)
     {
-        var state = await store.GetStateAsync(ticket.ClusterId, cancellationToken);
+        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
         var active = state.ActiveRecovery?.Uid ?? state.ActiveOperation?.Uid;
         if (state.Epoch != ticket.Epoch || active != ticket.Uid)
         {

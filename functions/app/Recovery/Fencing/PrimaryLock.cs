@@ -28,7 +28,7 @@ public sealed class PrimaryLock(EngineRegistry engines, FleetStore store, Supers
         new(ticket, FindSeatsAsync(ticket, doubtful.ToHashSet(), cancellationToken), engines, superseded, time, cancellationToken);
 
     private async Task<IReadOnlyList<InstanceLock>> FindSeatsAsync(FencingToken ticket, HashSet<InstanceKey> doubtful, CancellationToken cancellationToken) =>
-        [.. (await store.GetMembersAsync(ticket.ClusterId, cancellationToken))
+        [.. (await store.Members.ListAsync(ticket.ClusterId, cancellationToken))
             // A binary log server knows no locks.
             .Where(m => m is { IsLastCheckValid: true, Snapshot.IsBinlogServer: false })
             .OrderBy(m => m.Key)

@@ -37,11 +37,11 @@ public sealed class SelfFencingWait(AgentDirectory agents, FleetStore store, Rec
                 while (end - time.GetSteadyNow() is { Ticks: > 0 } left)
                 {
                     // Written again and again: it would end too early where somebody puts the clock forward.
-                    await store.SaveAgentHoldAsync(new AgentHold(primary, time.GetUtcNow() + left + Spare), cancellationToken);
+                    await store.Agents.SaveHoldAsync(new AgentHold(primary, time.GetUtcNow() + left + Spare), cancellationToken);
                     await Task.Delay(left < Second ? left : Second, time, cancellationToken);
                 }
 
-                await store.RemoveAgentHoldAsync(primary, cancellationToken);
+                await store.Agents.RemoveHoldAsync(primary, cancellationToken);
             },
             cancellationToken);
         return true;

@@ -18,7 +18,7 @@ public sealed class SupersededSessions(FleetStore store)
     /// <exception cref="RecoverySupersededException">The ticket itself is not in charge any more.</exception>
     public async Task<bool> EndAsync(IInstanceSession session, FencingToken ticket, CancellationToken cancellationToken)
     {
-        var state = await store.GetStateAsync(ticket.ClusterId, cancellationToken);
+        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
         if (state.Epoch != ticket.Epoch) throw new RecoverySupersededException($"{ticket.Uid} (epoch {ticket.Epoch}) was superseded by a newer recovery or operation: the epoch is {state.Epoch}. Nothing was changed.");
         try
         {

@@ -78,7 +78,7 @@ public sealed class RejoinByRebuild(EngineRegistry engines, FleetStore store, Re
 
     private async Task EnsureInChargeAsync(FencingToken ticket, CancellationToken cancellationToken)
     {
-        var state = await store.GetStateAsync(ticket.ClusterId, cancellationToken);
+        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
         if (state.Epoch != ticket.Epoch) throw new InstanceOperationException($"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery decides.");
     }
 }

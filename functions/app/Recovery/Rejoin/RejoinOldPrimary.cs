@@ -114,7 +114,7 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
 
     private async Task<bool> HasRestartedAsync(InstanceSnapshot mine, DemotedInstance demotion, CancellationToken cancellationToken)
     {
-        if (await store.FindRecoveryAsync(demotion.RecoveryUid, cancellationToken) is not { } recovery) return false;
+        if (await store.Recoveries.FindAsync(demotion.RecoveryUid, cancellationToken) is not { } recovery) return false;
         var lost = (recovery.NoticedAt ?? recovery.StartedAt) - JustBefore;
         // What was restored may have a clock that is behind.
         return recovery.Code == AnalysisCode.OutdatedPrimary || mine.FindStart() >= lost || mine.SeenAt - TimeSpan.FromSeconds(mine.UptimeSeconds) >= lost;
@@ -160,7 +160,7 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
 
     private async Task<ClusterState> ReadOwnStateAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken)
     {
-        var state = await store.GetStateAsync(ticket.ClusterId, cancellationToken);
+        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
         return state.Epoch == ticket.Epoch
             ? state
             : throw new InstanceOperationException($"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery decides about {key}.");

@@ -25,7 +25,7 @@ public sealed class RejoinReplica(FleetStore store, TopologyReader reader, Engin
     {
         var problem = await TryAsync(request, cancellationToken);
         if (problem.Length > 0)
-            await store.AuditAsync(new AuditRecord(time.GetUtcNow(), "rejoin-replica", request.Ticket.ClusterId, request.Key, RecoveryRequest.AutomaticActor, problem), cancellationToken);
+            await store.Audit.AddAsync(new AuditRecord(time.GetUtcNow(), "rejoin-replica", request.Ticket.ClusterId, request.Key, RecoveryRequest.AutomaticActor, problem), cancellationToken);
         return new RejoinReport(request.Key, problem, ErrantGtidSet: null);
     }
 
@@ -50,7 +50,7 @@ public sealed class RejoinReplica(FleetStore store, TopologyReader reader, Engin
             var theirs = (await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken)).Snapshot;
             if (theirs is null) return $"{primary} does not answer.";
             if (WhyNot(mine, theirs, topology) is { Length: > 0 } reason) return $"{key} does not follow {primary}: {reason}.";
-            if ((await store.GetStateAsync(ticket.ClusterId, cancellationToken)).Epoch != ticket.Epoch) return $"A newer recovery decides about {key}.";
+            if ((await store.States.GetAsync(ticket.ClusterId, cancellationToken)).Epoch != ticket.Epoch) return $"A newer recovery decides about {key}.";
             await timeline.StepAsync(
                 ticket, "rejoin-replica", key, $"{key} was away when the role went to {primary}: point it there.", () => MoveAsync(ticket, replica, status, primary, cancellationToken), cancellationToken);
             return "";

@@ -86,7 +86,7 @@ public sealed class InstanceRepair(EngineRegistry engines, FencedSessionFactory 
     }
 
     private Task AuditAsync(RecoveryStepInput input, string type, InstanceKey key, string message, CancellationToken cancellationToken) =>
-        store.AuditAsync(new AuditRecord(time.GetUtcNow(), type, input.Ticket.ClusterId, key, input.Request.Actor, message), cancellationToken);
+        store.Audit.AddAsync(new AuditRecord(time.GetUtcNow(), type, input.Ticket.ClusterId, key, input.Request.Actor, message), cancellationToken);
 
     private async Task StartAsync(IInstanceSession session, CancellationToken cancellationToken)
     {

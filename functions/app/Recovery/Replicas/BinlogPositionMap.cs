@@ -30,7 +30,7 @@ public sealed class BinlogPositionMap(FleetStore store, RecoveryTimeline timelin
 
     /// <summary>The place that a recovery wrote down for an instance of it; null when there is none.</summary>
     public async Task<PositionEquivalence?> FindAsync(string uid, InstanceKey key, CancellationToken cancellationToken) =>
-        (await store.GetStepsAsync(uid, cancellationToken)).LastOrDefault(s => s.Place?.First == key || s.Place?.Second == key)?.Place;
+        (await store.Steps.ListAsync(uid, cancellationToken)).LastOrDefault(s => s.Place?.First == key || s.Place?.Second == key)?.Place;
 
     /// <summary>Points a replica at a source by the place, else by Pseudo-GTID. One that follows the source already is only started: at the place it was, and has gone on from there.</summary>
     /// <param name="ticket">The recovery's.</param>

@@ -109,7 +109,7 @@ public sealed class Reaction(string clusterId, WatchServices services)
 
     private async Task<bool> MustBeFencedAsync(InstanceSnapshot snapshot, CancellationToken cancellationToken)
     {
-        State = await services.Store.GetStateAsync(clusterId, cancellationToken);
+        State = await services.Store.States.GetAsync(clusterId, cancellationToken);
         var demoted = State.Demoted.FirstOrDefault(d => d.Matches(snapshot));
         // While one of two primaries is looked at a last time, and while it is stopped, that is its recovery's alone: it may find that nothing is to be stopped.
         return demoted is not null
@@ -204,7 +204,7 @@ public sealed class Reaction(string clusterId, WatchServices services)
     {
         if (State.ActiveRecovery is not { } active || !_starts.May("look:" + active.Uid)) return;
         if (await client.GetInstanceAsync(RecoverCluster.InstanceId(clusterId), cancellation: cancellationToken) is not { IsCompleted: true }) return;
-        if ((await services.Store.GetStateAsync(clusterId, cancellationToken)).ActiveRecovery?.Uid != active.Uid) return;
+        if ((await services.Store.States.GetAsync(clusterId, cancellationToken)).ActiveRecovery?.Uid != active.Uid) return;
         await client.Entities.SignalEntityAsync(
             new EntityInstanceId(DurableNames.ClusterEntity, clusterId), ClusterOperations.AbandonRecovery, active.Uid, cancellation: cancellationToken);
     }
@@ -271,16 +271,16 @@ public sealed class Reaction(string clusterId, WatchServices services)
             .Where(m => instances.TryGetValue(m.Member.Key, out var watch) && watch.Written != m.Text).ToList();
         if (changed.Count > 0)
         {
-            await services.Store.SaveMembersAsync(clusterId, changed.Select(m => m.Member), cancellationToken);
+            await services.Store.Members.SaveAsync(clusterId, changed.Select(m => m.Member), cancellationToken);
             foreach (var (member, text) in changed)
                 if (instances.TryGetValue(member.Key, out var watch)) watch.Written = text;
         }
 
         // While a recovery runs it publishes the primary itself.
         var described = FleetJson.Write(record);
-        if (State.ActiveRecovery is null && described != _described && (await services.Store.GetStateAsync(clusterId, cancellationToken)).ActiveRecovery is null)
+        if (State.ActiveRecovery is null && described != _described && (await services.Store.States.GetAsync(clusterId, cancellationToken)).ActiveRecovery is null)
         {
-            await services.Store.SaveClusterAsync(record, cancellationToken);
+            await services.Store.Clusters.SaveAsync(record, cancellationToken);
             (_written, _described) = (record, described);
         }
 
@@ -294,7 +294,7 @@ public sealed class Reaction(string clusterId, WatchServices services)
         // By what no change of the clock moves.
         if (_beat is { } last && services.Time.GetElapsedTime(last) < interval - TimeSpan.FromSeconds(services.Options.InstancePollSeconds / 2.0)) return;
         var now = services.Time.GetTimestamp();
-        await services.Store.SaveHeartbeatAsync(clusterId, new Heartbeat(services.Time.GetUtcNow(), services.Managers.ProcessName, (int)interval.TotalSeconds), cancellationToken);
+        await services.Store.Clusters.SaveHeartbeatAsync(clusterId, new Heartbeat(services.Time.GetUtcNow(), services.Managers.ProcessName, (int)interval.TotalSeconds), cancellationToken);
         _beat = now;
     }
 
@@ -335,6 +335,6 @@ public sealed class Reaction(string clusterId, WatchServices services)
     }
 
     private Task AuditAsync(string type, InstanceKey instance, string message, CancellationToken cancellationToken) =>
-        services.Store.AuditAsync(
+        services.Store.Audit.AddAsync(
             new AuditRecord(services.Time.GetUtcNow(), type, clusterId, instance, RecoveryRequest.AutomaticActor, message), cancellationToken);
 }

@@ -29,8 +29,8 @@ internal sealed class ProxySqlPublisher(FleetStore store, Ham4DbOptions options,
     public async Task<IReadOnlyList<string>> PublishAsync(bool force, CancellationToken cancellationToken)
     {
         if (options.ProxySQLAdmins.Count == 0) return [];
-        var clusters = await store.GetClustersAsync(cancellationToken);
-        var rows = await store.GetPrimaryKeysAsync(cancellationToken);
+        var clusters = await store.Clusters.ListAsync(cancellationToken);
+        var rows = await store.PrimaryEndpoints.ListAsync(cancellationToken);
         var keys = rows.ToLookup(row => row.ClusterId);
         // Of two clusters with one alias the first keeps it, here as in the keys.
         var owners = rows.Where(row => clusters.Exists(cluster => cluster.ClusterId == row.ClusterId)).ToDictionary(row => row.Key, row => row.ClusterId);
@@ -44,8 +44,8 @@ internal sealed class ProxySqlPublisher(FleetStore store, Ham4DbOptions options,
     private async Task<string> PublishAsync(ProxySqlAdmin admin, ClusterRecord cluster, InstanceKey primary, bool force, CancellationToken cancellationToken)
     {
         if (!force && _pauses.IsPaused(admin.Address)) return "";
-        var state = await store.GetStateAsync(cluster.ClusterId, cancellationToken);
-        var members = await store.GetMembersAsync(cluster.ClusterId, cancellationToken);
+        var state = await store.States.GetAsync(cluster.ClusterId, cancellationToken);
+        var members = await store.Members.ListAsync(cluster.ClusterId, cancellationToken);
         var banned = members.Where(m => m.Key != primary && state.Demoted.Any(d => d.Matches(m.Snapshot))).Select(m => m.Key).Order().ToList();
         var readers = members.Where(m => m is { IsLastCheckValid: true, Snapshot: { IsReplica: true, IsReadOnly: true } } && m.Key != primary).Select(m => m.Key).Except(banned).Order().ToList();
         var (name, wanted) = ($"{admin} {cluster.ClusterId}", $"{primary} / {string.Join(' ', readers)} / {string.Join(' ', banned)}");

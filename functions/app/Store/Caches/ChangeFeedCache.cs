@@ -6,7 +6,7 @@ namespace Ham4Db.Functions.Store.Caches;
 /// Addresses and decisions of a store that tells every change at once: only rows that were changed are read again, once for all who ask at the same time, and what is
 /// answered is never older than the question.
 /// </summary>
-internal sealed class ChangeFeedCache(ITableStore store, IChangeFeed feed)
+public sealed class ChangeFeedCache(ITableStore store, IChangeFeed feed)
 {
     private const int ChangesAtOnce = 5000;
 

@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Store.Caches;
 /// <summary>What every round needs of all clusters and what hardly ever changes: the addresses and the decisions, as the store had them at one moment.</summary>
 /// <param name="Directory">All known addresses.</param>
 /// <param name="States">Decisions by cluster; none for a cluster about which nothing was decided.</param>
-internal sealed record FleetCache(FleetDirectory Directory, ImmutableDictionary<string, ClusterState> States)
+public sealed record FleetCache(FleetDirectory Directory, ImmutableDictionary<string, ClusterState> States)
 {
     private static readonly ClusterState Undecided = new();
 

@@ -13,7 +13,7 @@ public sealed class GlobalSwitchCache(FleetStore store, TimeProvider time)
     public async ValueTask<GlobalSwitch> ReadAsync(CancellationToken cancellationToken)
     {
         if (_last is { } last && time.GetElapsedTime(last.At) < Oldest) return last.Value;
-        var value = await store.GetGlobalSwitchAsync(cancellationToken);
+        var value = await store.GlobalSwitch.GetAsync(cancellationToken);
         _last = (value, time.GetTimestamp());
         return value;
     }

@@ -6,7 +6,7 @@ namespace Ham4Db.Functions.Store.Caches;
 /// Addresses and decisions of a store that must be asked whether anything has changed. Both tables are read whole, once a second and for all clusters: that is two requests
 /// for each thousand rows, where each cluster by itself would be one for each. Only rows of another version are taken apart again.
 /// </summary>
-internal sealed class PollingCache(ITableStore store, TimeProvider time)
+public sealed class PollingCache(ITableStore store, TimeProvider time)
 {
     /// <summary>Less than the second between two rounds, so that each round looks once.</summary>
     public static readonly TimeSpan OldestAnswer = TimeSpan.FromMilliseconds(800);

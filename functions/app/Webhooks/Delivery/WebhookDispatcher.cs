@@ -28,7 +28,7 @@ public sealed class WebhookDispatcher(
     {
         if (options.Webhooks.Count == 0) return;
         await FollowClockAsync(cancellationToken);
-        var due = await store.GetDueDeliveriesAsync(time.GetUtcNow(), MaxDue, cancellationToken);
+        var due = await store.Deliveries.ListDueAsync(time.GetUtcNow(), MaxDue, cancellationToken);
         var begun = due.Where(TryEnter).Select(delivery => RunAsync(delivery)).ToList();
         if (begun.Count > 0) await Task.WhenAny(Task.WhenAll(begun), Task.Delay(MaxRound, time, cancellationToken));
     }
@@ -40,8 +40,8 @@ public sealed class WebhookDispatcher(
         _last = (now, steady);
         if (last is not { } before || steady - before.Steady - (now - before.Clock) < Grace) return;
         var soon = now + Grace;
-        foreach (var delivery in await store.GetQueuedDeliveriesAsync(cancellationToken).Where(delivery => delivery.DueAt > soon).ToListAsync(cancellationToken))
-            await store.TryMoveDeliveryAsync(delivery, delivery with { DueAt = soon }, cancellationToken);
+        foreach (var delivery in await store.Deliveries.ListQueuedAsync(cancellationToken).Where(delivery => delivery.DueAt > soon).ToListAsync(cancellationToken))
+            await store.Deliveries.TryMoveAsync(delivery, delivery with { DueAt = soon }, cancellationToken);
     }
 
     private bool TryEnter(WebhookDelivery delivery)
@@ -82,7 +82,7 @@ public sealed class WebhookDispatcher(
         }
 
         var leased = delivery with { DueAt = time.GetUtcNow() + TimeSpan.FromSeconds(endpoint.TimeoutSeconds) + Grace };
-        if (!await store.TryMoveDeliveryAsync(delivery, leased, cancellationToken)) return;
+        if (!await store.Deliveries.TryMoveAsync(delivery, leased, cancellationToken)) return;
         var started = time.GetTimestamp();
         var answer = await sender.SendAsync(endpoint, delivery.Event, cancellationToken);
         metrics.Called(endpoint.Name, answer.IsTaken, time.GetElapsedTime(started));
@@ -90,7 +90,7 @@ public sealed class WebhookDispatcher(
         if (answer.IsTaken)
         {
             await queue.RecordAsync(tried, time.GetUtcNow(), problem: "", cancellationToken);
-            await store.RemoveDeliveryAsync(leased, cancellationToken);
+            await store.Deliveries.RemoveAsync(leased, cancellationToken);
             AlertsLog.Delivered(logger, delivery.Event.Id, endpoint.Name, tried.Attempts);
         }
         else if (tried.Attempts >= endpoint.MaxAttempts || answer.Status == Gone)
@@ -101,7 +101,7 @@ public sealed class WebhookDispatcher(
         {
             var next = tried with { DueAt = time.GetUtcNow() + WebhookSchedule.After(tried.Attempts, Random.Shared.NextDouble()) };
             await queue.RecordAsync(next, endedAt: null, problem: "", cancellationToken);
-            await store.TryMoveDeliveryAsync(leased, next, cancellationToken);
+            await store.Deliveries.TryMoveAsync(leased, next, cancellationToken);
             AlertsLog.NotDelivered(logger, delivery.Event.Id, endpoint.Name, tried.Attempts, answer.Problem);
         }
     }
@@ -109,7 +109,7 @@ public sealed class WebhookDispatcher(
     private async Task GiveUpAsync(WebhookDelivery from, WebhookDelivery delivery, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        if (!await store.TryMoveToDeadLetterAsync(from, delivery with { DueAt = now }, cancellationToken)) return;
+        if (!await store.Deliveries.TryMoveToDeadLetterAsync(from, delivery with { DueAt = now }, cancellationToken)) return;
         await queue.RecordAsync(delivery, now, $"It was given up: {delivery.Problem}.", cancellationToken);
         metrics.GaveUp(delivery.Endpoint);
         AlertsLog.GivenUp(logger, delivery.Event.Id, delivery.Endpoint, delivery.Attempts, delivery.Problem);

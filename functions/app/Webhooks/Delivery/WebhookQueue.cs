@@ -18,7 +18,7 @@ public sealed class WebhookQueue(FleetStore store, HookEvents hooks, TimeProvide
     {
         var delivery = new WebhookDelivery(endpoint, hook) { DueAt = hook.At };
         await RecordAsync(delivery, endedAt: null, problem: "", cancellationToken);
-        await store.QueueDeliveryAsync(delivery, cancellationToken);
+        await store.Deliveries.QueueAsync(delivery, cancellationToken);
     }
 
     /// <summary>Queues a delivery again that was given up, with the id that it had.</summary>
@@ -26,7 +26,7 @@ public sealed class WebhookQueue(FleetStore store, HookEvents hooks, TimeProvide
     public async Task<bool> ReplayAsync(WebhookDelivery dead, CancellationToken cancellationToken)
     {
         var again = dead with { Attempts = 0, DueAt = time.GetUtcNow(), Problem = "" };
-        if (!await store.TryReplayDeliveryAsync(dead, again, cancellationToken)) return false;
+        if (!await store.Deliveries.TryReplayAsync(dead, again, cancellationToken)) return false;
         await RecordAsync(again, endedAt: null, problem: "", cancellationToken);
         return true;
     }
@@ -38,7 +38,7 @@ public sealed class WebhookQueue(FleetStore store, HookEvents hooks, TimeProvide
         if (hook.Fields.RecoveryUID.Length == 0) return Task.CompletedTask;
         var how = delivery.Attempts switch { 0 => "", 1 => " (1 attempt)", var many => $" ({many} attempts)" };
         var waiting = endedAt is null && delivery.Problem.Length > 0 ? $"; the latest: {delivery.Problem}" : "";
-        return store.SaveStepAsync(
+        return store.Steps.SaveAsync(
             new RecoveryStepRecord(
                 hook.Fields.RecoveryUID, RecoveryStepRecord.DeliveryPrefix + delivery.Endpoint, Target: null, $"Tell {delivery.Endpoint}: {hook.Point}{how}{waiting}.", hook.At, endedAt, problem),
             cancellationToken);

@@ -79,7 +79,7 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
     /// <summary>What is asked before, and told after, an operation in which a replica and its source change places.</summary>
     public async Task<HookEvent> OfAsync(string point, OperationRecord operation, ClusterState state, CancellationToken cancellationToken)
     {
-        var cluster = await store.FindClusterAsync(operation.ClusterId, cancellationToken);
+        var cluster = await store.Clusters.FindAsync(operation.ClusterId, cancellationToken);
         var replica = operation.Request.Instance;
         // The step that puts the replica where its source was says from where.
         var source = operation.Plan?.Steps.FirstOrDefault(step => step.Target == replica && step.From is not null)?.From ?? replica;
@@ -126,7 +126,7 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
         string clusterId, string name, string alias, InstanceKey instance, AnalysisCode code, ClusterState state, CancellationToken cancellationToken)
     {
         var isCoPrimary = code is AnalysisCode.DeadCoPrimary or AnalysisCode.DeadCoPrimaryAndSomeReplicas or AnalysisCode.UnreachableCoPrimary or AnalysisCode.AllCoPrimaryReplicasNotReplicating;
-        var cluster = await store.FindClusterAsync(clusterId, cancellationToken);
+        var cluster = await store.Clusters.FindAsync(clusterId, cancellationToken);
         return new HookFields
         {
             ClusterId = clusterId,
@@ -151,7 +151,7 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
 
     private async Task<HookFields> WithSuccessorAsync(HookFields fields, string clusterId, InstanceKey successor, CancellationToken cancellationToken)
     {
-        var member = await store.FindMemberAsync(clusterId, successor, cancellationToken);
+        var member = await store.Members.FindAsync(clusterId, successor, cancellationToken);
         return fields with
         {
             SuccessorHost = successor.Host,

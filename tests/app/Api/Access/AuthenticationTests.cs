@@ -148,7 +148,7 @@ public sealed class AuthenticationTests
     {
         await using var host = await ApiHost.StartAsync(options => options.WithTokens());
         _ = (await host.GetAsync(AdminChange, Callers.Bearer(Callers.Admin), ("X-Ham4Db-Actor", "somebody-else"))).Ok;
-        var rows = await host.Store.GetAuditAsync(null, ApiHost.Cancellation).ToListAsync(ApiHost.Cancellation);
+        var rows = await host.Store.Audit.ListAsync(null, ApiHost.Cancellation).ToListAsync(ApiHost.Cancellation);
         Assert.Equal("token:a", Assert.Single(rows).Actor);
     }
 }

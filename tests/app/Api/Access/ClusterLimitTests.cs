@@ -95,7 +95,7 @@ public sealed class ClusterLimitTests
             foreach (var key in host.Fleet.AddCluster(name, 2, alias)) _ = (await host.GetAsync($"/api/discover/{key.Host}/{key.Port}", Callers.Bearer(Callers.Admin))).Ok;
             await host.ProbeAsync();
             var cluster = await ClusterAsync(host, name + "1");
-            await host.Store.SaveRecoveryAsync(new RecoveryRecord { Uid = "recovery-of-" + alias, ClusterId = cluster, ClusterName = alias, Failed = ScriptedFleet.Key(name + "1"), Code = AnalysisCode.DeadPrimary, StartedAt = DateTimeOffset.UtcNow }, ApiHost.Cancellation);
+            await host.Store.Recoveries.SaveAsync(new RecoveryRecord { Uid = "recovery-of-" + alias, ClusterId = cluster, ClusterName = alias, Failed = ScriptedFleet.Key(name + "1"), Code = AnalysisCode.DeadPrimary, StartedAt = DateTimeOffset.UtcNow }, ApiHost.Cancellation);
             await host.Service<DurableTaskClient>().ScheduleNewOrchestrationInstanceAsync(
                 DurableNames.DiscoverLater, ScriptedFleet.Key("db9"), new StartOrchestrationOptions("later:" + cluster, DateTimeOffset.UtcNow.AddHours(1)), ApiHost.Cancellation);
         }
@@ -103,8 +103,8 @@ public sealed class ClusterLimitTests
         await host.KillAsync(ScriptedFleet.Key("pay1"));
         await host.KillAsync(ScriptedFleet.Key("db1"));
         var (shop, pay) = (await ClusterAsync(host, "db1"), await ClusterAsync(host, "pay1"));
-        await host.Store.SaveHeartbeatAsync(shop, new Heartbeat(DateTimeOffset.UtcNow, "near-by"), ApiHost.Cancellation);
-        await host.Store.SaveHeartbeatAsync(pay, new Heartbeat(DateTimeOffset.UtcNow, "far-away"), ApiHost.Cancellation);
+        await host.Store.Clusters.SaveHeartbeatAsync(shop, new Heartbeat(DateTimeOffset.UtcNow, "near-by"), ApiHost.Cancellation);
+        await host.Store.Clusters.SaveHeartbeatAsync(pay, new Heartbeat(DateTimeOffset.UtcNow, "far-away"), ApiHost.Cancellation);
         foreach (var path in new[] { "clusters", "instances", "instances?problem=true", "analysis", "recoveries", "agents", "work" })
         {
             // All is asked first, and its answer may be kept for who may have it.
@@ -138,7 +138,7 @@ public sealed class ClusterLimitTests
         Assert.Contains("decisions", told);
     }
 
-    private static async Task<string> ClusterAsync(ApiHost host, string name) => (await host.Store.FindInstanceAsync(ScriptedFleet.Key(name), ApiHost.Cancellation))!.ClusterId;
+    private static async Task<string> ClusterAsync(ApiHost host, string name) => (await host.Store.Directory.FindAsync(ScriptedFleet.Key(name), ApiHost.Cancellation))!.ClusterId;
 
     private static async Task AssertAsync(ApiHost host, HttpStatusCode status, (string, string) caller, params string[] paths)
     {

@@ -163,7 +163,7 @@ public sealed class OidcTests : IAsyncLifetime
         });
         var admin = Callers.Bearer(_provider.Token(claims: [("preferred_username", "alice"), ("roles", new[] { "admin" })]));
         _ = (await host.GetAsync("/api/disable-global-recoveries", admin)).Ok;
-        Assert.Equal("alice", (await host.Store.GetAuditAsync(null, ApiHost.Cancellation).ToListAsync(ApiHost.Cancellation)).Single().Actor);
+        Assert.Equal("alice", (await host.Store.Audit.ListAsync(null, ApiHost.Cancellation).ToListAsync(ApiHost.Cancellation)).Single().Actor);
         Assert.Equal(HttpStatusCode.Forbidden, (await host.GetAsync("/api/clusters", Callers.Bearer(_provider.Token()))).Status);
         var expired = await host.GetAsync("/api/v2/clusters", Callers.Bearer(_provider.Token(validForSeconds: -3600)));
         Assert.Equal("Unauthorized: the token has expired.", expired.Problem(HttpStatusCode.Unauthorized));

@@ -56,9 +56,9 @@ public sealed class RequestGuardTests
         await host.AddClusterAsync("seen");
         var cluster = (await host.Store.GetClusterIdAsync((await host.AddClusterAsync("left"))[0]))!;
         await BecomesAsync(HttpStatusCode.OK);
-        await host.Store.SaveHeartbeatAsync(cluster, new Heartbeat(DateTimeOffset.UtcNow.AddMinutes(-2), "gone"), ApiHost.Cancellation);
+        await host.Store.Clusters.SaveHeartbeatAsync(cluster, new Heartbeat(DateTimeOffset.UtcNow.AddMinutes(-2), "gone"), ApiHost.Cancellation);
         await BecomesAsync(HttpStatusCode.ServiceUnavailable);
-        await host.Store.SaveHeartbeatAsync(cluster, new Heartbeat(DateTimeOffset.UtcNow, "another"), ApiHost.Cancellation);
+        await host.Store.Clusters.SaveHeartbeatAsync(cluster, new Heartbeat(DateTimeOffset.UtcNow, "another"), ApiHost.Cancellation);
         await BecomesAsync(HttpStatusCode.OK);
 
         async Task BecomesAsync(HttpStatusCode expected)

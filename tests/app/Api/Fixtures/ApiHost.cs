@@ -135,27 +135,27 @@ internal sealed class ApiHost : IAsyncDisposable
     public async Task TendAsync()
     {
         await ProbeAsync();
-        foreach (var cluster in (await Store.GetDirectoryAsync(Cancellation)).Select(entry => entry.ClusterId).Distinct())
+        foreach (var cluster in (await Store.Directory.GetAsync(Cancellation)).Select(entry => entry.ClusterId).Distinct())
         {
-            var members = await Store.GetMembersAsync(cluster, Cancellation);
+            var members = await Store.Members.ListAsync(cluster, Cancellation);
             await Services.GetRequiredService<MembershipReconciler>().RunAsync(cluster, members, Services.GetRequiredService<DurableTaskClient>(), Cancellation);
         }
     }
 
     /// <summary>Addresses of all known instances.</summary>
-    public async Task<string[]> KnownAsync() => [.. (await Store.GetDirectoryAsync(Cancellation)).Select(entry => entry.Key.ToString()).Order(StringComparer.Ordinal)];
+    public async Task<string[]> KnownAsync() => [.. (await Store.Directory.GetAsync(Cancellation)).Select(entry => entry.Key.ToString()).Order(StringComparer.Ordinal)];
 
     /// <summary>Writes what a round of probes sees now, as the prober does.</summary>
     public async Task ProbeAsync()
     {
-        foreach (var cluster in (await Store.GetDirectoryAsync(Cancellation)).ToLookup(entry => entry.ClusterId))
+        foreach (var cluster in (await Store.Directory.GetAsync(Cancellation)).ToLookup(entry => entry.ClusterId))
         {
             var now = DateTimeOffset.UtcNow;
             var members = new List<ClusterMember>();
-            foreach (var member in await Store.GetMembersAsync(cluster.Key, Cancellation))
+            foreach (var member in await Store.Members.ListAsync(cluster.Key, Cancellation))
                 members.Add(TopologyReader.Apply(member, await Fleet.ProbeAsync(member.Key, TimeSpan.FromSeconds(1), Cancellation), now));
-            await Store.SaveMembersAsync(cluster.Key, members, Cancellation);
-            await Store.SaveHeartbeatAsync(cluster.Key, new Heartbeat(now, "test"), Cancellation);
+            await Store.Members.SaveAsync(cluster.Key, members, Cancellation);
+            await Store.Clusters.SaveHeartbeatAsync(cluster.Key, new Heartbeat(now, "test"), Cancellation);
         }
     }
 
@@ -163,7 +163,7 @@ internal sealed class ApiHost : IAsyncDisposable
     public async Task RecordAsync()
     {
         await ProbeAsync();
-        foreach (var id in (await Store.GetDirectoryAsync(Cancellation)).Select(entry => entry.ClusterId).Distinct())
+        foreach (var id in (await Store.Directory.GetAsync(Cancellation)).Select(entry => entry.ClusterId).Distinct())
             await new TopologyRecorder(Store, TimeProvider.System).RecordAsync(await Service<TopologyReader>().ReadAsync(id, Cancellation), Cancellation);
     }
 

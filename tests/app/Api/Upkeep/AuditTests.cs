@@ -20,7 +20,7 @@ public sealed class AuditTests
         for (var i = 0; i < 60; i++)
         {
             var instance = i % 5 == 4 ? null : (InstanceKey?)ScriptedFleet.Key(i % 2 == 0 ? "even" : "odd");
-            await host.Store.AuditAsync(new AuditRecord(start.AddSeconds(i), "x", "c", instance, "me", $"m{i}"), ApiHost.Cancellation);
+            await host.Store.Audit.AddAsync(new AuditRecord(start.AddSeconds(i), "x", "c", instance, "me", $"m{i}"), ApiHost.Cancellation);
         }
 
         Assert.Equal(["m59", "m40", "m39", "m20", "m19", "m0"], await EdgesAsync(host, "audit", 3));
@@ -52,9 +52,9 @@ public sealed class AuditTests
     {
         using var folder = new StoreFolder();
         var first = new MaintenanceRecord(7, "c", ScriptedFleet.Key("db1"), "ops", "why", DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddHours(1));
-        foreach (var _ in new[] { 1, 2 }) Assert.Equal(7, (await folder.Store.AddMaintenanceAsync(first, ApiHost.Cancellation)).Id);
-        Assert.Equal(8, (await folder.Store.AddMaintenanceAsync(first with { Key = ScriptedFleet.Key("db2") }, ApiHost.Cancellation)).Id);
-        Assert.Equal([7, 8], (await folder.Store.GetMaintenanceAsync(ApiHost.Cancellation)).Select(m => m.Id));
+        foreach (var _ in new[] { 1, 2 }) Assert.Equal(7, (await folder.Store.Maintenance.AddAsync(first, ApiHost.Cancellation)).Id);
+        Assert.Equal(8, (await folder.Store.Maintenance.AddAsync(first with { Key = ScriptedFleet.Key("db2") }, ApiHost.Cancellation)).Id);
+        Assert.Equal([7, 8], (await folder.Store.Maintenance.ListAsync(ApiHost.Cancellation)).Select(m => m.Id));
     }
 
     // The first and the last row of each page.

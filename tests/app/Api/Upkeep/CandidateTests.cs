@@ -20,11 +20,11 @@ public sealed class CandidateTests
         var length = DateTime.Parse(rules[0].GetProperty("PromotionRuleExpiry").GetString()!) - DateTime.Parse(rules[0].GetProperty("LastSuggestedString").GetString()!);
         Assert.Equal(TimeSpan.FromMinutes(30), length);
 
-        var clusterId = (await host.Store.FindInstanceAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
-        var (state, version) = await host.Store.GetVersionedStateAsync(clusterId, ApiHost.Cancellation);
+        var clusterId = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
+        var (state, version) = await host.Store.States.GetVersionedAsync(clusterId, ApiHost.Cancellation);
         var past = new RegisteredPromotionRule(PromotionRule.Prefer, DateTimeOffset.UtcNow);
         state = state with { PromotionRules = new Dictionary<string, RegisteredPromotionRule>(state.PromotionRules) { [FleetTables.RowKey(keys[2])] = past } };
-        Assert.True(await host.Store.TrySaveStateAsync(clusterId, state, version, ApiHost.Cancellation));
+        Assert.True(await host.Store.States.TrySaveAsync(clusterId, state, version, ApiHost.Cancellation));
         Assert.Equal("db2:3306", Assert.Single((await host.GetAsync("/api/bulk-promotion-rules")).Raw.EnumerateArray()).Key());
         Assert.Equal("neutral", (await host.GetAsync("/api/instance/db3/3306")).Raw.GetProperty("PromotionRule").GetString());
     }

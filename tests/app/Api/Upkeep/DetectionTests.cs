@@ -22,7 +22,7 @@ public sealed class DetectionTests
         foreach (var (uid, startedAt) in new[] { ("early", Now.AddHours(-4)), ("first", Now.AddMinutes(-10).AddSeconds(-1)), ("second", Now.AddMinutes(-8)) })
         {
             var recovery = new RecoveryRecord { Uid = uid, ClusterId = "id-a", Failed = ScriptedFleet.Key("a1"), StartedAt = startedAt };
-            await host.Store.SaveRecoveryAsync(recovery, ApiHost.Cancellation);
+            await host.Store.Recoveries.SaveAsync(recovery, ApiHost.Cancellation);
         }
 
         var found = (await host.GetAsync("/api/audit-failure-detection")).Raw;
@@ -63,7 +63,7 @@ public sealed class DetectionTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db");
-        var clusterId = (await host.Store.FindInstanceAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
+        var clusterId = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
         var recorder = new AnalysisRecorder(clusterId, host.Store, TimeProvider.System);
         await host.AnalyseAsync(recorder, clusterId);
         await host.AnalyseAsync(recorder, clusterId);
@@ -87,7 +87,7 @@ public sealed class DetectionTests
     private static string Instances(JsonElement rows) =>
         string.Join(' ', rows.EnumerateArray().Select(d => d.GetProperty("AnalysisEntry").GetProperty("AnalyzedInstanceKey").Key()));
 
-    private static Task SaveAsync(ApiHost host, string name, string alias, DateTimeOffset at) => host.Store.SaveDetectionAsync(
+    private static Task SaveAsync(ApiHost host, string name, string alias, DateTimeOffset at) => host.Store.Detections.SaveAsync(
         new DetectionRecord("id-" + name, new Detection(ScriptedFleet.Key(name + "1"), AnalysisCode.DeadPrimary, "It is dead.", at)
         {
             ClusterName = name + "1:3306",

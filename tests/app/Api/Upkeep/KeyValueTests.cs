@@ -81,8 +81,8 @@ public sealed class KeyValueTests
         await AddAsync(host, "127.0.0.", "shop");
         // As a server says it (DetectClusterAliasQuery), or as it was set long ago.
         var others = await AddAsync(host, "127.0.1.", alias);
-        var id = (await host.Store.FindInstanceAsync(others[0], ApiHost.Cancellation))!.ClusterId;
-        Assert.True(await host.Store.TrySavePrimaryEndpointAsync(new PrimaryEndpoint("mysql/master/" + alias, id, others[0], "", ""), version: null, ApiHost.Cancellation));
+        var id = (await host.Store.Directory.FindAsync(others[0], ApiHost.Cancellation))!.ClusterId;
+        Assert.True(await host.Store.PrimaryEndpoints.TrySaveAsync(new PrimaryEndpoint("mysql/master/" + alias, id, others[0], "", ""), version: null, ApiHost.Cancellation));
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores")).Ok;
         Assert.Equal("127.0.0.1", await ValueAsync(host, "mysql/master/shop/hostname"));
         Assert.Equal("127.0.1.1:3306", await ValueAsync(host, "mysql/master/" + id));
@@ -108,7 +108,7 @@ public sealed class KeyValueTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await AddAsync(host, "127.0.0.", alias: "");
-        var id = (await host.Store.FindInstanceAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
+        var id = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores")).Ok;
         Assert.Equal("127.0.0.1:3306", await ValueAsync(host, "mysql/master/" + id));
     }
@@ -119,11 +119,11 @@ public sealed class KeyValueTests
         await using var host = await ApiHost.StartAsync();
         var keys = await AddAsync(host, "127.0.0.", "shop");
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores")).Ok;
-        var (old, version) = await host.Store.FindPrimaryEndpointAsync("mysql/master/shop", ApiHost.Cancellation);
+        var (old, version) = await host.Store.PrimaryEndpoints.FindAsync("mysql/master/shop", ApiHost.Cancellation);
         var plan = RecoveryPlanner.PlanTakeover(
             await host.Service<TopologyReader>().ReadAsync(old!.ClusterId, ApiHost.Cancellation), Policies.ForRecovery(new(), new ClusterTopology("c", [])), keys[1], choose: false);
         for (var i = 0; i < 2; i++) await PromotionSequence.PublishAsync(host.Store, plan, ApiHost.Cancellation);
-        Assert.False(await host.Store.TrySavePrimaryEndpointAsync(old, version, ApiHost.Cancellation));
+        Assert.False(await host.Store.PrimaryEndpoints.TrySaveAsync(old, version, ApiHost.Cancellation));
         Assert.Equal("127.0.0.2:3306", await ValueAsync(host, "mysql/master/shop"));
     }
 
@@ -134,9 +134,9 @@ public sealed class KeyValueTests
     private static async Task<IReadOnlyList<InstanceKey>> AddAsync(ApiHost host, string network, string alias)
     {
         var keys = await host.AddClusterAsync(network, alias: alias);
-        var id = (await host.Store.FindInstanceAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
+        var id = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
         var name = keys[0].ToString();
-        await host.Store.SaveClusterAsync(
+        await host.Store.Clusters.SaveAsync(
             new ClusterRecord { ClusterId = id, Name = name, Alias = alias.Length > 0 ? alias : name, Primary = keys[0] }, ApiHost.Cancellation);
         return keys;
     }

@@ -72,13 +72,13 @@ public sealed class MaintenanceTests
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db", replicas: 0);
         _ = (await host.GetAsync("/api/begin-maintenance/db1/3306/ops/why")).Ok;
-        var running = Assert.Single(await host.Store.GetMaintenanceAsync(ApiHost.Cancellation));
+        var running = Assert.Single(await host.Store.Maintenance.ListAsync(ApiHost.Cancellation));
         Assert.Equal(TimeSpan.FromMinutes(10), running.EndsAt - running.BeginsAt);
 
         var over = running with { EndsAt = DateTimeOffset.UtcNow };
-        var (state, version) = await host.Store.GetVersionedStateAsync(running.ClusterId, ApiHost.Cancellation);
+        var (state, version) = await host.Store.States.GetVersionedAsync(running.ClusterId, ApiHost.Cancellation);
         state = state with { Maintenance = new Dictionary<string, MaintenanceRecord> { [FleetTables.RowKey(over.Key)] = over } };
-        Assert.True(await host.Store.TrySaveStateAsync(running.ClusterId, state, version, ApiHost.Cancellation));
+        Assert.True(await host.Store.States.TrySaveAsync(running.ClusterId, state, version, ApiHost.Cancellation));
         Assert.Equal("", (await host.GetAsync("/api/in-maintenance/db1/3306")).Ok.GetString());
         _ = (await host.GetAsync("/api/begin-maintenance/db1/3306/ops/again")).Ok;
         Assert.Equal("db1:3306", (await host.GetAsync("/api/in-maintenance/db1/3306")).Ok.GetString());

@@ -44,8 +44,8 @@ public sealed class PoolTests
         await using var host = await ApiHost.StartAsync(options => options with { InstancePoolExpiryMinutes = 5, SupportFuzzyPoolHostnames = false });
         await host.AddClusterAsync("db", replicas: 0);
         var submitted = DateTimeOffset.UtcNow.AddMinutes(-4);
-        await host.Store.SavePoolAsync(new InstancePool("young", [ScriptedFleet.Key("db1")], submitted), ApiHost.Cancellation);
-        await host.Store.SavePoolAsync(new InstancePool("old", [ScriptedFleet.Key("db1")], submitted.AddMinutes(-2)), ApiHost.Cancellation);
+        await host.Store.Pools.SaveAsync(new InstancePool("young", [ScriptedFleet.Key("db1")], submitted), ApiHost.Cancellation);
+        await host.Store.Pools.SaveAsync(new InstancePool("old", [ScriptedFleet.Key("db1")], submitted.AddMinutes(-2)), ApiHost.Cancellation);
         Assert.Equal("young", (await host.GetAsync("/api/cluster-pool-instances/db1:3306")).Ok.Names());
         _ = (await host.GetAsync("/api/submit-pool-instances/part?instances=b1")).Ok;
         Assert.Equal("", (await host.GetAsync("/api/cluster-pool-instances/db1:3306/part")).Ok.Names());

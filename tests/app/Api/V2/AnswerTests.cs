@@ -21,7 +21,7 @@ public sealed class AnswerTests
         Assert.Equal(("deadPrimary", "begins", ""), await AnswerAsync(host, "shop"));
         Assert.Equal(("deadPrimary", "byHand", "Automatic recovery is not enabled here: add the cluster to RecoverMasterClusterFilters."), await AnswerAsync(host, "pay"));
 
-        var (id, now) = ((await host.Store.FindInstanceAsync(ScriptedFleet.Key("db1"), ApiHost.Cancellation))!.ClusterId, DateTimeOffset.UtcNow);
+        var (id, now) = ((await host.Store.Directory.FindAsync(ScriptedFleet.Key("db1"), ApiHost.Cancellation))!.ClusterId, DateTimeOffset.UtcNow);
         var block = new BlockedRecovery(ScriptedFleet.Key("db1"), AnalysisCode.DeadPrimary, "Somebody looks at the last one.", "", now, now.AddHours(1));
         await ChangeAsync(host, id, state => state with { Block = block });
         Assert.Equal(("deadPrimary", "heldBack", block.Reason), await AnswerAsync(host, "shop"));
@@ -38,7 +38,7 @@ public sealed class AnswerTests
     {
         await using var host = await ApiHost.StartAsync(options => options with { RecoverMasterClusterFilters = ["alias=shop"] });
         foreach (var name in new[] { "db", "pay" }) await host.AddClusterAsync(name, alias: name == "db" ? "shop" : name);
-        var id = (await host.Store.FindInstanceAsync(ScriptedFleet.Key("db1"), ApiHost.Cancellation))!.ClusterId;
+        var id = (await host.Store.Directory.FindAsync(ScriptedFleet.Key("db1"), ApiHost.Cancellation))!.ClusterId;
 
         await ExpectAsync("pay", "configuration");
         await ExpectAsync("shop", null);
@@ -63,11 +63,11 @@ public sealed class AnswerTests
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db", alias: "shop");
         Assert.False((await ClusterAsync(host, "shop")).GetProperty("isStale").GetBoolean());
-        var (id, then) = ((await host.Store.FindInstanceAsync(ScriptedFleet.Key("db1"), ApiHost.Cancellation))!.ClusterId, DateTimeOffset.UtcNow.AddHours(-1));
-        await host.Store.SaveMembersAsync(id, [.. (await host.Store.GetMembersAsync(id, ApiHost.Cancellation)).Select(member => member with { LastChecked = then })], ApiHost.Cancellation);
+        var (id, then) = ((await host.Store.Directory.FindAsync(ScriptedFleet.Key("db1"), ApiHost.Cancellation))!.ClusterId, DateTimeOffset.UtcNow.AddHours(-1));
+        await host.Store.Members.SaveAsync(id, [.. (await host.Store.Members.ListAsync(id, ApiHost.Cancellation)).Select(member => member with { LastChecked = then })], ApiHost.Cancellation);
         // The heartbeat alone says that all is as it was.
         Assert.False((await ClusterAsync(host, "shop")).GetProperty("isStale").GetBoolean());
-        await host.Store.SaveHeartbeatAsync(id, new Heartbeat(then, "test"), ApiHost.Cancellation);
+        await host.Store.Clusters.SaveHeartbeatAsync(id, new Heartbeat(then, "test"), ApiHost.Cancellation);
         Assert.True((await ClusterAsync(host, "shop")).GetProperty("isStale").GetBoolean());
         await host.ProbeAsync();
         Assert.False((await ClusterAsync(host, "shop")).GetProperty("isStale").GetBoolean());
@@ -75,8 +75,8 @@ public sealed class AnswerTests
 
     private static async Task ChangeAsync(ApiHost host, string id, Func<ClusterState, ClusterState> change)
     {
-        var (state, version) = await host.Store.GetVersionedStateAsync(id, ApiHost.Cancellation);
-        Assert.True(await host.Store.TrySaveStateAsync(id, change(state), version, ApiHost.Cancellation));
+        var (state, version) = await host.Store.States.GetVersionedAsync(id, ApiHost.Cancellation);
+        Assert.True(await host.Store.States.TrySaveAsync(id, change(state), version, ApiHost.Cancellation));
     }
 
     private static async Task<JsonElement> ClusterAsync(ApiHost host, string alias) =>

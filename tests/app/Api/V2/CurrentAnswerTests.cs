@@ -34,9 +34,9 @@ public sealed class CurrentAnswerTests
 
         await using var other = new SqliteTableStore(Path.Combine(host.Service<Ham4DbOptions>().DataFolder, "fleet.db"));
         var store = new FleetStore(other);
-        var cluster = (await store.GetDirectoryAsync(ApiHost.Cancellation)).First().ClusterId;
-        var members = await store.GetMembersAsync(cluster, ApiHost.Cancellation);
-        await store.SaveMembersAsync(cluster, [members[1] with { Snapshot = members[1].Snapshot with { Version = "99.9.9", IsReadOnly = false, Replication = null } }], ApiHost.Cancellation);
+        var cluster = (await store.Directory.GetAsync(ApiHost.Cancellation)).First().ClusterId;
+        var members = await store.Members.ListAsync(cluster, ApiHost.Cancellation);
+        await store.Members.SaveAsync(cluster, [members[1] with { Snapshot = members[1].Snapshot with { Version = "99.9.9", IsReadOnly = false, Replication = null } }], ApiHost.Cancellation);
         var changed = await host.GetAsync(path, tag);
         Assert.Equal(HttpStatusCode.OK, changed.Status);
         Assert.NotEqual(first.Headers["ETag"], changed.Headers["ETag"]);

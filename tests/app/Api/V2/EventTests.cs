@@ -69,7 +69,7 @@ public sealed class EventTests
         await host.AddClusterAsync("db", alias: "shop");
         using var events = await EventReader.StartAsync(host);
         await using var other = new SqliteTableStore(Path.Combine(host.Service<Ham4DbOptions>().DataFolder, "fleet.db"));
-        await new FleetStore(other).SaveGlobalSwitchAsync(new GlobalSwitch(AreRecoveriesDisabled: true, "another process", DateTimeOffset.UtcNow), ApiHost.Cancellation);
+        await new FleetStore(other).GlobalSwitch.SaveAsync(new GlobalSwitch(AreRecoveriesDisabled: true, "another process", DateTimeOffset.UtcNow), ApiHost.Cancellation);
         Assert.Equal("another process", (await events.UntilAsync("settings")).Data.GetProperty("changedBy").GetString());
         Assert.True((await host.GetAsync("/api/v2/settings")).Raw.GetProperty("areRecoveriesDisabled").GetBoolean());
     }
@@ -92,7 +92,7 @@ public sealed class EventTests
         {
             Assert.True(i < 100, "It was not cut off.");
             var type = $"test-{i}";
-            for (var j = 0; j < 20; j++) await host.Store.AuditAsync(new AuditRecord(DateTimeOffset.UtcNow, type, "", Instance: null, "ann", new string('x', 20_000)), ApiHost.Cancellation);
+            for (var j = 0; j < 20; j++) await host.Store.Audit.AddAsync(new AuditRecord(DateTimeOffset.UtcNow, type, "", Instance: null, "ann", new string('x', 20_000)), ApiHost.Cancellation);
             await events.UntilAsync("audit", e => e.GetProperty("type").GetString() == type);
         }
 

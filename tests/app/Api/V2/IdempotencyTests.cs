@@ -67,10 +67,10 @@ public sealed class IdempotencyTests
         await using var host = await ApiHost.StartAsync();
         var (now, row) = (DateTimeOffset.UtcNow, IdempotencyKey.Row("api", "old"));
         foreach (var (id, at) in new[] { (row, now.AddHours(-25)), ("young", now.AddHours(-23)) })
-            Assert.NotNull(await host.Store.TrySaveCallAsync(id, new IdempotentCall { Fingerprint = "f", Uid = "u", At = at }, version: null, ApiHost.Cancellation));
+            Assert.NotNull(await host.Store.Calls.TrySaveAsync(id, new IdempotentCall { Fingerprint = "f", Uid = "u", At = at }, version: null, ApiHost.Cancellation));
         await host.Service<Purge>().RunAsync(100, ApiHost.Cancellation);
-        Assert.Null(await host.Store.FindCallAsync(row, ApiHost.Cancellation));
-        Assert.NotNull(await host.Store.FindCallAsync("young", ApiHost.Cancellation));
+        Assert.Null(await host.Store.Calls.FindAsync(row, ApiHost.Cancellation));
+        Assert.NotNull(await host.Store.Calls.FindAsync("young", ApiHost.Cancellation));
     }
 
     /// <summary>The process may die before the operation is accepted, and before it is started.</summary>
@@ -82,12 +82,12 @@ public sealed class IdempotencyTests
         var first = await host.PostAsync(Operations + "?wait=60", Relocate, Key("k1"));
         _ = (await host.PostAsync(Operations + "?wait=60", """{"kind":"move-up","instance":"db3:3306"}""")).Raw;
 
-        var (call, _) = (await host.Store.FindCallAsync(IdempotencyKey.Row("api", "k1"), ApiHost.Cancellation))!.Value;
-        Assert.NotNull(await host.Store.TrySaveCallAsync(IdempotencyKey.Row("api", "k2"), call with { Uid = "feed", BusyUntil = call.At }, version: null, ApiHost.Cancellation));
+        var (call, _) = (await host.Store.Calls.FindAsync(IdempotencyKey.Row("api", "k1"), ApiHost.Cancellation))!.Value;
+        Assert.NotNull(await host.Store.Calls.TrySaveAsync(IdempotencyKey.Row("api", "k2"), call with { Uid = "feed", BusyUntil = call.At }, version: null, ApiHost.Cancellation));
         if (wasAccepted)
         {
-            var accepted = (await host.Store.FindAcceptedAsync(call.Uid, ApiHost.Cancellation))!;
-            await host.Store.AddAcceptedAsync(accepted with { Uid = "feed", OpenedAt = null, PlannedSteps = null, Order = accepted.Order! with { Uid = "feed" } }, ApiHost.Cancellation);
+            var accepted = (await host.Store.Accepted.FindAsync(call.Uid, ApiHost.Cancellation))!;
+            await host.Store.Accepted.AddAsync(accepted with { Uid = "feed", OpenedAt = null, PlannedSteps = null, Order = accepted.Order! with { Uid = "feed" } }, ApiHost.Cancellation);
         }
 
         var again = await host.PostAsync(Operations + "?wait=60", Relocate, Key("k2"));

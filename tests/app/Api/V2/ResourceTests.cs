@@ -59,7 +59,7 @@ public sealed class ResourceTests
 
         var (at, ids) = (DateTimeOffset.UtcNow, (await host.GetAsync("/api/v2/clusters")).Raw.EnumerateArray().ToDictionary(c => c.GetProperty("alias").GetString()!, c => c.GetProperty("clusterId").GetString()!));
         AnalysisChange Change(string cluster, AnalysisCode code, int second) => new(ids[cluster], new InstanceKey(DatabaseEngine.MySql, "db1", 3306), code, at.AddSeconds(second));
-        await host.Store.SaveAnalysisChangesAsync([Change("shop", AnalysisCode.DeadPrimary, 0), Change("other", AnalysisCode.UnreachablePrimary, 1), Change("shop", AnalysisCode.NoProblem, 2)], ApiHost.Cancellation);
+        await host.Store.AnalysisChanges.SaveAsync([Change("shop", AnalysisCode.DeadPrimary, 0), Change("other", AnalysisCode.UnreachablePrimary, 1), Change("shop", AnalysisCode.NoProblem, 2)], ApiHost.Cancellation);
         Assert.Equal(["noProblem", "deadPrimary"], Codes(await host.GetAsync("/api/v2/analysis/changes?cluster=shop")));
         Assert.Equal(["noProblem", "unreachablePrimary", "deadPrimary"], Codes(await host.GetAsync("/api/v2/analysis/changes")));
         Assert.Equal(["unreachablePrimary"], Codes(await host.GetAsync("/api/v2/analysis/changes?size=1&page=1")));

@@ -22,7 +22,7 @@ public sealed class WorkTests
         var (now, client) = (DateTimeOffset.UtcNow, host.Service<DurableTaskClient>());
         await client.ScheduleNewOrchestrationInstanceAsync(DurableNames.DiscoverLater, ScriptedFleet.Key("db9"), new StartOrchestrationOptions("at-noon", now.AddHours(1)), ApiHost.Cancellation);
         foreach (var (id, due) in new[] { ("a", now.AddMinutes(-1)), ("b", now.AddHours(1)) })
-            await host.Store.QueueDeliveryAsync(new WebhookDelivery("pager", new HookEvent(id, HookPoint.PostFailover, now.AddMinutes(-10), new HookFields())) { DueAt = due }, ApiHost.Cancellation);
+            await host.Store.Deliveries.QueueAsync(new WebhookDelivery("pager", new HookEvent(id, HookPoint.PostFailover, now.AddMinutes(-10), new HookFields())) { DueAt = due }, ApiHost.Cancellation);
 
         var work = (await host.GetAsync("/api/v2/work")).Raw;
         Assert.Equal((1, false, true), (work.GetProperty("pending").GetInt32(), work.GetProperty("isCut").GetBoolean(), work.GetProperty("isHostTold").GetBoolean()));

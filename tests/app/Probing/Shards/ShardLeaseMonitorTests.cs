@@ -53,7 +53,7 @@ public sealed class ShardLeaseMonitorTests : IDisposable
         Assert.Equal([new(0, 2, 3, 9)], _queue.Take());
         // What was seen is what the message names: once the owner is heard again it is void.
         Assert.NotNull(await SaveAsync(new ShardLease(0, "you", Term: 3, Beat: 10, default), first));
-        Assert.False(new ShardMessage(0, 2, 3, 9).Fits((await _store.GetShardLeaseAsync(2, 0, Token)).Lease));
+        Assert.False(new ShardMessage(0, 2, 3, 9).Fits((await _store.ShardLeases.GetAsync(2, 0, Token)).Lease));
         for (var look = 0; look < 2; look++) await LookAsync();
         Assert.DoesNotContain(_queue.Take(), message => message.Shard == 0);
     }
@@ -79,12 +79,12 @@ public sealed class ShardLeaseMonitorTests : IDisposable
     {
         var lease = new ShardLease(0, "you", Term: 1, Beat: 1, default);
         var version = await SaveAsync(lease, version: null);
-        var won = await Task.WhenAll(Enumerable.Range(0, 8).Select(number => _store.TrySaveShardLeaseAsync(2, lease with { Owner = $"{number}", Term = 2 }, version, Token)));
+        var won = await Task.WhenAll(Enumerable.Range(0, 8).Select(number => _store.ShardLeases.TrySaveAsync(2, lease with { Owner = $"{number}", Term = 2 }, version, Token)));
         Assert.Single(won, saved => saved is not null);
-        Assert.Null(await _store.TrySaveShardLeaseAsync(2, lease, version: null, Token));
+        Assert.Null(await _store.ShardLeases.TrySaveAsync(2, lease, version: null, Token));
     }
 
-    private async Task<string> SaveAsync(ShardLease lease, string? version) => (await _store.TrySaveShardLeaseAsync(2, lease, version, Token))!;
+    private async Task<string> SaveAsync(ShardLease lease, string? version) => (await _store.ShardLeases.TrySaveAsync(2, lease, version, Token))!;
 
     private async Task LookAsync()
     {

@@ -14,7 +14,7 @@ internal sealed class BulkCalls(FleetStore store, TimeProvider time)
         var now = time.GetUtcNow();
         var instances = (await DirectoryAsync(call)).ToLookup(entry => entry.ClusterId);
         var rules = new List<LegacyCandidate>();
-        await foreach (var (clusterId, state) in store.GetStatesAsync(call.Cancellation))
+        await foreach (var (clusterId, state) in store.States.ListAsync(call.Cancellation))
         {
             rules.AddRange(
                 from entry in instances[clusterId]
@@ -27,5 +27,5 @@ internal sealed class BulkCalls(FleetStore store, TimeProvider time)
     }
 
     private async Task<IEnumerable<DirectoryEntry>> DirectoryAsync(LegacyCall call) =>
-        (await store.GetDirectoryAsync(call.Cancellation)).Where(entry => call.Engine is null || entry.Key.Engine == call.Engine);
+        (await store.Directory.GetAsync(call.Cancellation)).Where(entry => call.Engine is null || entry.Key.Engine == call.Engine);
 }

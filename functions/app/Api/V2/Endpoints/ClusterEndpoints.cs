@@ -23,7 +23,7 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
     public async Task<IResult> ListAsync(HttpContext context, CancellationToken cancellationToken)
     {
         var moment = await model.ReadAsync(cancellationToken);
-        var global = moment?.Image.Switch ?? await store.GetGlobalSwitchAsync(cancellationToken);
+        var global = moment?.Image.Switch ?? await store.GlobalSwitch.GetAsync(cancellationToken);
         return (IResult?)All<ClusterSummary>(moment, context, $"v2-clusters-{global.AreRecoveriesDisabled}", view => [ClusterSummary.Of(view, global)])
             ?? Versioned(Listing.Of<ClusterSummary>(context, [.. (await V2Scope.ViewsAsync(reader, lookup, cluster: null, context, cancellationToken)).Select(view => ClusterSummary.Of(view, global))]).Value);
     }
@@ -37,7 +37,7 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
             return Answer(cluster.Body($"v2-cluster-{global.AreRecoveriesDisabled}", v => Json(ClusterDetail.Of(v, global))), moment.VersionOf(cluster));
         }
 
-        return Versioned(ClusterDetail.Of(view, await store.GetGlobalSwitchAsync(cancellationToken)));
+        return Versioned(ClusterDetail.Of(view, await store.GlobalSwitch.GetAsync(cancellationToken)));
     }
 
     public async Task<IResult> InstancesAsync(string? cluster, string? role, string? problem, HttpContext context, CancellationToken cancellationToken)

@@ -144,7 +144,7 @@ internal sealed class EventMaker(ITableStore store, FleetStore fleet, FleetModel
     {
         var address = change.PartitionKey[FleetTables.InstancePrefix.Length..];
         var tag = json is null ? null : FleetJson.Read<InstanceTag>(json);
-        var cluster = tag is null ? null : (await fleet.FindInstanceAsync(tag.Key, cancellationToken))?.ClusterId;
+        var cluster = tag is null ? null : (await fleet.Directory.FindAsync(tag.Key, cancellationToken))?.ClusterId;
         return Event(change, EventTypes.Tag, cluster, new { Instance = address, Name = change.RowKey, tag?.Value, IsRemoved = tag is null });
     }
 
@@ -154,7 +154,7 @@ internal sealed class EventMaker(ITableStore store, FleetStore fleet, FleetModel
         var clusters = (await model.ReadAsync(cancellationToken))?.Image.Clusters.Values;
         var known = clusters?.FirstOrDefault(c => c.State is var s && (s.ActiveRecovery?.Uid == uid || s.ActiveOperation?.Uid == uid || s.LastRecovery?.Uid == uid || s.LastOperation?.Uid == uid));
         return known?.ClusterId
-            ?? (await fleet.FindAcceptedAsync(uid, cancellationToken))?.ClusterId
-            ?? (await fleet.FindRecoveryAsync(uid, cancellationToken))?.ClusterId;
+            ?? (await fleet.Accepted.FindAsync(uid, cancellationToken))?.ClusterId
+            ?? (await fleet.Recoveries.FindAsync(uid, cancellationToken))?.ClusterId;
     }
 }

@@ -25,13 +25,13 @@ internal sealed class IdempotencyFilter(FleetStore store, OperationRunner runs, 
         while (true)
         {
             var now = time.GetUtcNow();
-            var found = await store.FindCallAsync(row, http.RequestAborted);
+            var found = await store.Calls.FindAsync(row, http.RequestAborted);
             var version = found?.Version;
             var fresh = new IdempotentCall { Fingerprint = fingerprint, Uid = OperationRunner.NewUid(), At = now, BusyUntil = now + BusyTime };
-            if (found is { Call: var call } && call.At + FleetStore.CallsAreKept > now)
+            if (found is { Call: var call } && call.At + IdempotentCall.Retention > now)
             {
                 if (call.Fingerprint != fingerprint) throw new OperationException(OperationError.KeyReused, $"The {IdempotencyKey.Header} '{key}' came with another request at {call.At:u}. Use a new one for a new request.");
-                if (await store.FindAcceptedAsync(call.Uid, http.RequestAborted) is { } accepted) return await RepeatOperationAsync(http, accepted);
+                if (await store.Accepted.FindAsync(call.Uid, http.RequestAborted) is { } accepted) return await RepeatOperationAsync(http, accepted);
                 if (call.Status is not null) return new RepeatedAnswer(call);
                 if (call.BusyUntil > now)
                 {
@@ -42,7 +42,7 @@ internal sealed class IdempotencyFilter(FleetStore store, OperationRunner runs, 
                 fresh = call with { BusyUntil = now + BusyTime };
             }
 
-            if (await store.TrySaveCallAsync(row, fresh, version, http.RequestAborted) is { } saved) return await RunAsync(context, next, row, fresh, saved);
+            if (await store.Calls.TrySaveAsync(row, fresh, version, http.RequestAborted) is { } saved) return await RunAsync(context, next, row, fresh, saved);
         }
     }
 
@@ -70,15 +70,15 @@ internal sealed class IdempotencyFilter(FleetStore store, OperationRunner runs, 
         try
         {
             var result = await next(context);
-            if (await store.FindAcceptedAsync(call.Uid, CancellationToken.None) is not null || result is not IResult answer) return result;
+            if (await store.Accepted.FindAsync(call.Uid, CancellationToken.None) is not null || result is not IResult answer) return result;
             var done = await CaptureAsync(http, answer, call);
-            await store.TrySaveCallAsync(row, done, version, CancellationToken.None);
+            await store.Calls.TrySaveAsync(row, done, version, CancellationToken.None);
             return new RepeatedAnswer(done, isRepeated: false);
         }
         catch
         {
             // What was accepted goes on, and is what the key stands for.
-            if (await store.FindAcceptedAsync(call.Uid, CancellationToken.None) is null) await store.RemoveCallAsync(row, version, CancellationToken.None);
+            if (await store.Accepted.FindAsync(call.Uid, CancellationToken.None) is null) await store.Calls.RemoveAsync(row, version, CancellationToken.None);
             throw;
         }
     }
