@@ -31,6 +31,7 @@ main() {
 
 lay_out_ham4db() {
   compile publish functions/cli folder -r "$runtime" -o "$usr/lib/ham4db"
+  add_demo folder "$usr/lib/ham4db"
   find "$usr/lib/ham4db" -type f -exec chmod 0644 {} +
   chmod 0755 "$usr"/lib/ham4db/{ham4db,createdump}
   put bin/ham4db-backup 0755 <packaging/backup.sh

@@ -11,8 +11,14 @@ export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 need() { command -v "$1" >/dev/null || { echo "packaging/$(basename "$0") needs $2, and there is no '$1' in PATH" >&2; exit 3; }; }
 need dotnet 'the .NET 10 SDK'
 
-# compile publish|pack PROJECT FORM [OPTION ...]: Packaged.props has the forms. Apart from other builds of this clone, which may run at the same time.
+# compile build|publish|pack PROJECT FORM [OPTION ...]: Packaged.props has the forms. Apart from other builds of this clone, which may run at the same time.
 compile() {
   mkdir -p .build
   flock .build/packaging.lock dotnet "$1" "$2" -c Release -v quiet --disable-build-servers --artifacts-path "$PWD/.build/packaging" -p:Packaged="$3" "${@:4}" >&2
+}
+
+# add_demo FORM FOLDER: puts the demo beside the program, which loads it only for "ham4db demo" and runs without it
+add_demo() {
+  compile build tools/demo "$1" -r "$runtime"
+  install -m 0644 -t "$2" ".build/packaging/bin/Ham4Db.Demo/release_$runtime"/Ham4Db.{Demo,Topologies}.dll
 }

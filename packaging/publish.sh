@@ -9,5 +9,6 @@ else
   echo "There is no npm in PATH: built without the web page." >&2
 fi
 compile publish functions/cli file -r "$runtime" -o "$folder"
+add_demo file "$folder"
 cp packaging/ham4db.service packaging/backup.sh ham4db.conf.sample.json LICENSE "$folder"
 echo "$folder/ham4db"

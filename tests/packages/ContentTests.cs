@@ -33,7 +33,7 @@ public sealed class ContentTests(BuiltPackages packages)
     public void Nothing_names_the_folder_in_which_it_was_built()
     {
         string[] ours = [.. Directory.GetFiles(Programs, "?am4?b*"), Path.Combine(packages.Trees, "ham4db-agent/usr/bin/ham4db-agent")];
-        byte[][] paths = [.. ((string[])["engines", "functions", "tests", ".build"]).Select(part => Repository.Path(part) + "/").SelectMany(path => new[] { Encoding.UTF8.GetBytes(path), Encoding.Unicode.GetBytes(path) })];
+        byte[][] paths = [.. ((string[])["engines", "functions", "tests", "tools", ".build"]).Select(part => Repository.Path(part) + "/").SelectMany(path => new[] { Encoding.UTF8.GetBytes(path), Encoding.Unicode.GetBytes(path) })];
         Assert.Contains(Path.Combine(Programs, "Ham4Db.Topologies.dll"), ours);
         Assert.DoesNotContain(ours, file => File.ReadAllBytes(file) is var bytes && paths.Any(path => bytes.AsSpan().IndexOf(path) >= 0));
     }
@@ -43,6 +43,7 @@ public sealed class ContentTests(BuiltPackages packages)
     {
         HashSet<string> needed = [];
         Follow("ham4db");
+        Follow("Ham4Db.Demo");
         var shared = Path.GetFullPath("../../..", typeof(object).Assembly.Location);
         var leftOut = Directory.GetFiles(shared, "*.dll", SearchOption.AllDirectories).Select(file => Path.GetFileNameWithoutExtension(file)).Where(name => !File.Exists(PathOf(name))).ToList();
         Assert.Contains("Microsoft.AspNetCore.Server.Kestrel.Core", needed);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Ham4Db.Cli.Commands;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.OpenGauss;

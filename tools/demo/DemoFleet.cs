@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Ham4Db.Cli.Client;
+using Ham4Db.Cli.Commands;
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Loading;

@@ -92,7 +92,7 @@ internal sealed class DemoManagers : IAsyncDisposable
         await File.WriteAllTextAsync(file, JsonSerializer.Serialize(OptionKey.All.Where(key => !key.IsSame(options, defaults)).ToDictionary(key => key.Name, key => key.Get(options))), CancellationToken.None);
         // As one file it is its own program, and else one that dotnet runs.
         var program = Environment.ProcessPath!;
-        string[] command = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [program, Assembly.GetExecutingAssembly().Location] : [program];
+        string[] command = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [program, Assembly.GetEntryAssembly()!.Location] : [program];
         var process = await CompanionProcess.StartAsync([.. command, "up", "--config", file], Path.Combine(folder, "log"));
         _running.Add((new Uri($"http://{options.ListenAddress}/"), process));
     }

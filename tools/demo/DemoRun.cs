@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Ham4Db.Cli.Client;
+using Ham4Db.Cli.Commands;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Topologies;
 

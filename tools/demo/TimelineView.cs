@@ -1,7 +1,7 @@
-using Ham4Db.Cli.Demo;
+using Ham4Db.Cli.Rendering;
 using Spectre.Console;
 
-namespace Ham4Db.Cli.Rendering;
+namespace Ham4Db.Cli.Demo;
 
 /// <summary>The demo's timeline.</summary>
 internal static class TimelineView

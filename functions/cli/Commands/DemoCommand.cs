@@ -1,13 +1,13 @@
 using System.CommandLine;
-using Ham4Db.Cli.Demo;
-using Ham4Db.Cli.Rendering;
-using Ham4Db.Topologies;
+using System.Reflection;
 
 namespace Ham4Db.Cli.Commands;
 
-/// <summary><c>demo</c>: a real topology on this machine, and a failover before one's eyes.</summary>
+/// <summary><c>demo</c>: reads the flags and starts the demo, an optional tool that lies beside the program.</summary>
 internal static class DemoCommand
 {
+    private const string ToolFile = "Ham4Db.Demo.dll";
+
     public static Command Create(CliEnvironment environment)
     {
         var once = new Option<bool>("--once") { Description = "Stop everything at the end instead of serving on until Ctrl-C." };
@@ -47,83 +47,20 @@ internal static class DemoCommand
                 Listen = parsed.GetValue(listen),
                 IsVerbose = parsed.GetValue(verbose),
             };
-            await RunAsync(environment, options, cancellationToken);
+            await Load().RunAsync(environment, options, cancellationToken);
             return ExitCodes.Ok;
         });
         return command;
     }
 
-    private static async Task RunAsync(CliEnvironment environment, DemoOptions options, CancellationToken cancellationToken)
+    // In this process, so that signals reach the demo and it shows this very build of the service.
+    private static IDemoTool Load()
     {
-        var screen = options.AsJson ? new Screen(environment.Error, isTerminal: false, environment.Variable) : new Screen(environment);
-        List<DemoReport> reports = [];
-        await using (var fleet = await StartAsync(environment, options, screen, cancellationToken))
-        {
-            foreach (var cluster in fleet.Clusters) reports.Add(await PlayAsync(environment, options, fleet, cluster, screen, cancellationToken));
-            if (!options.IsOnce)
-            {
-                Conclude(environment, options, reports, screen);
-                await ServeAsync(fleet, screen, cancellationToken);
-                return;
-            }
-        }
-
-        Conclude(environment, options, reports, screen);
-    }
-
-    private static async Task<DemoFleet> StartAsync(
-        CliEnvironment environment, DemoOptions options, Screen screen, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var fleet = await screen.BusyAsync(
-                "Looking for the database server", progress => DemoFleet.StartAsync(options, environment, progress, cancellationToken));
-            var servers = string.Join(", five of ", fleet.Clusters.Select(cluster => $"{cluster.EngineName} {cluster.Version}"));
-            screen.Line(SafeText.Markup($"Five servers of {servers}, and Ham4Db on {fleet.Address}"));
-            return fleet;
-        }
-        catch (TopologyException exception)
-        {
-            throw new CliException(ExitCodes.Failed, exception.Message, exception);
-        }
-    }
-
-    private static async Task<DemoReport> PlayAsync(
-        CliEnvironment environment, DemoOptions options, DemoFleet fleet, DemoCluster cluster, Screen screen, CancellationToken cancellationToken)
-    {
-        var run = new DemoRun(options, fleet, cluster, screen);
-        try
-        {
-            await run.RunAsync(cancellationToken);
-            return run.Report;
-        }
-        catch (Exception exception) when (exception is DemoFailedException or CliException or TopologyException)
-        {
-            if (run.Report.Timeline.Count > 0) TimelineView.Show(screen, run.Report.Timeline);
-            if (options.AsJson) await environment.Output.WriteLineAsync((run.Report with { Problem = exception.Message }).ToJson());
-            throw new CliException(ExitCodes.Failed, exception.Message, exception);
-        }
-    }
-
-    private static void Conclude(CliEnvironment environment, DemoOptions options, List<DemoReport> reports, Screen screen)
-    {
-        foreach (var report in reports) screen.Line($"write outage{(reports.Count > 1 ? $" of {report.Engine}" : "")}: {Milliseconds.Text(report.WriteOutageMilliseconds)}");
-        if (options.AsJson) environment.Output.WriteLine(reports is [var only] ? only.ToJson() : $"[{string.Join(",", reports.Select(r => r.ToJson()))}]");
-    }
-
-    private static async Task ServeAsync(DemoFleet fleet, Screen screen, CancellationToken cancellationToken)
-    {
-        var api = fleet.Address.ToString().TrimEnd('/');
-        var prefix = api == ClientCommand.DefaultApi ? "" : $"HAM4DB_API={api} ";
-        screen.Line(SafeText.Markup($"Serving on {api} until Ctrl-C. In another terminal: {prefix}./ham4db topology"));
-        try
-        {
-            await fleet.WaitAsync(cancellationToken);
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            // Ctrl-C is how it is meant to end.
-        }
+        // A single-file program runs from the folder it extracts itself to.
+        string[] folders = [AppContext.BaseDirectory, Path.GetDirectoryName(Environment.ProcessPath)!];
+        var file = folders.Select(folder => Path.Combine(folder, ToolFile)).FirstOrDefault(File.Exists)
+            ?? throw new CliException(ExitCodes.Failed, $"The demo is not installed: there is no {ToolFile} beside ham4db. Install the .deb, .rpm or tarball, or run './ham4db demo' in a clone of the sources.");
+        return (IDemoTool)Activator.CreateInstance(Assembly.LoadFrom(file).GetTypes().Single(typeof(IDemoTool).IsAssignableFrom))!;
     }
 
     private static Option<string> Choice(string name, string description, params string[] values)

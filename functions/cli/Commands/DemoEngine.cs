@@ -1,4 +1,4 @@
-namespace Ham4Db.Cli.Demo;
+namespace Ham4Db.Cli.Commands;
 
 /// <summary>What servers the demo starts.</summary>
 internal enum DemoEngine

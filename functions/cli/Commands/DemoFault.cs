@@ -1,4 +1,4 @@
-namespace Ham4Db.Cli.Demo;
+namespace Ham4Db.Cli.Commands;
 
 /// <summary>What the demo does to the primary.</summary>
 internal enum DemoFault

@@ -1,4 +1,4 @@
-namespace Ham4Db.Cli.Demo;
+namespace Ham4Db.Cli.Commands;
 
 /// <summary>How the demo is run.</summary>
 internal sealed record DemoOptions
