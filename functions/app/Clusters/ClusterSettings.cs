@@ -8,3 +8,8 @@ public sealed record ClusterSettings(bool AreRecoveriesDisabled, string Alias)
     /// <summary>What is set.</summary>
     public static ClusterSettings Of(ClusterState state) => new(state.AreRecoveriesDisabled, state.AliasOverride);
 }
+
+/// <summary>Changes settings of a cluster.</summary>
+/// <param name="Settings">What is to be set.</param>
+/// <param name="Instead">In the place of this.</param>
+public sealed record ChangeSettings(ClusterSettings Settings, ClusterSettings Instead);

@@ -54,3 +54,9 @@ public static class Decide
         return ended.ReadOutputAs<JsonElement?>() is { } output ? output.Deserialize<T>(Json) : default;
     }
 }
+
+/// <summary>Input of <see cref="Decide"/>.</summary>
+/// <param name="ClusterId">The cluster.</param>
+/// <param name="Operation">An operation of <see cref="ClusterEntity"/>.</param>
+/// <param name="Input">The operation's input as JSON.</param>
+public sealed record Decision(string ClusterId, string Operation, JsonElement Input);

@@ -1,4 +1,5 @@
 using Ham4Db.Functions.History;
+using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Api.Services;
@@ -63,5 +64,23 @@ internal sealed class DetectionHistory(FleetStore store)
         var (from, until) = (detections.Min(d => d.Detection.At) - Before, detections.Max(d => d.Detection.At) + After);
         var recoveries = await store.Recoveries.ListAsync(from, until, cancellationToken).ToListAsync(cancellationToken);
         return [.. detections.Select(d => RelatedDetection.Of(d, recoveries))];
+    }
+}
+
+/// <summary>A finding that was registered, with the recovery that answered it.</summary>
+/// <param name="Record">The finding.</param>
+/// <param name="Recovery">The recovery; null for none.</param>
+internal sealed record RelatedDetection(DetectionRecord Record, RecoveryRecord? Recovery)
+{
+    /// <summary>Finds the first recovery of the same instance from about the finding on. Pure.</summary>
+    public static RelatedDetection Of(DetectionRecord record, IEnumerable<RecoveryRecord> recoveries)
+    {
+        var (instance, at) = (record.Detection.Instance, record.Detection.At);
+        return new RelatedDetection(
+            record,
+            recoveries
+                .Where(r => r.ClusterId == record.ClusterId && r.Failed == instance)
+                .Where(r => r.StartedAt >= at - DetectionHistory.Before && r.StartedAt <= at + DetectionHistory.After)
+                .MinBy(r => r.StartedAt));
     }
 }

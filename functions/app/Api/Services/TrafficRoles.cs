@@ -60,3 +60,11 @@ internal static class TrafficRoles
         return age <= allowed ? null : $"{member.Key} was last probed {age:F0} s ago, and {allowed} s are allowed.";
     }
 }
+
+/// <summary>Whether traffic may be sent to an instance.</summary>
+/// <param name="Instance">The instance; null where there is none.</param>
+/// <param name="Problem">Why not; empty when it may.</param>
+internal sealed record RoleCheck(InstanceKey? Instance, string Problem)
+{
+    public static RoleCheck No(string problem) => new(null, problem);
+}

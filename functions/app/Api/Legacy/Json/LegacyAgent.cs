@@ -23,3 +23,6 @@ internal sealed record LegacyAgent(string Hostname, int Port, string Token, stri
 
     public static LegacyAgent Of(AgentRecord agent) => new(agent.Host, agent.Report.AgentPort, "", LegacyTime.Text(agent.SeenAt), agent.Report.Port ?? 0);
 }
+
+/// <summary>Where orchestrator's agents find the data.</summary>
+internal sealed record LegacyMountPoint(string Path, string Device, string LVPath, string FileSystem, bool IsMounted, long DiskUsage, string MySQLDataPath, long MySQLDiskUsage);

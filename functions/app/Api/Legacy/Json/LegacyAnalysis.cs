@@ -117,3 +117,6 @@ internal sealed record LegacyAnalysis
 
     public bool IsReadOnly { get; init; }
 }
+
+/// <summary>ReplicationAnalysisChangelog.</summary>
+internal sealed record LegacyChangelog(LegacyKey AnalyzedInstanceKey, IReadOnlyList<string> Changelog);

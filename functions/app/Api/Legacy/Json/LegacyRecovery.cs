@@ -49,3 +49,16 @@ internal sealed record LegacyRecovery
 
     public string RecoveryType { get; init; } = "";
 }
+
+/// <summary>TopologyRecoveryStep.</summary>
+internal sealed record LegacyRecoveryStep(long Id, string RecoveryUID, string AuditAt, string Message);
+
+/// <summary>BlockedTopologyRecovery.</summary>
+internal sealed record LegacyBlockedRecovery(
+    LegacyKey FailedInstanceKey, string ClusterName, string Analysis, string LastBlockedTimestamp, long BlockingRecoveryId);
+
+/// <summary>Answer of <c>automated-recovery-filters</c>.</summary>
+internal sealed record LegacyRecoveryFilters(
+    IReadOnlyList<string> RecoverMasterClusterFilters,
+    IReadOnlyList<string> RecoverIntermediateMasterClusterFilters,
+    IReadOnlyList<string> RecoveryIgnoreHostnameFilters);

@@ -1,0 +1,105 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery;
+
+namespace Ham4Db.Functions.Api.V2.Contracts;
+
+/// <summary>A cluster in a list.</summary>
+/// <param name="ClusterId">Durable id.</param>
+/// <param name="Name">Address of its primary.</param>
+/// <param name="Alias">Alias; the name when there is none.</param>
+/// <param name="Domain">Name by which clients find its primary; may be empty.</param>
+/// <param name="Primary">Its primary; null when it has none.</param>
+/// <param name="Durability">What its replication promises.</param>
+/// <param name="Instances">How many instances it has.</param>
+/// <param name="InstancesWithProblems">How many of them have a problem and no downtime.</param>
+/// <param name="LagSeconds">The most that any of them lags that answers and has no downtime, less what it is delayed on purpose; null where nothing is known.</param>
+/// <param name="Findings">What is wrong, its worst first.</param>
+/// <param name="Answers">What is being done about those of them that call for a recovery.</param>
+/// <param name="Outlook">What would happen if its primary died now; null while it has none that is well.</param>
+/// <param name="IsRecovering">A recovery runs.</param>
+/// <param name="ProbedAt">When the latest round of probes ended (UTC); null before the first.</param>
+/// <param name="IsStale">Nobody has probed it for several polling periods: all of this is how it was then.</param>
+/// <param name="FailoverHold">What would keep a failover from starting automatically now; null for nothing.</param>
+internal sealed record ClusterSummary(
+    string ClusterId,
+    string Name,
+    string Alias,
+    string Domain,
+    InstanceKey? Primary,
+    DurabilityClass Durability,
+    int Instances,
+    int InstancesWithProblems,
+    long? LagSeconds,
+    IReadOnlyList<Finding> Findings,
+    IReadOnlyList<AnswerView> Answers,
+    FailoverOutlook? Outlook,
+    bool IsRecovering,
+    DateTimeOffset? ProbedAt,
+    bool IsStale,
+    HoldView? FailoverHold)
+{
+    public static ClusterSummary Of(ClusterView view, GlobalSwitch global) => new(
+        view.Record.ClusterId,
+        view.Record.Name,
+        view.Record.Alias,
+        view.Record.Domain,
+        view.Record.Primary,
+        view.Topology.Durability,
+        view.Topology.Members.Count,
+        view.Instances.Count(i => i.Member.Downtime is null && i.Problems.Count > 0),
+        view.Instances.Where(i => i.Member.Downtime is null && i.Freshness.IsLastCheckValid).Max(LagOf),
+        view.Findings,
+        [.. AnswerView.Of(view, global)],
+        view.Record.Outlook,
+        view.State.ActiveRecovery is not null,
+        view.Heartbeat?.At,
+        view.Instances.All(i => !i.Freshness.IsRecentlyChecked),
+        HoldView.OfFailover(view, global));
+
+    private static long? LagOf(KnownInstance instance) => instance.Member.Snapshot is { LagSeconds: { } lag } snapshot ? Math.Max(0, lag - (snapshot.Replication?.DelaySeconds ?? 0)) : null;
+}
+
+/// <summary>A cluster with everything that is known of it.</summary>
+/// <param name="Cluster">The cluster as a whole.</param>
+/// <param name="Members">Its instances, by address.</param>
+/// <param name="State">The decisions about it.</param>
+internal sealed record ClusterDetail(ClusterSummary Cluster, IReadOnlyList<InstanceView> Members, StateView State)
+{
+    public static ClusterDetail Of(ClusterView view, GlobalSwitch global) =>
+        new(ClusterSummary.Of(view, global), [.. view.Instances.Select(InstanceView.Of)], StateView.Of(view, global));
+}
+
+/// <summary>The decisions about a cluster.</summary>
+/// <param name="Epoch">Epoch of the latest recovery.</param>
+/// <param name="ActiveRecovery">The recovery that runs; null for none.</param>
+/// <param name="LastRecovery">The latest that ended; null for none.</param>
+/// <param name="Block">The recovery that is wanted and refused; null for none.</param>
+/// <param name="Demoted">Demoted primaries that have not rejoined, with the transactions that only they have.</param>
+/// <param name="Downtimes">Downtimes that run.</param>
+/// <param name="Detections">Findings that are registered.</param>
+/// <param name="AreRecoveriesDisabled">Automatic recoveries of this cluster are switched off.</param>
+/// <param name="AreRecoveriesDisabledGlobally">Automatic recoveries are switched off everywhere.</param>
+internal sealed record StateView(
+    long Epoch,
+    RecoveryRecord? ActiveRecovery,
+    RecoveryRecord? LastRecovery,
+    BlockView? Block,
+    IReadOnlyList<DemotedInstance> Demoted,
+    IReadOnlyList<DowntimeView> Downtimes,
+    IReadOnlyList<Detection> Detections,
+    bool AreRecoveriesDisabled,
+    bool AreRecoveriesDisabledGlobally)
+{
+    public static StateView Of(ClusterView view, GlobalSwitch global) => new(
+        view.State.Epoch,
+        view.State.ActiveRecovery,
+        view.State.LastRecovery,
+        BlockView.Of(view.State.Block, view.Now),
+        view.State.Demoted,
+        [.. view.Topology.Members.Values.Where(m => m.Downtime is not null).Select(m => DowntimeView.Of(m.Key, m.Downtime!, view.Now))],
+        view.State.Detections,
+        view.State.AreRecoveriesDisabled,
+        global.AreRecoveriesDisabled);
+}

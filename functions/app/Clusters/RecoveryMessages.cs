@@ -1,0 +1,60 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Recovery;
+
+namespace Ham4Db.Functions.Clusters;
+
+/// <summary>Asks the cluster's entity for the right to recover it.</summary>
+/// <param name="Uid">Id of the recovery, made by the orchestration, so that asking twice opens it once.</param>
+/// <param name="Request">What is to be done.</param>
+/// <param name="At">When (UTC).</param>
+public sealed record OpenRecovery(string Uid, RecoveryRequest Request, DateTimeOffset At);
+
+/// <summary>The entity's answer to <see cref="OpenRecovery"/>.</summary>
+/// <param name="IsAccepted">The recovery may go on.</param>
+/// <param name="Epoch">Its fencing token.</param>
+/// <param name="Reason">Why it may not, and what would help.</param>
+public sealed record OpenRecoveryResult(bool IsAccepted, long Epoch, string Reason)
+{
+    /// <summary>Webhooks are to be asked before anything is changed.</summary>
+    public bool AsksFirst { get; init; }
+
+    /// <summary>How far it had come under another manager; null where it begins, or had changed nothing but receivers and fences.</summary>
+    public RecoverySoFar? SoFar { get; init; }
+}
+
+/// <summary>Tells the cluster's entity that the old primary loses its role now.</summary>
+/// <param name="Uid">The recovery.</param>
+/// <param name="Plan">The plan that is executed.</param>
+/// <param name="OldPrimaryServerId">Identity of the old primary; may be empty.</param>
+/// <param name="FailedCandidates">Instances whose promotion failed and that must not be writable either.</param>
+public sealed record BeginPromotion(string Uid, RecoveryPlan Plan, string OldPrimaryServerId, IReadOnlyList<InstanceKey> FailedCandidates)
+{
+    /// <summary>The old primary passed on every transaction before it acknowledged it, and all to whom it did so were asked.</summary>
+    public bool WasLossless { get; init; }
+}
+
+/// <summary>Acknowledges a recovery.</summary>
+/// <param name="Uid">Which; empty for the latest.</param>
+/// <param name="Acknowledgement">By whom and why.</param>
+public sealed record AcknowledgeRecovery(string Uid, Acknowledgement Acknowledgement);
+
+/// <summary>A person's decision that a demoted primary is set back, whatever it alone has.</summary>
+/// <param name="Key">The instance.</param>
+/// <param name="Uid">Id of the decision.</param>
+public sealed record ApproveRejoin(InstanceKey Key, string Uid);
+
+/// <summary>How the rejoin of a demoted primary went.</summary>
+/// <param name="Key">The instance.</param>
+/// <param name="Problem">Why it did not rejoin; empty when it did.</param>
+/// <param name="ErrantGtidSet">Transactions that the new primary lacks; null when unknown.</param>
+public sealed record RejoinReport(InstanceKey Key, string Problem, string? ErrantGtidSet)
+{
+    /// <summary>Without GTIDs, in words what the instance has in its binary log and the new primary lacks; empty for nothing.</summary>
+    public string OwnLog { get; init; } = "";
+
+    /// <summary>It was stopped to be set back.</summary>
+    public bool IsBegun { get; init; }
+
+    /// <summary>A person has to decide.</summary>
+    public bool AwaitsDecision { get; init; }
+}

@@ -1,4 +1,0 @@
-namespace Ham4Db.Cli.Client;
-
-/// <summary>A downtime of an instance.</summary>
-internal sealed record DowntimeModel(string Owner, string Reason, DateTimeOffset EndsAt);
