@@ -79,8 +79,8 @@ public sealed class OpenGaussEngine : IDatabaseEngine
         {
             var instance = await _look.DescribeLatelyAsync(key, timeout, cancellationToken);
             if (_look.WhyNot(key, instance) is { } failure) return new(false, null, failure);
-            if (instance is { Fenced: true, Process: not { Alive: true } }) return new(false, null, new(ProbeFailureKind.Refused, $"{key} is down: {Words.Describe(instance)}."));
-            return new(true, Words.IsPrimary(instance) && !(instance.HasReadOnly && instance.ReadOnly), null);
+            if (instance is { Fenced: true, Process: not { Alive: true } }) return new(false, null, new(ProbeFailureKind.Refused, $"{key} is down: {AgentStatus.Describe(instance)}."));
+            return new(true, AgentStatus.IsPrimary(instance) && !(instance.HasReadOnly && instance.ReadOnly), null);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {

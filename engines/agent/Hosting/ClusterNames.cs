@@ -16,7 +16,7 @@ internal sealed class ClusterNames(DatabasePrograms programs, TimeProvider time)
         if (_known is { } known && time.GetElapsedTime(_knownAt) < KeptFor)
             return known;
         IReadOnlyList<OmViewNode> view = programs.Has("gs_om")
-            ? OmView.Parse((await programs.AskAsync("gs_om", ["-t", "view"], cancellationToken)).Output)
+            ? OmView.Parse((await programs.QueryAsync("gs_om", ["-t", "view"], cancellationToken)).Output)
             : [];
         var table = new NameTable([.. view, .. instance.Members.Select(member => new OmViewNode(member.Name, member.Port, [member.Address]))]);
         if (view.Count > 0)

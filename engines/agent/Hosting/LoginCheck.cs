@@ -10,7 +10,7 @@ internal sealed class LoginCheck(DatabaseOptions options, LocalSession session) 
     {
         try
         {
-            await session.AskAsync(Postmaster.Read(options.DataFolder), "SELECT 1", stoppingToken);
+            await session.QueryAsync(Postmaster.Read(options.DataFolder), "SELECT 1", stoppingToken);
         }
         catch (TimeoutException)
         {

@@ -13,7 +13,7 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
         : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries).Any(folder => File.Exists(Path.Combine(folder, program)));
 
     /// <summary>A question: short.</summary>
-    public Task<CommandResult> AskAsync(string program, IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
+    public Task<CommandResult> QueryAsync(string program, IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         runner.RunAsync(new(PathOf(program), arguments, options.QueryTimeout), cancellationToken);
 
     /// <summary>A step of an action.</summary>

@@ -31,7 +31,7 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>A set for each statement, all values as text; null where the programs are to be asked.</returns>
     /// <exception cref="TimeoutException">It is connected and did not answer in time: nor would the programs have an answer.</exception>
-    public async Task<RowSet[]?> AskAsync(Postmaster postmaster, string statements, CancellationToken cancellationToken)
+    public async Task<RowSet[]?> QueryAsync(Postmaster postmaster, string statements, CancellationToken cancellationToken)
     {
         if (postmaster.SocketFolder is not { } folder || (_refusedAt is { } at && time.GetElapsedTime(at) < RefusedFor))
             return null;
@@ -49,7 +49,7 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
         try
         {
             // A hung server keeps even those waiting who have given up: what it still holds ends by its own limits.
-            return await AskAsync(postmaster, folder, statements, limit.Token).WaitAsync(limit.Token);
+            return await QueryAsync(postmaster, folder, statements, limit.Token).WaitAsync(limit.Token);
         }
         catch (OperationCanceledException)
         {
@@ -71,7 +71,7 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
     }
 
     // The server may have been started anew since the connection was made.
-    private async Task<RowSet[]?> AskAsync(Postmaster postmaster, string folder, string statements, CancellationToken cancellationToken) =>
+    private async Task<RowSet[]?> QueryAsync(Postmaster postmaster, string folder, string statements, CancellationToken cancellationToken) =>
         _connection is { } kept && await TryAskAsync(kept, statements, cancellationToken) is { } rows ? rows
             : await TryConnectAsync(postmaster, folder, cancellationToken) is { } connection ? await TryAskAsync(connection, statements, cancellationToken)
             : null;

@@ -19,16 +19,16 @@ internal sealed class ManagerDetector(DatabaseOptions options, DatabasePrograms 
             return options.Manager;
         if (_known != ClusterManager.ManagerUnknown && time.GetElapsedTime(_knownAt) < KeptFor)
             return _known;
-        _known = await AskAsync(cancellationToken);
+        _known = await QueryAsync(cancellationToken);
         _knownAt = time.GetTimestamp();
         return _known;
     }
 
-    private async Task<ClusterManager> AskAsync(CancellationToken cancellationToken)
+    private async Task<ClusterManager> QueryAsync(CancellationToken cancellationToken)
     {
         if (!programs.Has("cm_ctl"))
             return ClusterManager.ManagerNone;
-        var answer = await programs.AskAsync("cm_ctl", ["query", "-Cv"], cancellationToken);
+        var answer = await programs.QueryAsync("cm_ctl", ["query", "-Cv"], cancellationToken);
         var report = ClusterStatus.Parse(answer.Output + "\n" + answer.Error);
         if (report.State.Length > 0 && !report.ManagerUnreachable)
             return ClusterManager.ManagerActive;

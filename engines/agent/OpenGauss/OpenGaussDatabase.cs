@@ -28,7 +28,7 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         var watch = Stopwatch.StartNew();
         var postmaster = Postmaster.Read(programs.DataFolder);
         var instance = InstanceDescription.Begin(options, postmaster, Engine.Opengauss, time);
-        var look = _look.AskAsync(postmaster, withFacts: true, cancellationToken);
+        var look = _look.QueryAsync(postmaster, withFacts: true, cancellationToken);
         var manager = _manager.FindAsync(cancellationToken);
         var cluster = members ? ClusterAsync(cancellationToken) : Task.FromResult<ClusterReport?>(null);
         var (report, facts, lateFrom) = await look;
@@ -167,7 +167,7 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
 
     // The file may have been copied and not yet read.
     private async Task<bool> MayBeReadOnlyAsync(CancellationToken cancellationToken) =>
-        (await _look.AskAsync(Postmaster.Read(programs.DataFolder), withFacts: true, cancellationToken)).Facts?[2] != "off"
+        (await _look.QueryAsync(Postmaster.Read(programs.DataFolder), withFacts: true, cancellationToken)).Facts?[2] != "off"
         || File.ReadLines(Path.Combine(programs.DataFolder, "postgresql.conf"))
             .Any(line => line.Split([' ', '\t', '=', '\''], StringSplitOptions.RemoveEmptyEntries) is ["default_transaction_read_only", not "off", ..]);
 
@@ -185,14 +185,14 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         await programs.DoAsync("gs_guc", ["reload", "-D", programs.DataFolder, "-c", setting], null, cancellationToken);
 
     private async Task<GsCtlReport> RoleAsync(CancellationToken cancellationToken) =>
-        (await _look.AskAsync(Postmaster.Read(programs.DataFolder), withFacts: false, cancellationToken)).Report;
+        (await _look.QueryAsync(Postmaster.Read(programs.DataFolder), withFacts: false, cancellationToken)).Report;
 
     // It changes with the role, and with nothing else that matters.
     private async Task<ControlData> ControlAsync(Instance instance, CancellationToken cancellationToken)
     {
         if (_control is { } known && (!instance.Answers || known.Role == instance.RoleText) && time.GetElapsedTime(known.At) < ControlKeptFor)
             return known.Data;
-        var data = ControlData.Parse((await programs.AskAsync("pg_controldata", [programs.DataFolder], cancellationToken)).Output);
+        var data = ControlData.Parse((await programs.QueryAsync("pg_controldata", [programs.DataFolder], cancellationToken)).Output);
         _control = (instance.RoleText, time.GetTimestamp(), data);
         return data;
     }
@@ -201,12 +201,12 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
     {
         if (programs.Has("cm_ctl"))
         {
-            var report = ClusterStatus.Parse((await programs.AskAsync("cm_ctl", ["query", "-Cvipd"], cancellationToken)).Output);
+            var report = ClusterStatus.Parse((await programs.QueryAsync("cm_ctl", ["query", "-Cvipd"], cancellationToken)).Output);
             if (report.Members.Count > 0)
                 return report;
         }
 
-        return programs.Has("gs_om") ? ClusterStatus.Parse((await programs.AskAsync("gs_om", ["-t", "status", "--detail"], cancellationToken)).Output) : null;
+        return programs.Has("gs_om") ? ClusterStatus.Parse((await programs.QueryAsync("gs_om", ["-t", "status", "--detail"], cancellationToken)).Output) : null;
     }
 
     // Without its source a standby no longer says what it has received, and that decides who is promoted.

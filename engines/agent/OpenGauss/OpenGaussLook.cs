@@ -44,13 +44,13 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
     /// <param name="postmaster">The server as its file tells it.</param>
     /// <param name="withFacts">Positions and settings too.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task<OpenGaussAnswer> AskAsync(Postmaster postmaster, bool withFacts, CancellationToken cancellationToken)
+    public async Task<OpenGaussAnswer> QueryAsync(Postmaster postmaster, bool withFacts, CancellationToken cancellationToken)
     {
         await LearnDialectAsync(postmaster, cancellationToken);
         try
         {
             if (postmaster.Process.Alive && !await IsPaxosAsync(postmaster, cancellationToken)
-                && await session.AskAsync(postmaster, Replication + Facts, cancellationToken) is [.. var parts, { Rows: [var facts] }]
+                && await session.QueryAsync(postmaster, Replication + Facts, cancellationToken) is [.. var parts, { Rows: [var facts] }]
                 && GsCtlQuery.Parse(Text(parts)) is { Outcome: GsCtlOutcome.Answered } report)
             {
                 return new(report, facts, null);
@@ -73,7 +73,7 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
         try
         {
             const string Question = "SELECT local_role FROM pg_stat_get_stream_replications() WHERE local_role <> 'Primary' OR NOT pg_is_in_recovery()";
-            return await session.AskAsync(Postmaster.Read(programs.DataFolder), Question, cancellationToken) is [{ Rows: [[var role]] }] ? Words.RoleOf(role) : Role.Unknown;
+            return await session.QueryAsync(Postmaster.Read(programs.DataFolder), Question, cancellationToken) is [{ Rows: [[var role]] }] ? StatusTerms.RoleOf(role) : Role.Unknown;
         }
         catch (TimeoutException)
         {
@@ -85,7 +85,7 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
     public async Task<ulong?> ReadLogEndAsync(CancellationToken cancellationToken)
     {
         // It wants a position to look up, and tells the start of the last record whichever that is.
-        var answer = await programs.AskAsync("gs_ctl", ["query", "-D", programs.DataFolder, "-L", "0/1000028"], cancellationToken);
+        var answer = await programs.QueryAsync("gs_ctl", ["query", "-D", programs.DataFolder, "-L", "0/1000028"], cancellationToken);
         var word = $"{answer.Output} {answer.Error}".Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).SkipWhile(word => word != "MAX_LSN:").ElementAtOrDefault(1);
         // One more: a standby that lacks this very record has replayed up to its start.
         return WalPosition.Parse(word) is > 0 and var start ? start + 1 : null;
@@ -105,7 +105,7 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
     {
         if (_streams == postmaster.Process.Pid)
             return false;
-        var answer = await session.AskAsync(postmaster, "SELECT 1 FROM pg_settings WHERE name = 'enable_dcf' AND setting = 'on'", cancellationToken);
+        var answer = await session.QueryAsync(postmaster, "SELECT 1 FROM pg_settings WHERE name = 'enable_dcf' AND setting = 'on'", cancellationToken);
         if (answer is [{ Rows: [] }])
             _streams = postmaster.Process.Pid;
         return answer is [{ Rows: [_] }];
@@ -116,7 +116,7 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
         if (_dialectOf is not null && (!postmaster.Process.Alive || _dialectOf == (postmaster.StartedUnixSeconds ?? 0)))
             return;
         // gs_ctl of older releases tells the version of PostgreSQL.
-        var answer = await programs.AskAsync("gsql", ["--version"], cancellationToken);
+        var answer = await programs.QueryAsync("gsql", ["--version"], cancellationToken);
         if (answer.Succeeded)
             (Dialect, _dialectOf) = (OpenGaussDialect.Parse(answer.Output), postmaster.StartedUnixSeconds ?? 0);
     }
@@ -125,7 +125,7 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
     {
         using var asking = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var facts = withFacts ? AskGsqlAsync(postmaster, asking.Token) : Task.FromResult<IReadOnlyList<string>?>(null);
-        var answer = await programs.AskAsync("gs_ctl", ["query", "-D", programs.DataFolder], cancellationToken);
+        var answer = await programs.QueryAsync("gs_ctl", ["query", "-D", programs.DataFolder], cancellationToken);
         var report = GsCtlQuery.Parse(answer.Output + "\n" + answer.Error);
         // One that takes no connection from gs_ctl takes none from gsql: whoever asks is told so at once.
         if (report.Outcome != GsCtlOutcome.Answered)
@@ -137,7 +137,7 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
     {
         try
         {
-            var result = await programs.AskAsync("gsql", SqlArguments(postmaster, Facts), cancellationToken);
+            var result = await programs.QueryAsync("gsql", SqlArguments(postmaster, Facts), cancellationToken);
             return result.Succeeded && result.Output.Trim().Split('|') is { Length: 6 } fields ? fields : null;
         }
         catch (OperationCanceledException)

@@ -89,16 +89,16 @@ internal static class ClusterStatus
     private static void SetState(Member member, string text)
     {
         // The longest word that is one: "Cascade Standby" before "Cascade".
-        var role = Words.RoleWords.FirstOrDefault(word => text == word || text.StartsWith(word + " ", StringComparison.Ordinal)) ?? text.Split(' ')[0];
+        var role = StatusTerms.RoleWords.FirstOrDefault(word => text == word || text.StartsWith(word + " ", StringComparison.Ordinal)) ?? text.Split(' ')[0];
         member.RoleText = role;
-        member.Role = Words.RoleOf(role);
+        member.Role = StatusTerms.RoleOf(role);
         member.StateText = text[role.Length..].Trim();
-        member.State = Words.StateOf(member.StateText);
+        member.State = StatusTerms.StateOf(member.StateText);
         var open = member.StateText.IndexOf('(', StringComparison.Ordinal);
         if (open < 0 || !member.StateText.EndsWith(')'))
             return;
         member.DetailText = member.StateText[(open + 1)..^1];
-        member.Detail = Words.DetailOf(member.DetailText);
+        member.Detail = StatusTerms.DetailOf(member.DetailText);
     }
 
     private static int? Number(string[] words, ref int next)

@@ -120,16 +120,16 @@ internal static class GsCtlQuery
         {
             case "local_role":
                 report.RoleText = value;
-                return !Words.IsSurprise(value, report.Role != Role.Unknown);
+                return !StatusTerms.IsSurprise(value, report.Role != Role.Unknown);
             case "static_connections":
                 report.StaticConnections = Number(value);
                 return report.StaticConnections is not null;
             case "db_state":
                 report.StateText = value;
-                return !Words.IsSurprise(value, report.State != State.Unknown);
+                return !StatusTerms.IsSurprise(value, report.State != State.Unknown);
             case "detail_information":
                 report.DetailText = value;
-                return !Words.IsSurprise(value, report.Detail != Detail.Unknown);
+                return !StatusTerms.IsSurprise(value, report.Detail != Detail.Unknown);
             default:
                 return key == "sync_mode";
         }
@@ -149,15 +149,15 @@ internal static class GsCtlQuery
                 return sender.Pid > 0;
             case "peer_role":
                 sender.PeerRoleText = value;
-                sender.PeerRole = Words.RoleOf(value);
-                return !Words.IsSurprise(value, sender.PeerRole != Role.Unknown);
+                sender.PeerRole = StatusTerms.RoleOf(value);
+                return !StatusTerms.IsSurprise(value, sender.PeerRole != Role.Unknown);
             case "peer_state":
                 sender.PeerStateText = value;
-                return !Words.IsSurprise(value, Words.StateOf(value) != State.Unknown);
+                return !StatusTerms.IsSurprise(value, StatusTerms.StateOf(value) != State.Unknown);
             case "state":
                 sender.StateText = value;
-                sender.State = Words.StreamOf(value);
-                return !Words.IsSurprise(value, sender.State != StreamState.StreamUnknown);
+                sender.State = StatusTerms.StreamOf(value);
+                return !StatusTerms.IsSurprise(value, sender.State != StreamState.StreamUnknown);
             case "sender_sent_location":
                 return Position(value, position => sender.Sent = position);
             case "receiver_write_location":
@@ -170,8 +170,8 @@ internal static class GsCtlQuery
                 return Percent(value, percent => sender.SyncPercent = percent);
             case "sync_state":
                 sender.SyncStateText = value;
-                sender.SyncState = Words.SyncOf(value);
-                return !Words.IsSurprise(value, sender.SyncState != SyncState.SyncUnknown);
+                sender.SyncState = StatusTerms.SyncOf(value);
+                return !StatusTerms.IsSurprise(value, sender.SyncState != SyncState.SyncUnknown);
             case "sync_priority":
                 sender.SyncPriority = Number(value) ?? -1;
                 return sender.SyncPriority >= 0;
@@ -199,15 +199,15 @@ internal static class GsCtlQuery
                 return receiver.Pid > 0;
             case "peer_role":
                 receiver.PeerRoleText = value;
-                receiver.PeerRole = Words.RoleOf(value);
-                return !Words.IsSurprise(value, receiver.PeerRole != Role.Unknown);
+                receiver.PeerRole = StatusTerms.RoleOf(value);
+                return !StatusTerms.IsSurprise(value, receiver.PeerRole != Role.Unknown);
             case "peer_state":
                 receiver.PeerStateText = value;
-                return !Words.IsSurprise(value, Words.StateOf(value) != State.Unknown);
+                return !StatusTerms.IsSurprise(value, StatusTerms.StateOf(value) != State.Unknown);
             case "state":
                 receiver.StateText = value;
-                receiver.State = Words.StreamOf(value);
-                return !Words.IsSurprise(value, receiver.State != StreamState.StreamUnknown);
+                receiver.State = StatusTerms.StreamOf(value);
+                return !StatusTerms.IsSurprise(value, receiver.State != StreamState.StreamUnknown);
             case "sender_sent_location":
                 return Position(value, position => receiver.SenderSent = position);
             case "receiver_received_location":

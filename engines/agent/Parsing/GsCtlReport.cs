@@ -25,11 +25,11 @@ internal sealed class GsCtlReport
     /// <summary>What is not known, repeated or contradicts itself.</summary>
     public List<string> Notes { get; } = [];
 
-    public Role Role => Words.RoleOf(RoleText);
+    public Role Role => StatusTerms.RoleOf(RoleText);
 
-    public State State => Words.StateOf(StateText);
+    public State State => StatusTerms.StateOf(StateText);
 
-    public Detail Detail => Words.DetailOf(DetailText);
+    public Detail Detail => StatusTerms.DetailOf(DetailText);
 
     /// <summary>It answered, nothing is unclear, and it calls itself normal.</summary>
     public bool IsHealthy => Outcome == GsCtlOutcome.Answered && Notes.Count == 0

@@ -24,18 +24,18 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
         var instance = InstanceDescription.Begin(options, postmaster, Engine.Postgresql, time);
         instance.Manager = options.Database.Manager is ClusterManager.ManagerUnknown ? ClusterManager.ManagerNone : options.Database.Manager;
         if (postmaster.Process.Alive)
-            await AskAsync(instance, postmaster, cancellationToken);
+            await QueryAsync(instance, postmaster, cancellationToken);
         else
             (instance.State, instance.StateText) = (State.Down, "Down");
         if (!instance.Answers)
         {
-            var control = ControlData.Parse((await programs.AskAsync("pg_controldata", ["-D", programs.DataFolder], cancellationToken)).Output);
+            var control = ControlData.Parse((await programs.QueryAsync("pg_controldata", ["-D", programs.DataFolder], cancellationToken)).Output);
             if (control.SystemIdentifier.Length > 0)
                 _systemIdentifier = control.SystemIdentifier;
             instance.Timeline = control.Timeline;
             // What it will be when it is started, which is not what it is; a folder that is none will be nothing.
             instance.RoleText = control.SystemIdentifier.Length == 0 ? "Unknown" : File.Exists(Path.Combine(programs.DataFolder, "standby.signal")) ? "Standby" : "Primary";
-            instance.Role = Words.RoleOf(instance.RoleText);
+            instance.Role = StatusTerms.RoleOf(instance.RoleText);
         }
 
         instance.SystemIdentifier = _systemIdentifier;
@@ -133,11 +133,11 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
         await _rejoin.SqlAsync("SELECT pg_reload_conf()", cancellationToken);
     }
 
-    private async Task AskAsync(Instance instance, Postmaster postmaster, CancellationToken cancellationToken)
+    private async Task QueryAsync(Instance instance, Postmaster postmaster, CancellationToken cancellationToken)
     {
         try
         {
-            if (await session.AskAsync(postmaster, PostgreSqlQuestion.Sql, cancellationToken) is [{ Rows: [[var text]] }])
+            if (await session.QueryAsync(postmaster, PostgreSqlQuestion.Sql, cancellationToken) is [{ Rows: [[var text]] }])
             {
                 Fill(instance, text);
                 return;
@@ -150,7 +150,7 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
             return;
         }
 
-        var answer = await programs.AskAsync("psql", _rejoin.SqlArguments(PostgreSqlQuestion.Sql), cancellationToken);
+        var answer = await programs.QueryAsync("psql", _rejoin.SqlArguments(PostgreSqlQuestion.Sql), cancellationToken);
         if (!answer.Succeeded)
         {
             instance.Notes.Add(answer.TimedOut ? $"psql had no answer within {options.Database.QueryTimeout.TotalSeconds:0.#} s." : $"psql had no answer: {answer.Tail}");

@@ -48,9 +48,9 @@ internal static class PostgreSqlDescription
             PeerRole = row.Standby ? Role.Standby : Role.Unknown,
             PeerRoleText = row.Standby ? "Standby" : "",
             StateText = row.State ?? "",
-            State = Words.StreamOf(row.State ?? ""),
+            State = StatusTerms.StreamOf(row.State ?? ""),
             SyncStateText = row.SyncState ?? "",
-            SyncState = Words.SyncOf(row.SyncState ?? ""),
+            SyncState = StatusTerms.SyncOf(row.SyncState ?? ""),
             SyncPriority = row.Priority,
             Channel = new Channel { RemoteAddress = row.Address ?? "", RemotePort = row.Port ?? 0 },
         };
@@ -67,7 +67,7 @@ internal static class PostgreSqlDescription
         {
             Pid = row.Pid,
             StateText = row.Status ?? "",
-            State = Words.StreamOf(row.Status ?? ""),
+            State = StatusTerms.StreamOf(row.Status ?? ""),
             Channel = new Channel { RemoteAddress = row.Host ?? "", RemotePort = row.Port ?? 0 },
         };
         Set(row.Flushed, position => receiver.Received = receiver.Flushed = position);

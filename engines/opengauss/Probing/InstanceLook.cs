@@ -32,7 +32,7 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
     {
         var memory = Memory(key);
         memory.LastLook = null;
-        var instance = await AskAsync(key, memory, timeout > options.AnswerTimeout ? timeout : options.AnswerTimeout, cancellationToken);
+        var instance = await QueryAgentAsync(key, memory, timeout > options.AnswerTimeout ? timeout : options.AnswerTimeout, cancellationToken);
         if (instance.Engine != Engine.Opengauss)
             throw new InstanceUnreachableException(new(ProbeFailureKind.Error, $"The agent beside {key} looks after a database of another kind ({instance.Engine})."));
         if (instance.Port != key.Port)
@@ -71,7 +71,7 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
 
     /// <summary>Whether an instance streams from a source; a cascade standby from any.</summary>
     public bool Follows(InstanceKey key, Instance instance, InstanceKey source) =>
-        Words.IsStandby(instance) && instance is { Receiver: not null, State: State.Normal or State.Catchup }
+        AgentStatus.IsStandby(instance) && instance is { Receiver: not null, State: State.Normal or State.Catchup }
         && (instance.Role == Role.CascadeStandby || new Neighbours(key, Memory(key).Members).SourceOf(instance.Receiver.Channel) == source);
 
     /// <summary>The same, or what it said a moment ago: an agent that runs programs for each answer is not to spend more than a tenth of its time on that.</summary>
@@ -92,9 +92,9 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
     {
         { Fenced: true } => null,
         { Process: not { Alive: true }, HalfBuilt: true } => new(ProbeFailureKind.Refused, $"{key} is down, says its agent: a build has not ended well, and it must be built again."),
-        { Process: not { Alive: true } } => new(ProbeFailureKind.Refused, $"{key} is down, says its agent: {Words.Describe(instance)}.") { IsDown = true },
-        { Answers: false, LoginProblem.Length: > 0 } => new(ProbeFailureKind.AccessDenied, $"{key}: {Words.Clean(instance.LoginProblem)}"),
-        { Answers: false } => new(ProbeFailureKind.Timeout, $"{key} does not answer its agent; its process is in the state {Words.Clean(instance.Process.State)}."),
+        { Process: not { Alive: true } } => new(ProbeFailureKind.Refused, $"{key} is down, says its agent: {AgentStatus.Describe(instance)}.") { IsDown = true },
+        { Answers: false, LoginProblem.Length: > 0 } => new(ProbeFailureKind.AccessDenied, $"{key}: {AgentStatus.Clean(instance.LoginProblem)}"),
+        { Answers: false } => new(ProbeFailureKind.Timeout, $"{key} does not answer its agent; its process is in the state {AgentStatus.Clean(instance.Process.State)}."),
         _ => null,
     };
 
@@ -113,7 +113,7 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
         _memories.TryRemove(key, out _);
     }
 
-    private async Task<Instance> AskAsync(InstanceKey key, InstanceMemory memory, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<Instance> QueryAgentAsync(InstanceKey key, InstanceMemory memory, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {
@@ -132,8 +132,8 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
     {
         var memory = Memory(key);
         memory.Epoch = Math.Max(memory.Epoch, instance.Epoch);
-        memory.Manager = Words.ManagerOf(instance);
-        if (Words.IsStandby(instance)) memory.StandbyRole = instance.Role;
+        memory.Manager = AgentStatus.ManagerOf(instance);
+        if (AgentStatus.IsStandby(instance)) memory.StandbyRole = instance.Role;
         // A whole cluster shares one identifier, and any of its agents can tell its members.
         if (instance.SystemIdentifier.Length > 0) memory.Cluster = _clusters.GetOrAdd(instance.SystemIdentifier, _ => new ClusterMemory());
         var neighbours = new Neighbours(key, memory.Members);
@@ -142,11 +142,11 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
         // The first time the ports of the others have to be known: who is discovered at the wrong one is not found.
         if (memory.Members.Count == 0 && isUnclear) await memory.Cluster.Asking.WaitAsync(cancellationToken);
         if (isUnclear) neighbours = new Neighbours(key, memory.Members);
-        if (Words.Streams(instance) && neighbours.SourceOf(instance.Receiver?.Channel) is { } source) memory.Source = source;
-        else if (Words.IsPrimary(instance) && instance.Answers) memory.Source = null;
+        if (AgentStatus.Streams(instance) && neighbours.SourceOf(instance.Receiver?.Channel) is { } source) memory.Source = source;
+        else if (AgentStatus.IsPrimary(instance) && instance.Answers) memory.Source = null;
         // A manager that begins after the primary's death has never seen it stream.
         else if (neighbours.SourceOf(instance.LastSource) is { } last) memory.Source = last;
-        if (!Words.IsPrimary(instance) || !instance.Answers) return;
+        if (!AgentStatus.IsPrimary(instance) || !instance.Answers) return;
         foreach (var sender in instance.Senders)
         {
             if (sender.HasMostAvailable) memory.GoesOnAlone = sender.MostAvailable;

@@ -12,11 +12,11 @@ internal sealed class SnapshotBuilder(OpenGaussEngineOptions options, InstanceKe
 
     private readonly StandbyNames _waited = StandbyNames.Parse(instance.SynchronousStandbyNames);
     private readonly Neighbours _neighbours = new(key, memory.Members);
-    private readonly ServerState _state = Words.StateOf(instance);
+    private readonly ServerState _state = AgentStatus.StateOf(instance);
     // What was fenced is down, or about to be: it has no part in replication until it has rejoined.
-    private readonly bool _isStandby = Words.IsStandby(instance) && !instance.Fenced;
+    private readonly bool _isStandby = AgentStatus.IsStandby(instance) && !instance.Fenced;
 
-    private bool IsWritable => Words.IsPrimary(instance) && !(instance.HasReadOnly && instance.ReadOnly) && instance.Process is { Alive: true };
+    private bool IsWritable => AgentStatus.IsPrimary(instance) && !(instance.HasReadOnly && instance.ReadOnly) && instance.Process is { Alive: true };
 
     private ulong Replayed => Position(instance.Positions is { HasReplayed: true } p ? p.Replayed : 0);
 
@@ -34,12 +34,12 @@ internal sealed class SnapshotBuilder(OpenGaussEngineOptions options, InstanceKe
             SeenAt = seenAt,
             ServerId = instance.SystemIdentifier,
             Flavor = ServerFlavor.OpenGauss,
-            Version = Words.Clean(instance.Version),
-            VersionComment = $"openGauss, by agent {Words.Clean(instance.AgentVersion)}{(instance.Dialect.Length > 0 ? $" ({Words.Clean(instance.Dialect)})" : "")}",
+            Version = AgentStatus.Clean(instance.Version),
+            VersionComment = $"openGauss, by agent {AgentStatus.Clean(instance.AgentVersion)}{(instance.Dialect.Length > 0 ? $" ({AgentStatus.Clean(instance.Dialect)})" : "")}",
             StartedAt = instance.HasUptimeSeconds ? DateTimeOffset.FromUnixTimeSeconds((instance.CollectedAtUnixMs / 1000) - instance.UptimeSeconds) : null,
             UptimeSeconds = instance.HasUptimeSeconds ? instance.UptimeSeconds : 0,
             IsReadOnly = !IsWritable,
-            IsSuperReadOnly = !Words.IsPrimary(instance),
+            IsSuperReadOnly = !AgentStatus.IsPrimary(instance),
             LogBin = true,
             LogReplicaUpdates = true,
             BinlogPosition = _isStandby ? BinlogCoordinates.None : Coordinates(Written),
@@ -53,17 +53,17 @@ internal sealed class SnapshotBuilder(OpenGaussEngineOptions options, InstanceKe
             DataCenter = Match(options.DataCenterPattern),
             Region = Match(options.RegionPattern),
             Environment = Match(options.PhysicalEnvironmentPattern),
-            InstanceAlias = Words.Clean(instance.NodeName),
-            ClusterAlias = Words.Clean(instance.ClusterName),
+            InstanceAlias = AgentStatus.Clean(instance.NodeName),
+            ClusterAlias = AgentStatus.Clean(instance.ClusterName),
             ReplicationCredentialsAvailable = _isStandby,
             Condition = new ServerCondition
             {
                 State = _state,
-                Role = Words.Clean(instance.RoleText),
-                Words = Words.Describe(instance) + (instance.LoginProblem.Length > 0 ? $". {Words.Clean(instance.LoginProblem)}" : ""),
+                Role = AgentStatus.Clean(instance.RoleText),
+                Words = AgentStatus.Describe(instance) + (instance.LoginProblem.Length > 0 ? $". {AgentStatus.Clean(instance.LoginProblem)}" : ""),
                 Timeline = instance.Timeline,
                 IsCascade = instance.Role == Role.CascadeStandby,
-                ManagedBy = Words.ManagerOf(instance),
+                ManagedBy = AgentStatus.ManagerOf(instance),
             },
             ProbeDuration = duration,
         };
@@ -81,8 +81,8 @@ internal sealed class SnapshotBuilder(OpenGaussEngineOptions options, InstanceKe
             Receiver = Receiver(isConnected),
             Applier = instance.ReplayPaused ? ReplicationThreadState.Stopped : ReplicationThreadState.Running,
             ReceiverError = isConnected && _state is ServerState.Normal ? ""
-                : _state == ServerState.Disconnected ? $"error connecting to {source}: {Words.Describe(instance)}"
-                : Words.Describe(instance),
+                : _state == ServerState.Disconnected ? $"error connecting to {source}: {AgentStatus.Describe(instance)}"
+                : AgentStatus.Describe(instance),
             RetrievedGtidSet = Wal(Received),
             UsesWal = true,
             LagSeconds = Received <= Replayed ? 0 : instance.HasReplayDelaySeconds ? (long)Math.Clamp(instance.ReplayDelaySeconds, 0, int.MaxValue) : null,
@@ -101,7 +101,7 @@ internal sealed class SnapshotBuilder(OpenGaussEngineOptions options, InstanceKe
 
     private SemiSyncStatus SemiSync()
     {
-        var isSource = _waited.Count > 0 && !_isStandby && Words.IsPrimary(instance);
+        var isSource = _waited.Count > 0 && !_isStandby && AgentStatus.IsPrimary(instance);
         return new SemiSyncStatus
         {
             IsAvailable = true,

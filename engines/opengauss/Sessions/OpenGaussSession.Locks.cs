@@ -58,7 +58,7 @@ internal sealed partial class OpenGaussSession
     public Task ReleaseLockAsync(string name, CancellationToken cancellationToken) => _lease.Length == 0 ? Task.CompletedTask : LeaseAsync(LeaseStep.LeaseUnlock, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<string> DescribeLockHolderAsync(string name, CancellationToken cancellationToken) => Task.FromResult(Words.Clean(_holder));
+    public Task<string> DescribeLockHolderAsync(string name, CancellationToken cancellationToken) => Task.FromResult(AgentStatus.Clean(_holder));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await EndLeaseAsync();

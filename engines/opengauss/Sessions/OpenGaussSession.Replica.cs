@@ -22,7 +22,7 @@ internal sealed partial class OpenGaussSession
     {
         var instance = await DescribeAsync(cancellationToken);
         if (instance.Process is { Alive: true }) return;
-        if (instance.Fenced || instance.HalfBuilt) throw new InstanceOperationException($"{key} is {(instance.HalfBuilt ? "half built" : Words.Describe(instance))}: it cannot be started as it is.");
+        if (instance.Fenced || instance.HalfBuilt) throw new InstanceOperationException($"{key} is {(instance.HalfBuilt ? "half built" : AgentStatus.Describe(instance))}: it cannot be started as it is.");
         await ActAsync(new ActRequest { Action = AgentAction.Start, Role = look.StandbyRoleOf(key) }, cancellationToken);
     }
 
@@ -41,13 +41,13 @@ internal sealed partial class OpenGaussSession
     public async Task RepointAsync(InstanceKey source, RepointOptions repoint, CancellationToken cancellationToken)
     {
         var instance = await DescribeAsync(cancellationToken);
-        if (instance.Fenced || instance.HalfBuilt || instance.Process is not { Alive: true } || Words.IsPrimary(instance))
+        if (instance.Fenced || instance.HalfBuilt || instance.Process is not { Alive: true } || AgentStatus.IsPrimary(instance))
         {
-            throw new InstanceOperationException($"{key} is no standby that runs ({(instance.HalfBuilt ? "half built" : Words.Describe(instance))}), so it follows nobody: start it as one, or build it anew.");
+            throw new InstanceOperationException($"{key} is no standby that runs ({(instance.HalfBuilt ? "half built" : AgentStatus.Describe(instance))}), so it follows nobody: start it as one, or build it anew.");
         }
 
         if (await UntilAsync(now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken)) return;
         instance = await DescribeAsync(cancellationToken);
-        throw new InstanceOperationException($"{key} has not found {source} by itself within {options.FollowTimeout.TotalSeconds:F0} s and says: {Words.Describe(instance)}. Restart it, or build it anew.");
+        throw new InstanceOperationException($"{key} has not found {source} by itself within {options.FollowTimeout.TotalSeconds:F0} s and says: {AgentStatus.Describe(instance)}. Restart it, or build it anew.");
     }
 }

@@ -21,7 +21,7 @@ internal sealed partial class OpenGaussSession
         if (readOnly)
         {
             if (instance.Process is { Alive: true } && look.WhyNot(key, instance) is { } silent) throw new InstanceUnreachableException(silent);
-            if (Words.IsPrimary(instance) && instance is { Process.Alive: true, Fenced: false } && !(instance.HasReadOnly && instance.ReadOnly)) await ActAsync(AgentAction.SetReadOnly, cancellationToken);
+            if (AgentStatus.IsPrimary(instance) && instance is { Process.Alive: true, Fenced: false } && !(instance.HasReadOnly && instance.ReadOnly)) await ActAsync(AgentAction.SetReadOnly, cancellationToken);
             return;
         }
 
@@ -31,13 +31,13 @@ internal sealed partial class OpenGaussSession
             await ActAsync(AgentAction.Unfence, cancellationToken);
             await ActAsync(new ActRequest { Action = AgentAction.Start, Role = Role.Primary }, cancellationToken);
         }
-        else if (Words.IsStandby(instance))
+        else if (AgentStatus.IsStandby(instance))
         {
             await ActAsync(await HandsOverAsync(cancellationToken) ? AgentAction.Switchover : AgentAction.Failover, cancellationToken);
         }
 
         // It is the primary now, however long that took. Older agents leave it as read-only as its predecessor was.
-        if (!Words.IsPrimary(instance)) await EndLeaseAsync();
+        if (!AgentStatus.IsPrimary(instance)) await EndLeaseAsync();
         instance = await DescribeAsync(cancellationToken);
         if (instance is { HasReadOnly: true, ReadOnly: true }) await ActAsync(AgentAction.SetWritable, cancellationToken);
     }

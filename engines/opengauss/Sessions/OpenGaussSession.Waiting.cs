@@ -31,7 +31,7 @@ internal sealed partial class OpenGaussSession
         return UntilAsync(
             instance =>
             {
-                if (!Words.IsStandby(instance) || instance.Positions is not { HasReplayed: true } positions) return true;
+                if (!AgentStatus.IsStandby(instance) || instance.Positions is not { HasReplayed: true } positions) return true;
                 if (!positions.HasReceived || positions.Replayed + LeftToPromotion >= positions.Received) return true;
                 if (positions.Replayed != before) (before, since) = (positions.Replayed, time.GetTimestamp());
                 return time.GetElapsedTime(since) > StandsStillFor;
@@ -41,5 +41,5 @@ internal sealed partial class OpenGaussSession
     }
 
     private Task<bool> WaitForReplayAsync(ulong target, TimeSpan timeout, CancellationToken cancellationToken) => UntilAsync(
-        instance => Words.IsPrimary(instance) || (instance.Positions is { HasReplayed: true } positions && positions.Replayed >= target), timeout, cancellationToken);
+        instance => AgentStatus.IsPrimary(instance) || (instance.Positions is { HasReplayed: true } positions && positions.Replayed >= target), timeout, cancellationToken);
 }

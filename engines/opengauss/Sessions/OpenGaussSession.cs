@@ -43,7 +43,7 @@ internal sealed partial class OpenGaussSession(
     private async Task ActAsync(ActRequest request, CancellationToken cancellationToken)
     {
         var instance = await DescribeLatelyAsync(cancellationToken);
-        if (Words.ManagerOf(instance) is { Length: > 0 } manager)
+        if (AgentStatus.ManagerOf(instance) is { Length: > 0 } manager)
             throw new InstanceOperationException($"{manager} decides over the roles of the cluster of {key}: Ham4Db observes it and changes nothing.");
         request.OperationId = $"{_uid}:{request.Action}:{Guid.NewGuid():N}";
         // Epochs of two stores say nothing of each other: under a lease the locks decide who may act.

@@ -35,7 +35,7 @@ internal sealed class OpenGaussSetBack(AgentClient client, IAgentDirectory direc
     public override async Task<OwnTransactions> ReadOwnAsync(InstanceSnapshot old, InstanceSnapshot successor, SetBackOrder order, CancellationToken cancellationToken)
     {
         if (await FollowsAsItIsAsync(old.Key, successor.Key, order, cancellationToken)) return new OwnTransactions(0, AreBeforeRestart: true, "its log is a part of its successor's");
-        var state = Words.DescribeState(await DescribeAsync(old.Key, cancellationToken));
+        var state = AgentStatus.DescribeState(await DescribeAsync(old.Key, cancellationToken));
         await StopAsync(old.Key, order, cancellationToken);
         if (options.RebuildsOldPrimary) Log.Rebuilding(logger, old.Key, successor.Key, state);
         return new OwnTransactions(null, AreBeforeRestart: false, $"it cannot follow with the data that it has ({state}), and nobody can count the transactions that it has alone")
@@ -56,15 +56,15 @@ internal sealed class OpenGaussSetBack(AgentClient client, IAgentDirectory direc
 
         // It followed with the data that it has, and was not yet known to have nothing of its own: it is looked at again.
         if (!instance.HalfBuilt && !order.IsApproved && !options.RebuildsOldPrimary)
-            throw new InstanceOperationException($"{key} does not follow {source} any more: {Words.DescribeState(instance)}.");
+            throw new InstanceOperationException($"{key} does not follow {source} any more: {AgentStatus.DescribeState(instance)}.");
         await base.FollowAsync(key, source, order, limit, cancellationToken);
         if (!await look.UntilAsync(key, now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken))
-            throw new InstanceOperationException($"{key} was built anew and does not follow {source}: {Words.Describe(await DescribeAsync(key, cancellationToken))}.");
+            throw new InstanceOperationException($"{key} was built anew and does not follow {source}: {AgentStatus.Describe(await DescribeAsync(key, cancellationToken))}.");
     }
 
     /// <inheritdoc/>
     /// <remarks>One that is fenced may run as a standby to see whether it follows; it is not one yet.</remarks>
-    protected override bool IsStandby(Instance instance) => Words.IsStandby(instance) && !instance.Fenced;
+    protected override bool IsStandby(Instance instance) => AgentStatus.IsStandby(instance) && !instance.Fenced;
 
     // That a program could not start it is no more than a sign that it cannot. That the agent refused, as when it works for another manager, is none.
     private async Task<bool> FollowsAsItIsAsync(InstanceKey key, InstanceKey source, SetBackOrder order, CancellationToken cancellationToken)

@@ -32,7 +32,7 @@ internal sealed class AgentRegistration(
         }
 
         var (present, before, isWritten) = await directory.HearAsync(report, host, cancellationToken);
-        if (before?.Report != present.Report) await TellAsync(present, before, context.Caller(), cancellationToken);
+        if (before?.Report != present.Report) await NotifyAsync(present, before, context.Caller(), cancellationToken);
         if (isWritten) await DiscoverAsync(present, context.Caller(), cancellationToken);
         return present;
     }
@@ -41,7 +41,7 @@ internal sealed class AgentRegistration(
     private static bool IsFromHere(HttpContext context) =>
         context.Connection.RemoteIpAddress is { } address && IPAddress.IsLoopback(address) && !context.Request.Headers.ContainsKey("X-Forwarded-For");
 
-    private async Task TellAsync(AgentRecord present, AgentRecord? before, Caller caller, CancellationToken cancellationToken)
+    private async Task NotifyAsync(AgentRecord present, AgentRecord? before, Caller caller, CancellationToken cancellationToken)
     {
         var report = present.Report;
         if (before is null)

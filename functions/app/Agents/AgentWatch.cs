@@ -20,14 +20,14 @@ public sealed class AgentWatch(AgentDirectory directory, FleetStore store, TimeP
         {
             if (AgentFreshness.StateOf(agent, now) == AgentState.Live) _lost.Remove(agent.Report.Id);
             // What was lost before this process began was told by another.
-            else if (_lost.Add(agent.Report.Id) && !_isFirst) await TellAsync(agent, now, cancellationToken);
+            else if (_lost.Add(agent.Report.Id) && !_isFirst) await NotifyAsync(agent, now, cancellationToken);
         }
 
         _lost.IntersectWith(directory.Known.Select(agent => agent.Report.Id));
         _isFirst = false;
     }
 
-    private Task TellAsync(AgentRecord agent, DateTimeOffset now, CancellationToken cancellationToken)
+    private Task NotifyAsync(AgentRecord agent, DateTimeOffset now, CancellationToken cancellationToken)
     {
         AgentLog.Lost(logger, agent.Report.Id, agent.SeenAt);
         return store.Audit.AddAsync(new AuditRecord(now, "agent-lost", "", agent.Instance, Actor, $"The agent at {agent.Report.Id} has not been heard since {agent.SeenAt:u}."), cancellationToken);

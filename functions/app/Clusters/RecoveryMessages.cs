@@ -15,6 +15,7 @@ public sealed record OpenRecovery(string Uid, RecoveryRequest Request, DateTimeO
 /// <param name="Reason">Why it may not, and what would help.</param>
 public sealed record OpenRecoveryResult(bool IsAccepted, long Epoch, string Reason)
 {
+    // "Requires approval". Stored histories of recoveries and operations have this spelling, so it stays.
     /// <summary>Webhooks are to be asked before anything is changed.</summary>
     public bool AsksFirst { get; init; }
 

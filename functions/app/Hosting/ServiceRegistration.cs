@@ -124,7 +124,7 @@ public static class ServiceRegistration
         services.AddSingleton<LostReplicaDetacher>();
         services.AddSingleton<RepointReplicas>();
         services.AddAgents();
-        services.AddAlerts();
+        services.AddWebhooks();
         services.AddPublishing();
         services.AddOperations();
         return services.AddApi();

@@ -66,7 +66,7 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
         {
             var here = members.Find(m => m.IsLastCheckValid && m.Key != old.Key && m.Snapshot.SeenAt > old.Snapshot.SeenAt && SameServer.Is(m.Snapshot, old.Snapshot));
             if (here is null) continue;
-            if (!await Decide.AskAsync<bool>(client, clusterId, ClusterOperations.MoveInstance, new MoveInstance(old.Key, here.Key), cancellationToken)) continue;
+            if (!await CallClusterEntity.CallAsync<bool>(client, clusterId, ClusterOperations.MoveInstance, new MoveInstance(old.Key, here.Key), cancellationToken)) continue;
             foreach (var tag in await store.Tags.ListAsync(old.Key, cancellationToken))
             {
                 await store.Tags.SaveAsync(tag with { Key = here.Key }, cancellationToken);

@@ -54,12 +54,12 @@ public sealed class Purge(FleetStore store, Ham4DbOptions options, TimeProvider 
         try
         {
             var removed = await run();
-            if (removed > 0) UpkeepLog.Purged(logger, removed, kind);
+            if (removed > 0) RetentionLog.Purged(logger, removed, kind);
             return removed;
         }
         catch (Exception exception) when (exception is not OperationCanceledException and not StoreUnavailableException)
         {
-            UpkeepLog.NotPurged(logger, exception, kind);
+            RetentionLog.NotPurged(logger, exception, kind);
             return 0;
         }
     }

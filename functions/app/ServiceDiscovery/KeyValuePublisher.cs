@@ -70,12 +70,12 @@ internal sealed class KeyValuePublisher(KeyValueTargets targets, FleetStore stor
     // put an older primary over a newer one. The epoch keeps out one whose store is not ours, such as one that was restored from a backup.
     private async Task PublishAsync(IKeyValueTarget target, string key, CancellationToken cancellationToken)
     {
-        var fence = await target.ReadFenceAsync(key + Fence.Suffix, cancellationToken);
+        var fence = await target.ReadFenceAsync(key + PublishedEpoch.Suffix, cancellationToken);
         var (found, _) = await store.PrimaryEndpoints.FindAsync(key, cancellationToken);
         if (found is not { } row) return;
         var epoch = (await store.States.GetAsync(row.ClusterId, cancellationToken)).Epoch;
-        if (fence.Epoch > epoch) throw new PublishException($"{target.Name} has {key} of epoch {fence.Epoch}, and ours is {epoch}: another deployment wrote it. Remove {key}{Fence.Suffix} there if that one is gone");
-        if (!await target.TryWriteAsync(key + Fence.Suffix, fence, epoch, row.Pairs, cancellationToken)) return;
+        if (fence.Epoch > epoch) throw new PublishException($"{target.Name} has {key} of epoch {fence.Epoch}, and ours is {epoch}: another deployment wrote it. Remove {key}{PublishedEpoch.Suffix} there if that one is gone");
+        if (!await target.TryWriteAsync(key + PublishedEpoch.Suffix, fence, epoch, row.Pairs, cancellationToken)) return;
         await store.PublishedKeys.SaveAsync(new PublishedKey(target.Name, row, epoch), cancellationToken);
         PublishLog.Published(logger, key, row.Primary, target.Name);
     }

@@ -7,7 +7,7 @@ using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store;
 
-/// <summary>Names of the store's tables and how their keys are made.</summary>
+/// <summary>Names of the store's tables and how their keys are made. These are stored spellings, like the properties of rows: they stay when a class is renamed.</summary>
 public static class FleetTables
 {
     /// <summary>Address to cluster: partition <see cref="Directory"/>, row the instance.</summary>

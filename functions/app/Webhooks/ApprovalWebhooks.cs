@@ -41,14 +41,14 @@ public sealed class ApprovalWebhooks(
                     if (refusal is not null) throw new HookRefusedException($"The webhook {endpoint.Name} refused it: {refusal}");
                     if (problem is null) return;
                     if (endpoint.OnError == WebhookEndpoint.Refuse) throw new HookRefusedException($"The webhook {endpoint.Name} could not be asked, and nothing is done without it: {problem}. Nothing was changed.");
-                    AlertsLog.NotAsked(logger, endpoint.Name, hook.Id, problem);
+                    WebhookLog.NotAsked(logger, endpoint.Name, hook.Id, problem);
                 },
                 cancellationToken);
             return null;
         }
         catch (HookRefusedException exception)
         {
-            AlertsLog.Refused(logger, endpoint.Name, hook.Id, exception.Message);
+            WebhookLog.Refused(logger, endpoint.Name, hook.Id, exception.Message);
             return exception.Message;
         }
     }

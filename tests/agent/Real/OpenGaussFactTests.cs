@@ -45,10 +45,10 @@ public sealed class OpenGaussFactTests
         await using var topology = await StartAsync(-1, 0);
         topology.CallItself(release);
         await using var agent = await RunningAgent.StartAsync(NodeAgents.OptionsFor(topology, topology.Nodes[1]));
-        await AskAsync(topology, 1, topology.IsReal ? "SELECT pg_xlog_replay_pause()" : "SELECT pg_wal_replay_pause()");
-        await AskAsync(topology, 0, "INSERT INTO writes SELECT g, 'x' FROM generate_series(1, 1000) g");
+        await QueryAsync(topology, 1, topology.IsReal ? "SELECT pg_xlog_replay_pause()" : "SELECT pg_wal_replay_pause()");
+        await QueryAsync(topology, 0, "INSERT INTO writes SELECT g, 'x' FROM generate_series(1, 1000) g");
         var written = WalPosition.Parse((await topology.Primary.QueryAsync<string>($"SELECT {(topology.IsReal ? "" : "opengauss.")}pg_current_xlog_location()", Token))!)!.Value;
-        await AskAsync(topology, 0, "INSERT INTO writes VALUES (0, 'x')");
+        await QueryAsync(topology, 0, "INSERT INTO writes VALUES (0, 'x')");
         topology.Primary.Kill();
         await RunningAgent.EventuallyAsync("it is cut off", async () => await agent.DescribeAsync() is { State: State.NeedRepair, Receiver: null });
         var standby = await agent.DescribeAsync();
@@ -72,7 +72,7 @@ public sealed class OpenGaussFactTests
         }
 
         await DoAsync(first, Action.SetReadOnly);
-        await MatchesAsync(".*=on;", () => AskAsync(topology, 2, "SHOW default_transaction_read_only"));
+        await MatchesAsync(".*=on;", () => QueryAsync(topology, 2, "SHOW default_transaction_read_only"));
         await DoAsync(third, Action.Switchover);
         Assert.False(File.Exists(Path.Combine(topology.Nodes[2].Folder, "waited")), "gs_ctl was waited for.");
         await RunningAgent.EventuallyAsync("it accepts writes", async () => await third.DescribeAsync() is { Role: Role.Primary, HasReadOnly: true, ReadOnly: false });
@@ -113,7 +113,7 @@ public sealed class OpenGaussFactTests
             ("gs_get_recv_locations", isPrimary ? "" : $"received_lsn={Lsn};write_lsn={Lsn};flush_lsn={Lsn};replay_lsn={Lsn};"),
         ];
         foreach (var (function, form) in forms)
-            await MatchesAsync(form, () => AskAsync(topology, node, $"SELECT * FROM {function}()"));
+            await MatchesAsync(form, () => QueryAsync(topology, node, $"SELECT * FROM {function}()"));
         await MatchesAsync(state + Sender("", "") + receiver, async () => Pairs(await ControlAsync(topology, node, "query"), " : "));
     }
 
@@ -129,7 +129,7 @@ public sealed class OpenGaussFactTests
     private static string Pairs(string text, string between) =>
         string.Concat(text.Split('\n').Select(line => line.Split(between, 2)).Where(pair => pair.Length == 2).Select(pair => $"{pair[0].Trim()}={pair[1].Trim()};"));
 
-    private static async Task<string> AskAsync(OpenGaussTopology topology, int node, string sql) =>
+    private static async Task<string> QueryAsync(OpenGaussTopology topology, int node, string sql) =>
         Pairs(await topology.RunAsync("gsql", "-XAtx", "-h", topology.Nodes[node].SocketFolder, "-p", $"{topology.Nodes[node].Port}", "-d", "postgres", "-c", sql), "|");
 
     private static Task<string> ControlAsync(OpenGaussTopology topology, int node, string verb) => topology.RunAsync("gs_ctl", verb, "-D", topology.Nodes[node].DataFolder);

@@ -37,5 +37,5 @@ public sealed class DetectionTests
         new(keys[0], code, "It is dead.", DateTimeOffset.UtcNow) { ClusterName = "db1:3306", ClusterAlias = "shop", Replicas = [keys[1]] };
 
     private static Task<bool?> DetectAsync(ApiHost host, string cluster, IReadOnlyList<Detection> seen) =>
-        Decide.AskAsync<bool?>(host.Service<DurableTaskClient>(), cluster, ClusterOperations.Detect, seen, ApiHost.Cancellation);
+        CallClusterEntity.CallAsync<bool?>(host.Service<DurableTaskClient>(), cluster, ClusterOperations.Detect, seen, ApiHost.Cancellation);
 }

@@ -67,7 +67,7 @@ public sealed class LeftRecoveryTests
         var foreign = new RecoveryRecord { Uid = "foreign", ClusterId = cluster, Failed = keys[0] };
         Assert.True(await host.Store.States.TrySaveAsync(cluster, state with { ActiveRecovery = foreign }, version, Token));
 
-        await Decide.AskAsync<object?>(host.Service<DurableTaskClient>(), cluster, ClusterOperations.AbandonRecovery, "foreign", Token);
+        await CallClusterEntity.CallAsync<object?>(host.Service<DurableTaskClient>(), cluster, ClusterOperations.AbandonRecovery, "foreign", Token);
         Assert.Equal("foreign", (await host.Store.States.GetAsync(cluster, Token)).ActiveRecovery?.Uid);
     }
 
@@ -84,7 +84,7 @@ public sealed class LeftRecoveryTests
     {
         var request = new RecoveryRequest { ClusterId = cluster, Kind = RecoveryKind.DeadPrimary, Code = AnalysisCode.DeadPrimary, Primary = primary, Uid = "left" };
         var open = new OpenRecovery("left", request, DateTimeOffset.UtcNow.AddHours(-2));
-        var opened = await Decide.AskAsync<OpenRecoveryResult>(host.Service<DurableTaskClient>(), cluster, ClusterOperations.OpenRecovery, open, Token);
+        var opened = await CallClusterEntity.CallAsync<OpenRecoveryResult>(host.Service<DurableTaskClient>(), cluster, ClusterOperations.OpenRecovery, open, Token);
         Assert.True(opened!.IsAccepted, opened.Reason);
         return request;
     }

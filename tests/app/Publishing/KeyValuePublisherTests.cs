@@ -43,7 +43,7 @@ public sealed class KeyValuePublisherTests
         using var http = new HttpJson();
         var target = Target(kind, service.Port, http);
         var seen = await ReadFenceAsync(target);
-        Assert.Equal(Fence.None, seen);
+        Assert.Equal(PublishedEpoch.None, seen);
         Assert.True(await target.TryWriteAsync("m/s/epoch", seen, 7, [new("m/s", "new:1")], ApiHost.Cancellation));
         Assert.False(await target.TryWriteAsync("m/s/epoch", seen, 6, [new("m/s", "old:1")], ApiHost.Cancellation));
         Assert.Equal("new:1", await outside.ReadAsync("m/s"));
@@ -61,7 +61,7 @@ public sealed class KeyValuePublisherTests
         using var outside = new Outside(kind, service.Port);
         using var http = new HttpJson();
         var target = Target(kind, service.Port, http);
-        Assert.True(await target.TryWriteAsync("mysql/master/shop/epoch", Fence.None, 99, [new("mysql/master/shop", "theirs:1")], ApiHost.Cancellation));
+        Assert.True(await target.TryWriteAsync("mysql/master/shop/epoch", PublishedEpoch.None, 99, [new("mysql/master/shop", "theirs:1")], ApiHost.Cancellation));
         await using var host = await HostAsync(kind, service.Port);
         await AddAsync(host);
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
@@ -91,7 +91,7 @@ public sealed class KeyValuePublisherTests
         await outside.UntilReadyAsync();
         Assert.Equal(["dc1"], await ConsulTarget.DatacentresAsync(http, new Uri($"http://127.0.0.1:{service.Port}"), "", ApiHost.Cancellation));
         var target = new ConsulTarget(http, new Uri($"http://127.0.0.1:{service.Port}"), "", "dc1");
-        Assert.True(await target.TryWriteAsync("a b/ü/epoch", Fence.None, 1, [new("a b/ü", "x")], ApiHost.Cancellation));
+        Assert.True(await target.TryWriteAsync("a b/ü/epoch", PublishedEpoch.None, 1, [new("a b/ü", "x")], ApiHost.Cancellation));
         Assert.Equal("x", await outside.ReadAsync("a b/ü"));
         Assert.Equal(1, (await target.ReadFenceAsync("a b/ü/epoch", ApiHost.Cancellation)).Epoch);
     }
@@ -107,7 +107,7 @@ public sealed class KeyValuePublisherTests
         {
             try
             {
-                Assert.True(await With("root").TryWriteAsync("m/s/epoch", Fence.None, 1, [new("m/s", "a:1")], limit.Token));
+                Assert.True(await With("root").TryWriteAsync("m/s/epoch", PublishedEpoch.None, 1, [new("m/s", "a:1")], limit.Token));
                 break;
             }
             catch (PublishException)
@@ -117,8 +117,8 @@ public sealed class KeyValuePublisherTests
             }
         }
 
-        Assert.False(await With("root").TryWriteAsync("m/s/epoch", Fence.None, 1, [new("m/s", "a:1")], ApiHost.Cancellation));
-        var told = await Assert.ThrowsAsync<PublishException>(() => With("").TryWriteAsync("m/s/epoch", Fence.None, 1, [new("m/s", "a:1")], ApiHost.Cancellation));
+        Assert.False(await With("root").TryWriteAsync("m/s/epoch", PublishedEpoch.None, 1, [new("m/s", "a:1")], ApiHost.Cancellation));
+        var told = await Assert.ThrowsAsync<PublishException>(() => With("").TryWriteAsync("m/s/epoch", PublishedEpoch.None, 1, [new("m/s", "a:1")], ApiHost.Cancellation));
         Assert.Contains("did not write m/s: Permission denied", told.Message, StringComparison.Ordinal);
     }
 
@@ -134,7 +134,7 @@ public sealed class KeyValuePublisherTests
         ? new EtcdTarget(http, [new Uri("http://127.0.0.1:1"), new Uri($"http://127.0.0.1:{port}")], "", "")
         : new ConsulTarget(http, new Uri($"http://127.0.0.1:{port}"), "", "");
 
-    private static Task<Fence> ReadFenceAsync(IKeyValueTarget target) => target.ReadFenceAsync("m/s/epoch", ApiHost.Cancellation);
+    private static Task<PublishedEpoch> ReadFenceAsync(IKeyValueTarget target) => target.ReadFenceAsync("m/s/epoch", ApiHost.Cancellation);
 
     private static Task<ApiHost> HostAsync(string kind, int port) => ApiHost.StartAsync(options => kind == "etcd"
         ? options with { EtcdAddresses = [$"http://127.0.0.1:{port}"] }

@@ -7,10 +7,10 @@ namespace Ham4Db.Functions.Api.Access;
 internal static class ClusterVisibility
 {
     /// <summary>Whether they may see all clusters, and what is of none.</summary>
-    public static bool SeesAll(this HttpContext context) => Identity(context)?.RoleEverywhere >= AccessRole.Viewer;
+    public static bool CanViewAll(this HttpContext context) => Identity(context)?.RoleEverywhere >= AccessRole.Viewer;
 
     /// <summary>Whether they may see a cluster.</summary>
-    public static bool Sees(this HttpContext context, ClusterRecord cluster) => Identity(context)?.RoleOn(cluster) >= AccessRole.Viewer;
+    public static bool CanView(this HttpContext context, ClusterRecord cluster) => Identity(context)?.RoleOn(cluster) >= AccessRole.Viewer;
 
     private static CallerIdentity? Identity(HttpContext context) => context.Features.Get<Authentication>()?.Identity;
 }

@@ -25,7 +25,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         var now = time.GetUtcNow();
         var downtime = new Downtime(owner, reason, now, now + duration);
         var begin = new BeginDowntime(instance.Key, downtime, isConditional, instance.Cluster.State.Downtimes.GetValueOrDefault(FleetTables.RowKey(instance.Key)));
-        if (!await AskAsync<bool>(instance, ClusterOperations.BeginDowntime, begin, caller, cancellationToken)) throw Changed($"The downtime of {instance.Key}");
+        if (!await CallEntityAsync<bool>(instance, ClusterOperations.BeginDowntime, begin, caller, cancellationToken)) throw Changed($"The downtime of {instance.Key}");
         await AuditAsync("begin-downtime", instance, caller, $"Downtime of {instance.Key} until {downtime.EndsAt:u} by {owner}: {reason}", cancellationToken);
         return downtime;
     }
@@ -40,7 +40,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
     public async Task<bool> EndDowntimeAsync(KnownInstance instance, bool isConditional, Caller caller, CancellationToken cancellationToken)
     {
         var end = new EndDowntime(instance.Key, isConditional, instance.Cluster.State.Downtimes.GetValueOrDefault(FleetTables.RowKey(instance.Key)));
-        var became = await AskAsync<EndedDowntime>(instance, ClusterOperations.EndDowntime, end, caller, cancellationToken);
+        var became = await CallEntityAsync<EndedDowntime>(instance, ClusterOperations.EndDowntime, end, caller, cancellationToken);
         if (became == EndedDowntime.Changed) throw Changed($"The downtime of {instance.Key}");
         var ended = became == EndedDowntime.Ended;
         if (ended) await AuditAsync("end-downtime", instance, caller, $"Downtime of {instance.Key} was ended.", cancellationToken);
@@ -53,7 +53,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         var now = time.GetUtcNow();
         var registered = new RegisteredPromotionRule(rule, now.AddMinutes(options.CandidateInstanceExpireMinutes)) { RegisteredAt = now };
         var register = new RegisterPromotionRule(instance.Key, registered);
-        await AskAsync<object>(instance, ClusterOperations.RegisterPromotionRule, register, caller, cancellationToken);
+        await CallEntityAsync<object>(instance, ClusterOperations.RegisterPromotionRule, register, caller, cancellationToken);
         await AuditAsync("register-candidate", instance, caller, $"Promotion rule of {instance.Key} until {registered.ExpiresAt:u}: {rule}.", cancellationToken);
     }
 
@@ -69,7 +69,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         var acknowledged = 0;
         foreach (var recovery in meant)
         {
-            var count = await Decide.AskAsync<int>(
+            var count = await CallClusterEntity.CallAsync<int>(
                 caller.Client, recovery.ClusterId, ClusterOperations.Acknowledge, new AcknowledgeRecovery(recovery.Uid, acknowledgement), cancellationToken);
             if (count == 0) continue;
             acknowledged += count;
@@ -101,7 +101,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
     /// <summary>Switches automatic recoveries of one cluster off or on.</summary>
     public async Task SwitchClusterAsync(ClusterRecord cluster, bool disabled, Caller caller, CancellationToken cancellationToken)
     {
-        await Decide.AskAsync<object>(caller.Client, cluster.ClusterId, ClusterOperations.SetRecoveriesDisabled, disabled, cancellationToken);
+        await CallClusterEntity.CallAsync<object>(caller.Client, cluster.ClusterId, ClusterOperations.SetRecoveriesDisabled, disabled, cancellationToken);
         var (type, word) = disabled ? ("disable-cluster-recoveries", "off") : ("enable-cluster-recoveries", "on");
         await audit.WriteAsync(type, cluster.ClusterId, cluster.Primary, caller, $"Automatic recoveries of {cluster.Name} were switched {word}.", cancellationToken);
     }
@@ -119,7 +119,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         // One that it has had since an earlier version stays.
         if (settings.Alias != before.Alias) await naming.CheckAliasAsync(cluster.Record.ClusterId, settings.Alias, caller, cancellationToken);
         var change = new ChangeSettings(settings, before);
-        if (!await Decide.AskAsync<bool>(caller.Client, cluster.Record.ClusterId, ClusterOperations.ChangeSettings, change, cancellationToken)) throw Changed($"What is set for cluster {cluster.Record.Name}");
+        if (!await CallClusterEntity.CallAsync<bool>(caller.Client, cluster.Record.ClusterId, ClusterOperations.ChangeSettings, change, cancellationToken)) throw Changed($"What is set for cluster {cluster.Record.Name}");
         if (settings.AreRecoveriesDisabled != before.AreRecoveriesDisabled) await SwitchClusterAsync(cluster.Record, settings.AreRecoveriesDisabled, caller, cancellationToken);
         if (settings.Alias != before.Alias) await naming.SetAliasAsync(cluster, settings.Alias, caller, cancellationToken);
     }
@@ -127,8 +127,8 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
     private static OperationException Changed(string what) =>
         new(OperationError.Precondition, $"{what} was changed by somebody else at the same time. Read it again and decide anew.");
 
-    private static Task<T?> AskAsync<T>(KnownInstance instance, string operation, object input, Caller caller, CancellationToken cancellationToken) =>
-        Decide.AskAsync<T>(caller.Client, instance.Cluster.Record.ClusterId, operation, input, cancellationToken);
+    private static Task<T?> CallEntityAsync<T>(KnownInstance instance, string operation, object input, Caller caller, CancellationToken cancellationToken) =>
+        CallClusterEntity.CallAsync<T>(caller.Client, instance.Cluster.Record.ClusterId, operation, input, cancellationToken);
 
     private Task AuditAsync(string type, KnownInstance instance, Caller caller, string message, CancellationToken cancellationToken) =>
         audit.WriteAsync(type, instance.Cluster.Record.ClusterId, instance.Key, caller, message, cancellationToken);

@@ -16,7 +16,7 @@ internal sealed class Maintenance(FleetStore store, Audit audit, Ham4DbOptions o
         var id = (now - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         var wanted = new MaintenanceRecord(
             id, instance.Cluster.Record.ClusterId, instance.Key, owner, reason, now, now.AddMinutes(options.MaintenanceExpireMinutes));
-        var running = await Decide.AskAsync<MaintenanceRecord>(
+        var running = await CallClusterEntity.CallAsync<MaintenanceRecord>(
             caller.Client, wanted.ClusterId, ClusterOperations.BeginMaintenance, wanted, cancellationToken);
         if (running! with { Id = id } != wanted)
         {
@@ -54,7 +54,7 @@ internal sealed class Maintenance(FleetStore store, Audit audit, Ham4DbOptions o
 
     private async Task<bool> EndAsync(MaintenanceRecord running, Caller caller, CancellationToken cancellationToken)
     {
-        var ended = await Decide.AskAsync<bool>(
+        var ended = await CallClusterEntity.CallAsync<bool>(
             caller.Client, running.ClusterId, ClusterOperations.EndMaintenance, running.Key, cancellationToken);
         if (ended) await AuditAsync("end-maintenance", running, caller, $"Maintenance {running.Id} of {running.Key} was ended.", cancellationToken);
         return ended;

@@ -19,7 +19,7 @@ internal sealed class Naming(FleetStore store, HostNames names, ReplicationNames
     {
         var id = cluster.Record.ClusterId;
         await CheckAliasAsync(id, alias, caller, cancellationToken);
-        await Decide.AskAsync<object>(caller.Client, id, ClusterOperations.SetAlias, alias, cancellationToken);
+        await CallClusterEntity.CallAsync<object>(caller.Client, id, ClusterOperations.SetAlias, alias, cancellationToken);
         var state = cluster.State with { AliasOverride = alias };
         var topology = new ClusterTopology(id, cluster.Topology.Members.Values, ClusterAlias.Suggested(cluster.Topology, state)) { FormerAlias = state.FormerAlias };
         await store.Clusters.SaveAsync(cluster.Record with { Alias = ClusterAlias.Choose(topology, cluster.Record.Name, options) }, cancellationToken);
@@ -46,14 +46,14 @@ internal sealed class Naming(FleetStore store, HostNames names, ReplicationNames
     {
         if (Uri.CheckHostName(host) is UriHostNameType.Unknown) throw OperationException.Invalid($"'{host}' is not a host name.");
         if (await replicationNames.WhyNotAsync(instance.Member.Snapshot, host, cancellationToken) is { } reason) throw OperationException.Refused(reason);
-        await AskAsync(instance, host, caller, cancellationToken);
+        await CallEntityAsync(instance, host, caller, cancellationToken);
         await AuditAsync("register-hostname-unresolve", instance, caller, $"Replicas are to find {instance.Key} as {host}.", cancellationToken);
     }
 
     /// <summary>Ends that.</summary>
     public async Task DeregisterVirtualNameAsync(KnownInstance instance, Caller caller, CancellationToken cancellationToken)
     {
-        if (await AskAsync(instance, "", caller, cancellationToken))
+        if (await CallEntityAsync(instance, "", caller, cancellationToken))
             await AuditAsync("deregister-hostname-unresolve", instance, caller, $"Replicas are to find {instance.Key} under its own name.", cancellationToken);
     }
 
@@ -98,7 +98,7 @@ internal sealed class Naming(FleetStore store, HostNames names, ReplicationNames
         }
     }
 
-    private static Task<bool> AskAsync(KnownInstance instance, string host, Caller caller, CancellationToken cancellationToken) => Decide.AskAsync<bool>(
+    private static Task<bool> CallEntityAsync(KnownInstance instance, string host, Caller caller, CancellationToken cancellationToken) => CallClusterEntity.CallAsync<bool>(
         caller.Client, instance.Cluster.Record.ClusterId, ClusterOperations.RegisterVirtualName, new RegisterVirtualName(instance.Key, host), cancellationToken);
 
     private Task AuditAsync(string type, KnownInstance instance, Caller caller, string message, CancellationToken cancellationToken) =>

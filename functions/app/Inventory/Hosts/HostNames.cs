@@ -24,7 +24,7 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
         var expiry = Expiry;
         try
         {
-            name = await AskAsync(key.Host, cancellationToken);
+            name = await LookUpAsync(key.Host, cancellationToken);
         }
         catch (SocketException)
         {
@@ -55,7 +55,7 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
 
     private bool IsAccepted(string name) => options.RejectHostnameResolvePattern.Length == 0 || !Patterns.IsMatch(options.RejectHostnameResolvePattern, name);
 
-    private Task<string> AskAsync(string host, CancellationToken cancellationToken) => options.HostnameResolveMethod switch
+    private Task<string> LookUpAsync(string host, CancellationToken cancellationToken) => options.HostnameResolveMethod switch
     {
         "cname" => names.GetCanonicalNameAsync(host, cancellationToken),
         "addr" when IPAddress.TryParse(host, out var address) => names.GetNameAsync(address, cancellationToken),

@@ -23,17 +23,17 @@ internal sealed class ConsulTarget(HttpJson http, Uri address, string token, str
             : throw new PublishException($"{address.Authority} answered {(int)status} when it was asked for its datacentres");
     }
 
-    public async Task<Fence> ReadFenceAsync(string fenceKey, CancellationToken cancellationToken)
+    public async Task<PublishedEpoch> ReadFenceAsync(string fenceKey, CancellationToken cancellationToken)
     {
         var path = "/v1/kv/" + string.Join('/', fenceKey.Split('/').Select(Uri.EscapeDataString));
         var (status, json) = await http.SendAsync(HttpMethod.Get, Url(path, "consistent"), body: null, Token(token), cancellationToken);
-        if (status == HttpStatusCode.NotFound) return Fence.None;
+        if (status == HttpStatusCode.NotFound) return PublishedEpoch.None;
         if (status != HttpStatusCode.OK || json.ValueKind != JsonValueKind.Array || json.GetArrayLength() != 1) throw Answered(status);
         var value = json[0].GetProperty("Value");
-        return new Fence(value.ValueKind == JsonValueKind.String ? HttpJson.Decode(value.GetString()!) : "", json[0].GetProperty("ModifyIndex").GetInt64());
+        return new PublishedEpoch(value.ValueKind == JsonValueKind.String ? HttpJson.Decode(value.GetString()!) : "", json[0].GetProperty("ModifyIndex").GetInt64());
     }
 
-    public async Task<bool> TryWriteAsync(string fenceKey, Fence seen, long epoch, IReadOnlyList<KeyValuePair<string, string>> pairs, CancellationToken cancellationToken)
+    public async Task<bool> TryWriteAsync(string fenceKey, PublishedEpoch seen, long epoch, IReadOnlyList<KeyValuePair<string, string>> pairs, CancellationToken cancellationToken)
     {
         object[] operations =
         [
@@ -45,7 +45,7 @@ internal sealed class ConsulTarget(HttpJson http, Uri address, string token, str
         {
             HttpStatusCode.OK => true,
             // Whatever keeps a transaction from being done is a conflict, a missing right too.
-            HttpStatusCode.Conflict when Obstacle(json) is { Length: > 0 } obstacle => throw new PublishException($"{Name} did not write {fenceKey[..^Fence.Suffix.Length]}: {obstacle}"),
+            HttpStatusCode.Conflict when Obstacle(json) is { Length: > 0 } obstacle => throw new PublishException($"{Name} did not write {fenceKey[..^PublishedEpoch.Suffix.Length]}: {obstacle}"),
             HttpStatusCode.Conflict => false,
             _ => throw Answered(status),
         };

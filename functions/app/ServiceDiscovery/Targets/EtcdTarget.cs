@@ -15,15 +15,15 @@ internal sealed class EtcdTarget(HttpJson http, IReadOnlyList<Uri> addresses, st
 
     public string Name => $"etcd {string.Join(',', addresses.Select(address => address.Authority))}";
 
-    public async Task<Fence> ReadFenceAsync(string fenceKey, CancellationToken cancellationToken)
+    public async Task<PublishedEpoch> ReadFenceAsync(string fenceKey, CancellationToken cancellationToken)
     {
-        var json = await AskAsync("/v3/kv/range", new { key = HttpJson.Encode(fenceKey) }, cancellationToken);
-        if (!json.TryGetProperty("kvs", out var found) || found.GetArrayLength() == 0) return Fence.None;
+        var json = await PostAsync("/v3/kv/range", new { key = HttpJson.Encode(fenceKey) }, cancellationToken);
+        if (!json.TryGetProperty("kvs", out var found) || found.GetArrayLength() == 0) return PublishedEpoch.None;
         var text = found[0].TryGetProperty("value", out var value) ? HttpJson.Decode(value.GetString()!) : "";
-        return new Fence(text, long.Parse(found[0].GetProperty("mod_revision").GetString()!, CultureInfo.InvariantCulture));
+        return new PublishedEpoch(text, long.Parse(found[0].GetProperty("mod_revision").GetString()!, CultureInfo.InvariantCulture));
     }
 
-    public async Task<bool> TryWriteAsync(string fenceKey, Fence seen, long epoch, IReadOnlyList<KeyValuePair<string, string>> pairs, CancellationToken cancellationToken)
+    public async Task<bool> TryWriteAsync(string fenceKey, PublishedEpoch seen, long epoch, IReadOnlyList<KeyValuePair<string, string>> pairs, CancellationToken cancellationToken)
     {
         IEnumerable<KeyValuePair<string, string>> all = [KeyValuePair.Create(fenceKey, epoch.ToString(CultureInfo.InvariantCulture)), .. pairs];
         var transaction = new
@@ -31,18 +31,18 @@ internal sealed class EtcdTarget(HttpJson http, IReadOnlyList<Uri> addresses, st
             compare = new[] { new { key = HttpJson.Encode(fenceKey), target = "MOD", result = "EQUAL", mod_revision = seen.Version.ToString(CultureInfo.InvariantCulture) } },
             success = all.Select(pair => new { request_put = new { key = HttpJson.Encode(pair.Key), value = HttpJson.Encode(pair.Value) } }),
         };
-        var json = await AskAsync("/v3/kv/txn", transaction, cancellationToken);
+        var json = await PostAsync("/v3/kv/txn", transaction, cancellationToken);
         return json.TryGetProperty("succeeded", out var succeeded) && succeeded.ValueKind == JsonValueKind.True;
     }
 
-    private async Task<JsonElement> AskAsync(string path, object body, CancellationToken cancellationToken)
+    private async Task<JsonElement> PostAsync(string path, object body, CancellationToken cancellationToken)
     {
         PublishException? last = null;
         foreach (var address in addresses)
         {
             try
             {
-                return await AskAsync(address, path, body, cancellationToken);
+                return await PostAsync(address, path, body, cancellationToken);
             }
             catch (PublishException exception)
             {
@@ -53,7 +53,7 @@ internal sealed class EtcdTarget(HttpJson http, IReadOnlyList<Uri> addresses, st
         throw last!;
     }
 
-    private async Task<JsonElement> AskAsync(Uri address, string path, object body, CancellationToken cancellationToken)
+    private async Task<JsonElement> PostAsync(Uri address, string path, object body, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {

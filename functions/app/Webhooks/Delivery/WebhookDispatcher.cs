@@ -64,7 +64,7 @@ public sealed class WebhookDispatcher(
         catch (Exception exception)
         {
             // It is due again when its lease has run out.
-            AlertsLog.DeliveryFailed(logger, exception, delivery.Event.Id, delivery.Endpoint);
+            WebhookLog.DeliveryFailed(logger, exception, delivery.Event.Id, delivery.Endpoint);
         }
         finally
         {
@@ -91,7 +91,7 @@ public sealed class WebhookDispatcher(
         {
             await queue.RecordAsync(tried, time.GetUtcNow(), problem: "", cancellationToken);
             await store.Deliveries.RemoveAsync(leased, cancellationToken);
-            AlertsLog.Delivered(logger, delivery.Event.Id, endpoint.Name, tried.Attempts);
+            WebhookLog.Delivered(logger, delivery.Event.Id, endpoint.Name, tried.Attempts);
         }
         else if (tried.Attempts >= endpoint.MaxAttempts || answer.Status == Gone)
         {
@@ -102,7 +102,7 @@ public sealed class WebhookDispatcher(
             var next = tried with { DueAt = time.GetUtcNow() + WebhookSchedule.After(tried.Attempts, Random.Shared.NextDouble()) };
             await queue.RecordAsync(next, endedAt: null, problem: "", cancellationToken);
             await store.Deliveries.TryMoveAsync(leased, next, cancellationToken);
-            AlertsLog.NotDelivered(logger, delivery.Event.Id, endpoint.Name, tried.Attempts, answer.Problem);
+            WebhookLog.NotDelivered(logger, delivery.Event.Id, endpoint.Name, tried.Attempts, answer.Problem);
         }
     }
 
@@ -112,6 +112,6 @@ public sealed class WebhookDispatcher(
         if (!await store.Deliveries.TryMoveToDeadLetterAsync(from, delivery with { DueAt = now }, cancellationToken)) return;
         await queue.RecordAsync(delivery, now, $"It was given up: {delivery.Problem}.", cancellationToken);
         metrics.GaveUp(delivery.Endpoint);
-        AlertsLog.GivenUp(logger, delivery.Event.Id, delivery.Endpoint, delivery.Attempts, delivery.Problem);
+        WebhookLog.GivenUp(logger, delivery.Event.Id, delivery.Endpoint, delivery.Attempts, delivery.Problem);
     }
 }

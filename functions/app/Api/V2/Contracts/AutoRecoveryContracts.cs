@@ -7,6 +7,7 @@ using Ham4Db.Functions.Recovery.Triggers;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 
+// The status of automatic recovery. "Answer" is its spelling in the API, and stays.
 /// <summary>What is being done about a finding that calls for a recovery.</summary>
 /// <param name="Instance">The instance.</param>
 /// <param name="Code">Its finding.</param>

@@ -107,7 +107,7 @@ internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, Fle
 
     private static BodyAnswer? All<T>(FleetReadModel? moment, HttpContext context, string kind, Func<ClusterView, IReadOnlyList<T>> part)
     {
-        if (context.Request.Query.Count > 0 || !context.SeesAll() || moment is null) return null;
+        if (context.Request.Query.Count > 0 || !context.CanViewAll() || moment is null) return null;
         var (engine, count) = (EngineSegment.Of(context), 0);
         var body = moment.Body(kind, engine, clusters => JsonBodies.Join("["u8, [.. clusters.Select(c => c.Body(kind, v => JsonBodies.Elements(part(v), V2Json.Options)))], "]"u8));
         foreach (var cluster in moment.Clusters(engine)) count += typeof(T) == typeof(ClusterSummary) ? 1 : cluster.View.Topology.Members.Count;

@@ -48,7 +48,7 @@ internal sealed class OperationEndpoints(TopologyOperations operations, Operatio
         var caller = context.Caller();
         var run = await runs.FindAsync(uid, caller.Client, cancellationToken) ?? throw OperationException.NotFound($"There is no operation {uid}.");
         var cancel = new CancelOperation(uid, new OperationCancel(caller.Actor, time.GetUtcNow()));
-        var reason = await Decide.AskAsync<string>(caller.Client, run.Accepted.ClusterId, ClusterOperations.CancelOperation, cancel, cancellationToken);
+        var reason = await CallClusterEntity.CallAsync<string>(caller.Client, run.Accepted.ClusterId, ClusterOperations.CancelOperation, cancel, cancellationToken);
         if (reason is { Length: > 0 }) throw new OperationException(OperationError.NotCancellable, $"{uid} is not cancelled. {reason}");
         await audit.WriteAsync("cancel-operation", run.Accepted.ClusterId, run.Accepted.Instance, caller, $"{run.Accepted.Kind} {uid} was cancelled.", cancellationToken);
         context.Response.StatusCode = StatusCodes.Status202Accepted;

@@ -33,7 +33,7 @@ internal sealed class RejoinEndpoints(FleetLookup lookup, EngineRegistry engines
         if (DryRun.IsAsked(context.Request)) return TypedResults.Json(view, V2Json.Options);
         var approval = new ApproveRejoin(demoted.Key, IdempotencyKey.UidOf(context));
         var clusterId = known.Cluster.Record.ClusterId;
-        if (!await Decide.AskAsync<bool>(context.Caller().Client, clusterId, ClusterOperations.ApproveRejoin, approval, cancellationToken))
+        if (!await CallClusterEntity.CallAsync<bool>(context.Caller().Client, clusterId, ClusterOperations.ApproveRejoin, approval, cancellationToken))
             throw OperationException.Refused($"{key} has rejoined meanwhile.");
         await audit.WriteAsync("approve-rejoin", clusterId, key, context.Caller(), $"{key} is to be set back, whatever it alone has: {demoted.ErrantGtidSet ?? "not known"}.", cancellationToken);
         return TypedResults.Json(view with { IsAccepted = true }, V2Json.Options, statusCode: StatusCodes.Status202Accepted);

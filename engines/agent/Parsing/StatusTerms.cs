@@ -7,7 +7,7 @@ namespace Ham4Db.OpenGaussAgent.Parsing;
 /// Every word that openGauss and its tools use for a role, a state or a reason (versions 1.1 to 7.0, with and without CM).
 /// A word that is not here is none of them: it stays as it is and stands for "unknown".
 /// </summary>
-internal static class Words
+internal static class StatusTerms
 {
     private static readonly FrozenDictionary<string, Role> Roles = new Dictionary<string, Role>(StringComparer.Ordinal)
     {

@@ -4,7 +4,7 @@ using Ham4Db.OpenGaussAgent.Protocol;
 namespace Ham4Db.Engines.OpenGauss.Probing;
 
 /// <summary>What an agent's words come to. A word that is not known comes to nothing good.</summary>
-internal static class Words
+internal static class AgentStatus
 {
     /// <summary>The instance writes the log.</summary>
     public static bool IsPrimary(Instance instance) => instance.Role is Role.Primary or Role.Normal;

@@ -1,6 +1,6 @@
 namespace Ham4Db.Functions.Webhooks;
 
-internal static partial class AlertsLog
+internal static partial class WebhookLog
 {
     [LoggerMessage(1401, LogLevel.Information, "{Event} was delivered to webhook {Endpoint} at attempt {Attempt}")]
     public static partial void Delivered(ILogger logger, string @event, string endpoint, int attempt);

@@ -4,7 +4,7 @@ using Ham4Db.Storage;
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>Asks a cluster's entity and returns its answer: a client can only signal an entity, and a person wants to know whether it was done.</summary>
-public static class Decide
+public static class CallClusterEntity
 {
     // Durable Task writes inputs with the names as they are.
     private static readonly JsonSerializerOptions Json = new() { IncludeFields = true };
@@ -17,9 +17,9 @@ public static class Decide
     [Function(DurableNames.Decide)]
     public static Task<JsonElement?> RunAsync([OrchestrationTrigger] TaskOrchestrationContext context)
     {
-        var decision = context.GetInput<Decision>()!;
+        var call = context.GetInput<EntityCall>()!;
         return context.Entities.CallEntityAsync<JsonElement?>(
-            new EntityInstanceId(DurableNames.ClusterEntity, decision.ClusterId), decision.Operation, decision.Input);
+            new EntityInstanceId(DurableNames.ClusterEntity, call.ClusterId), call.Operation, call.Input);
     }
 
     /// <summary>Has a cluster's entity run an operation and waits until it has.</summary>
@@ -31,7 +31,7 @@ public static class Decide
     /// <param name="cancellationToken">Ends the wait; the operation may still run.</param>
     /// <exception cref="InvalidOperationException">The operation failed; the message says why.</exception>
     /// <exception cref="StoreUnavailableException">Nobody can say yet whether it was done.</exception>
-    public static async Task<T?> AskAsync<T>(
+    public static async Task<T?> CallAsync<T>(
         DurableTaskClient client, string clusterId, string operation, object input, CancellationToken cancellationToken)
     {
         try
@@ -46,8 +46,8 @@ public static class Decide
 
     private static async Task<T?> RunAsync<T>(DurableTaskClient client, string clusterId, string operation, object input, CancellationToken cancellationToken)
     {
-        var decision = new Decision(clusterId, operation, JsonSerializer.SerializeToElement(input, Json));
-        var id = await client.ScheduleNewOrchestrationInstanceAsync(DurableNames.Decide, decision, cancellation: cancellationToken);
+        var call = new EntityCall(clusterId, operation, JsonSerializer.SerializeToElement(input, Json));
+        var id = await client.ScheduleNewOrchestrationInstanceAsync(DurableNames.Decide, call, cancellation: cancellationToken);
         var ended = await DurableWait.ForEndAsync(client, id, TimeProvider.System, cancellationToken);
         if (ended.RuntimeStatus != OrchestrationRuntimeStatus.Completed)
             throw new InvalidOperationException($"{operation} of cluster {clusterId} failed: {ended.FailureDetails?.ErrorMessage ?? ended.RuntimeStatus.ToString()}");
@@ -55,8 +55,8 @@ public static class Decide
     }
 }
 
-/// <summary>Input of <see cref="Decide"/>.</summary>
+/// <summary>Input of <see cref="CallClusterEntity"/>.</summary>
 /// <param name="ClusterId">The cluster.</param>
 /// <param name="Operation">An operation of <see cref="ClusterEntity"/>.</param>
 /// <param name="Input">The operation's input as JSON.</param>
-public sealed record Decision(string ClusterId, string Operation, JsonElement Input);
+public sealed record EntityCall(string ClusterId, string Operation, JsonElement Input);

@@ -1,6 +1,6 @@
 namespace Ham4Db.Functions.Retention;
 
-internal static partial class UpkeepLog
+internal static partial class RetentionLog
 {
     [LoggerMessage(1301, LogLevel.Information, "Purged {Count} rows: {Kind}")]
     public static partial void Purged(ILogger logger, int count, string kind);

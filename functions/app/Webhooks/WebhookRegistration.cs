@@ -6,10 +6,10 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Ham4Db.Functions.Webhooks;
 
 /// <summary>Registers what tells others what happens, and is told by them.</summary>
-internal static class AlertsRegistration
+internal static class WebhookRegistration
 {
     /// <summary>Registers webhooks, and what takes alerts.</summary>
-    public static IServiceCollection AddAlerts(this IServiceCollection services) => services
+    public static IServiceCollection AddWebhooks(this IServiceCollection services) => services
         .AddSingleton<HookEvents>()
         .AddSingleton<WebhookQueue>()
         .AddSingleton<WebhookSender>()
