@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Api.Legacy.Calls;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
@@ -7,7 +8,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.Legacy;
 
 /// <summary>The older interfaces: orchestrator's paths and JSON, the form with the engine's name included.</summary>
-internal sealed class LegacyEndpoints(LegacyTable table, Ham4DbOptions options, DataDiskCheck disk)
+internal sealed class LegacyEndpoints(IEnumerable<ILegacyRoutes> groups, StatusCalls status, Ham4DbOptions options, DataDiskCheck disk)
 {
     /// <summary>Rows of a page.</summary>
     public const int PageSize = 20;
@@ -15,14 +16,18 @@ internal sealed class LegacyEndpoints(LegacyTable table, Ham4DbOptions options, 
     /// <summary>The last page that can be asked for.</summary>
     public const int MaxPage = int.MaxValue / PageSize;
 
+    private IEnumerable<LegacyRoute> Routes =>
+        groups.SelectMany(group => group.Routes).Append(LegacyRoute.Read("manage/list", _ => Task.FromResult(LegacyAnswer.Raw(Listing))));
 
-    /// <summary>Maps every line of the table.</summary>
+    private List<string> Listing => [.. Routes.SelectMany(route => route.Methods, (route, method) => $"/api/{route.Path},{method}").Order(StringComparer.Ordinal)];
+
+    /// <summary>Maps every path.</summary>
     public void Map(IEndpointRouteBuilder endpoints)
     {
-        foreach (var route in table.Routes)
+        foreach (var route in Routes)
             endpoints.MapMethods("/api/" + route.Path, route.Methods, context => RunAsync(context, route)).WithMetadata(route);
-        if (options.StatusEndpoint.Trim('/') is { Length: > 0 } path && table.Routes.All(route => $"api/{route.Path}" != path))
-            endpoints.MapMethods("/" + path, table.Health.Methods, context => RunAsync(context, table.Health)).WithMetadata(table.Health);
+        if (options.StatusEndpoint.Trim('/') is { Length: > 0 } path && Routes.All(route => $"api/{route.Path}" != path))
+            endpoints.MapMethods("/" + path, status.HealthRoute.Methods, context => RunAsync(context, status.HealthRoute)).WithMetadata(status.HealthRoute);
     }
 
     private async Task RunAsync(HttpContext context, LegacyRoute route)

@@ -2,14 +2,22 @@ using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.V2;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.Snapshots;
 
 /// <summary>Gives what analysis and planning know of all clusters, or of one.</summary>
-internal sealed class SnapshotEndpoint(FleetReader reader, FleetLookup lookup, Ham4DbOptions options, TimeProvider time)
+internal sealed class SnapshotEndpoint(FleetReader reader, FleetLookup lookup, Ham4DbOptions options, TimeProvider time) : IEndpointGroup
 {
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet("/snapshot", GetAsync)
+            .Named("TakeSnapshot", "What analysis and planning know, of all clusters or of one, to be looked at without a service. Holds no credentials.").FilteredByCluster();
+    }
+
     public async Task<JsonHttpResult<FleetSnapshot>> GetAsync(string? cluster, HttpContext context, CancellationToken cancellationToken)
     {
         var views = await V2Scope.ViewsAsync(reader, lookup, cluster, context, cancellationToken);

@@ -1,12 +1,23 @@
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Recovery;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that acknowledge recoveries, which ends the block on further automatic ones.</summary>
-internal sealed class AcknowledgeCalls(CallTargets targets, Decisions decisions, RecoveryHistory history, RecoveryScope scope)
+internal sealed class AcknowledgeCalls(CallTargets targets, Decisions decisions, RecoveryHistory history, RecoveryScope scope) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("ack-recovery/{id}", ByIdAsync),
+        Change("ack-recovery/uid/{uid}", ByUidAsync),
+        Change("ack-recovery/cluster/{cluster}", ByClusterAsync),
+        Change("ack-recovery/cluster/alias/{cluster}", ByClusterAsync),
+        Change("ack-recovery/instance/{host}/{port}", ByInstanceAsync),
+        Change("ack-all-recoveries", AllAsync),
+    ];
+
     public async Task<LegacyAnswer> ByIdAsync(LegacyCall call) => await ByKnownAsync(call["id"], RecoveryScope.WithId(call["id"]), call);
 
     public async Task<LegacyAnswer> ByUidAsync(LegacyCall call)

@@ -2,12 +2,20 @@ using System.Globalization;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls of agents and about them.</summary>
-internal sealed class AgentCalls(AgentRegistration registration, AgentDirectory directory, TimeProvider time)
+internal sealed class AgentCalls(AgentRegistration registration, AgentDirectory directory, TimeProvider time) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("agent/health/{ip}/{hostname}/{port}/{interval}", HealthAsync) with { IsReport = true },
+        Read("agents", ListAsync),
+        Read("agent/{host}", GetAsync),
+    ];
+
     /// <summary>The heartbeat of the first Ham4DB's agents, which stand beside openGauss alone. The answer is the present time.</summary>
     public async Task<LegacyAnswer> HealthAsync(LegacyCall call)
     {

@@ -1,11 +1,18 @@
 using Ham4Db.Functions.Api.Legacy.Json;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about what is wrong.</summary>
-internal sealed class AnalysisCalls(CallTargets targets, LegacyBodies bodies)
+internal sealed class AnalysisCalls(CallTargets targets, LegacyBodies bodies) : ILegacyRoutes
 {
     private const string Message = "Analysis";
+
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Read("replication-analysis/{hint?}", ListAsync),
+        Read("replication-analysis/instance/{host}/{port}", ForInstanceAsync),
+    ];
 
     public async Task<LegacyAnswer> ListAsync(LegacyCall call)
     {

@@ -1,12 +1,19 @@
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Store;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that tell something small of every instance.</summary>
-internal sealed class BulkCalls(FleetStore store, TimeProvider time)
+internal sealed class BulkCalls(FleetStore store, TimeProvider time) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Read("bulk-instances", InstancesAsync),
+        Read("bulk-promotion-rules", PromotionRulesAsync),
+    ];
+
     public async Task<LegacyAnswer> InstancesAsync(LegacyCall call) => LegacyAnswer.Raw(LegacyKey.List((await DirectoryAsync(call)).Select(entry => entry.Key)));
 
     public async Task<LegacyAnswer> PromotionRulesAsync(LegacyCall call)

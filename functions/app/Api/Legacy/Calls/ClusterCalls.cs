@@ -4,12 +4,32 @@ using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.Topology;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory.Tags;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about clusters.</summary>
-internal sealed class ClusterCalls(CallTargets targets, LegacyBodies bodies, FleetReader reader, Tags tags, Ham4DbOptions options)
+internal sealed class ClusterCalls(CallTargets targets, LegacyBodies bodies, FleetReader reader, Tags tags, Ham4DbOptions options) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Read("clusters", NamesAsync),
+        Read("clusters-info", InfosAsync),
+        Read("cluster/{hint}", InstancesAsync),
+        Read("cluster/alias/{hint}", InstancesAsync),
+        Read("cluster/instance/{host}/{port}", InstancesAsync),
+        Read("cluster-info/{hint}", InfoAsync),
+        Read("cluster-info/alias/{hint}", InfoAsync),
+        Read("masters", PrimariesAsync),
+        Read("master/{hint}", PrimaryAsync),
+        Read("topology/{hint}", TopologyAsync),
+        Read("topology/{host}/{port}", TopologyAsync),
+        Read("topology-tabulated/{hint}", TabulatedAsync),
+        Read("topology-tabulated/{host}/{port}", TabulatedAsync),
+        Read("topology-tags/{hint}", TaggedTopologyAsync),
+        Read("topology-tags/{host}/{port}", TaggedTopologyAsync),
+    ];
+
     public async Task<LegacyAnswer> NamesAsync(LegacyCall call) =>
         LegacyAnswer.Raw((await reader.ListAsync(call.Engine, call.Cancellation)).Select(c => c.Name).ToList());
 

@@ -1,12 +1,18 @@
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Loading;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about the configuration of this process.</summary>
-internal sealed class ConfigurationCalls(ConfigurationState configuration, Audit audit)
+internal sealed class ConfigurationCalls(ConfigurationState configuration, Audit audit) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("reload-configuration", ReloadAsync),
+    ];
+
     public async Task<LegacyAnswer> ReloadAsync(LegacyCall call)
     {
         var file = call.Query("config");

@@ -1,16 +1,31 @@
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that decide about instances and about recoveries as such.</summary>
-internal sealed class DecisionCalls(CallTargets targets, Decisions decisions, Ham4DbOptions options)
+internal sealed class DecisionCalls(CallTargets targets, Decisions decisions, Ham4DbOptions options) : ILegacyRoutes
 {
     private const string Enabled = "enabled";
     private const string Disabled = "disabled";
 
     private static readonly TimeSpan DefaultDowntime = TimeSpan.FromMinutes(10);
+
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("begin-downtime/{host}/{port}/{owner}/{reason}/{duration?}", BeginDowntimeAsync),
+        Change("end-downtime/{host}/{port}", EndDowntimeAsync),
+        Change("register-candidate/{host}/{port}/{rule}", RegisterRuleAsync),
+        Change("enable-global-recoveries", EnableRecoveriesAsync),
+        Change("disable-global-recoveries", DisableRecoveriesAsync),
+        Read("check-global-recoveries", CheckRecoveriesAsync),
+        Change("enable-cluster-recoveries/{hint}", EnableClusterAsync),
+        Change("disable-cluster-recoveries/{hint}", DisableClusterAsync),
+        Read("check-cluster-recoveries/{hint}", CheckClusterAsync),
+        Read("automated-recovery-filters", FiltersAsync),
+    ];
 
     public async Task<LegacyAnswer> BeginDowntimeAsync(LegacyCall call)
     {

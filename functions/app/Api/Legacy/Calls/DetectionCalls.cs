@@ -2,12 +2,21 @@ using System.Globalization;
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about what was found and when.</summary>
-internal sealed class DetectionCalls(DetectionHistory detections, Ham4DbOptions options, TimeProvider time)
+internal sealed class DetectionCalls(DetectionHistory detections, Ham4DbOptions options, TimeProvider time) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Read("audit-failure-detection/{page?}", ListAsync),
+        Read("audit-failure-detection/id/{id}", GetAsync),
+        Read("audit-failure-detection/alias/{alias}/{page?}", ListAsync),
+        Read("replication-analysis-changelog", ChangelogAsync),
+    ];
+
     public async Task<LegacyAnswer> ListAsync(LegacyCall call) =>
         Answer(await detections.ListAsync(call["alias"], call.Page, LegacyEndpoints.PageSize, call.Cancellation));
 

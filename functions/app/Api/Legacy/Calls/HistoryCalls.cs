@@ -2,14 +2,32 @@ using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Recovery;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about what happened.</summary>
 internal sealed class HistoryCalls(
-    CallTargets targets, RecoveryHistory history, RecoveryScope scope, Ham4DbOptions options, TimeProvider time)
+    CallTargets targets, RecoveryHistory history, RecoveryScope scope, Ham4DbOptions options, TimeProvider time) : ILegacyRoutes
 {
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
+
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Read("audit-recovery/{page?}", RecoveriesAsync),
+        Read("audit-recovery/id/{id}", RecoveriesAsync),
+        Read("audit-recovery/uid/{uid}", RecoveriesAsync),
+        Read("audit-recovery/cluster/{cluster}/{page?}", RecoveriesAsync),
+        Read("audit-recovery/alias/{alias}/{page?}", RecoveriesAsync),
+        Read("audit-recovery-steps/{uid}", StepsAsync),
+        Read("active-cluster-recovery/{cluster}", ActiveAsync),
+        Read("recently-active-cluster-recovery/{cluster}", RecentlyActiveAsync),
+        Read("recently-active-instance-recovery/{host}/{port}", RecentlyPromotedAsync),
+        Read("blocked-recoveries", BlockedAsync),
+        Read("blocked-recoveries/cluster/{cluster}", BlockedAsync),
+        Read("audit/{page?}", AuditAsync),
+        Read("audit/instance/{host}/{port}/{page?}", AuditAsync),
+    ];
 
     public async Task<LegacyAnswer> RecoveriesAsync(LegacyCall call)
     {

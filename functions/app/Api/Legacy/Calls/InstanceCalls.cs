@@ -3,12 +3,29 @@ using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory.Hosts;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about instances.</summary>
-internal sealed class InstanceCalls(CallTargets targets, LegacyBodies bodies, Instances instances, Ham4DbOptions options)
+internal sealed class InstanceCalls(CallTargets targets, LegacyBodies bodies, Instances instances, Ham4DbOptions options) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("discover/{host}/{port}", DiscoverAsync),
+        Change("async-discover/{host}/{port}", DiscoverLaterAsync),
+        Change("refresh/{host}/{port}", RefreshAsync),
+        Change("forget/{host}/{port}", ForgetAsync),
+        Change("forget-cluster/{hint}", ForgetClusterAsync),
+        Read("instance/{host}/{port}", GetAsync),
+        Read("instance-replicas/{host}/{port}", ReplicasAsync),
+        Read("all-instances", AllAsync),
+        Read("search", SearchAsync),
+        Read("search/{text}", SearchAsync),
+        Read("problems/{hint?}", ProblemsAsync),
+        Read("downtimed/{hint?}", DowntimedAsync),
+    ];
+
     public async Task<LegacyAnswer> DiscoverAsync(LegacyCall call)
     {
         var found = await instances.DiscoverAsync(await targets.KeyAsync(call), call.Caller, call.Cancellation);

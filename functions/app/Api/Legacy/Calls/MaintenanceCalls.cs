@@ -1,12 +1,22 @@
 using System.Globalization;
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about instances that somebody works on.</summary>
-internal sealed class MaintenanceCalls(CallTargets targets, Maintenance maintenance, TimeProvider time)
+internal sealed class MaintenanceCalls(CallTargets targets, Maintenance maintenance, TimeProvider time) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("begin-maintenance/{host}/{port}/{owner}/{reason}", BeginAsync),
+        Change("end-maintenance/{host}/{port}", EndAsync),
+        Change("end-maintenance/{maintenanceKey}", EndByIdAsync),
+        Read("in-maintenance/{host}/{port}", IsInAsync),
+        Read("maintenance", ListAsync),
+    ];
+
     public async Task<LegacyAnswer> BeginAsync(LegacyCall call)
     {
         var instance = await targets.InstanceAsync(call);

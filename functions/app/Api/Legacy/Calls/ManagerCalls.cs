@@ -2,6 +2,7 @@ using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Http;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
@@ -9,8 +10,27 @@ namespace Ham4Db.Functions.Api.Legacy.Calls;
 /// Calls by which load balancers, scripts and orchestrator's client find the leader. Here every manager answers and acts, so that nobody has to; but whoever wants one gets one.
 /// Where a manager has its store for itself there is nobody to lead, and it says what orchestrator says without Raft.
 /// </summary>
-internal sealed class ManagerCalls(ManagerHeartbeats managers, Leadership lead, FleetStore store)
+internal sealed class ManagerCalls(ManagerHeartbeats managers, Leadership lead, FleetStore store) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Read("leader-check/{errorStatusCode?}", LeaderCheckAsync),
+        Read("routed-leader-check/{errorStatusCode?}", RoutedLeaderCheckAsync),
+        Read("raft-peers", PeersAsync),
+        Read("raft-state", StateAsync),
+        Read("raft-leader", LeaderAsync),
+        Read("raft-health", HealthAsync),
+        Read("raft-status", StatusAsync),
+        Read("raft-snapshot", SnapshotAsync),
+        Read("raft-follower-health-report/{token}/{bind}/{advertise}", HealthAsync),
+        Read("raft-add-peer/{address}", ChangePeersAsync),
+        Read("raft-remove-peer/{address}", ChangePeersAsync),
+        Change("raft-yield/{node}", YieldAsync),
+        Change("raft-yield-hint/{hint}", YieldAsync),
+        Change("grab-election", GrabAsync),
+        Change("reelect", ElectAsync),
+    ];
+
     public Task<LegacyAnswer> LeaderCheckAsync(LegacyCall call)
     {
         if (lead.IsOurs) return StatusCalls.OkAsync(call);

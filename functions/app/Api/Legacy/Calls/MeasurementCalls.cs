@@ -2,12 +2,19 @@ using System.Globalization;
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Monitoring.Measurements;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about how long probes take. They tell of the process that answers, so of the probes where it is the one that probes.</summary>
-internal sealed class MeasurementCalls(ProbeMeasurements measurements)
+internal sealed class MeasurementCalls(ProbeMeasurements measurements) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Read("discovery-metrics-raw/{seconds}", RawAsync),
+        Read("discovery-metrics-aggregated/{seconds}", SummaryAsync),
+    ];
+
     public Task<LegacyAnswer> RawAsync(LegacyCall call) => Task.FromResult(LegacyAnswer.Raw(Find(call).Select(LegacyMeasurement.Of).ToList()));
 
     public Task<LegacyAnswer> SummaryAsync(LegacyCall call) => Task.FromResult(LegacyAnswer.Raw(LegacyMeasurementSummary.Of(Find(call))));

@@ -1,13 +1,25 @@
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about names of clusters and hosts.</summary>
-internal sealed class NamingCalls(CallTargets targets, Naming naming)
+internal sealed class NamingCalls(CallTargets targets, Naming naming) : ILegacyRoutes
 {
     /// <summary>Nanoseconds of a tick.</summary>
     private const long TickNanoseconds = 100;
+
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("set-cluster-alias/{hint}", SetAliasAsync),
+        Change("register-hostname-unresolve/{host}/{port}/{virtualname}", RegisterAsync),
+        Change("deregister-hostname-unresolve/{host}/{port}", DeregisterAsync),
+        Read("resolve/{host}/{port}", ResolveAsync),
+        Read("hostname-resolve-cache", CacheAsync),
+        Change("reset-hostname-resolve-cache", ResetCacheAsync),
+        Read("reload-cluster-alias", RetiredAsync),
+    ];
 
     public async Task<LegacyAnswer> SetAliasAsync(LegacyCall call)
     {

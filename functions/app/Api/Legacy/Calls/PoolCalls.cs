@@ -1,11 +1,22 @@
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about pools of instances, and about those that tools should look at.</summary>
-internal sealed class PoolCalls(CallTargets targets, Pools pools)
+internal sealed class PoolCalls(CallTargets targets, Pools pools) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("submit-pool-instances/{pool}", SubmitAsync) with { TakesList = true },
+        Read("cluster-pool-instances/{hint}/{pool?}", InstancesAsync),
+        Read("heuristic-cluster-pool-instances/{hint}/{pool?}", UsableAsync),
+        Read("heuristic-cluster-pool-lag/{hint}/{pool?}", LagAsync),
+        Read("cluster-osc-slaves/{hint}", ControlReplicasAsync),
+        Read("cluster-osc-replicas/{hint}", ControlReplicasAsync),
+    ];
+
     public async Task<LegacyAnswer> SubmitAsync(LegacyCall call)
     {
         var addresses = call.Query("instances").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);

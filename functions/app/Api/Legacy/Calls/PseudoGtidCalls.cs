@@ -2,12 +2,30 @@ using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.PseudoGtid;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that work with Pseudo-GTID entries.</summary>
-internal sealed class PseudoGtidCalls(CallTargets targets, OperationCalls calls, Recoveries recoveries, PseudoGtidMatching matching)
+internal sealed class PseudoGtidCalls(CallTargets targets, OperationCalls calls, Recoveries recoveries, PseudoGtidMatching matching) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("match" + Below, MatchAsync),
+        Change("match-below" + Below, MatchAsync),
+        Change("match-up" + One, MatchUpAsync),
+        Change("rematch" + One, RematchAsync),
+        Change("match-slaves" + Below, MatchReplicasAsync),
+        Change("match-replicas" + Below, MatchReplicasAsync),
+        Change("match-up-slaves" + One, MatchUpReplicasAsync),
+        Change("match-up-replicas" + One, MatchUpReplicasAsync),
+        Change("regroup-slaves-pgtid" + One, RegroupAsync),
+        Change("regroup-replicas-pgtid" + One, RegroupAsync),
+        Change("make-master" + One, MakeMasterAsync),
+        Change("make-local-master" + One, MakeLocalMasterAsync),
+        Read("last-pseudo-gtid" + One, LastAsync),
+    ];
+
     public Task<LegacyAnswer> MatchAsync(LegacyCall call) => calls.OneAsync(call, "match", r => $"Instance {r.Instance} matched below {r.Target}");
 
     public Task<LegacyAnswer> MatchUpAsync(LegacyCall call) => calls.OneAsync(call, "match-up", r => $"Instance {r.Instance} matched up");

@@ -2,12 +2,19 @@ using System.Globalization;
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.Services;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that write down what is known now: topologies for the history, primaries for those who look them up.</summary>
-internal sealed class PublishingCalls(CallTargets targets, FleetReader reader, TopologyHistory history, KeyValues keyValues, TimeProvider time)
+internal sealed class PublishingCalls(CallTargets targets, FleetReader reader, TopologyHistory history, KeyValues keyValues, TimeProvider time) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("snapshot-topologies", SnapshotAsync),
+        Change("submit-masters-to-kv-stores/{hint?}", SubmitPrimariesAsync),
+    ];
+
     public async Task<LegacyAnswer> SnapshotAsync(LegacyCall call)
     {
         var started = time.GetTimestamp();

@@ -2,12 +2,27 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that change a primary.</summary>
-internal sealed class RecoveryCalls(CallTargets targets, Recoveries recoveries, Ham4DbOptions options, TimeProvider time)
+internal sealed class RecoveryCalls(CallTargets targets, Recoveries recoveries, Ham4DbOptions options, TimeProvider time) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("recover/{host}/{port}", RecoverAsync),
+        Change("recover/{host}/{port}/{designatedHost}/{designatedPort}", RecoverAsync),
+        Change("recover-lite/{host}/{port}", RecoverAsync),
+        Change("recover-lite/{host}/{port}/{designatedHost}/{designatedPort}", RecoverAsync),
+        .. Takeovers("graceful-master-takeover", TakeOverAsync),
+        .. Takeovers("graceful-master-takeover-auto", TakeOverByItselfAsync),
+        Change("force-master-failover/{hint}", ForceAsync),
+        Change("force-master-failover/{host}/{port}", ForceAsync),
+        Change("force-master-takeover/{hint}/{designatedHost}/{designatedPort}", ForceAsync),
+        Change("force-master-takeover/{host}/{port}/{designatedHost}/{designatedPort}", ForceAsync),
+    ];
+
     public async Task<LegacyAnswer> RecoverAsync(LegacyCall call)
     {
         var failed = await targets.KeyAsync(call);
@@ -67,4 +82,12 @@ internal sealed class RecoveryCalls(CallTargets targets, Recoveries recoveries, 
             ? LegacyAnswer.Ok(string.Join(' ', run.Errors.Prepend($"{successor} is the new primary.")), details)
             : LegacyAnswer.Error($"No instance promoted: {Errors(run)}", details);
     }
+
+    private static IEnumerable<LegacyRoute> Takeovers(string name, Func<LegacyCall, Task<LegacyAnswer>> run) =>
+    [
+        Change(name + "/{hint}", run),
+        Change(name + "/{host}/{port}", run),
+        Change(name + "/{hint}/{designatedHost}/{designatedPort}", run),
+        Change(name + "/{host}/{port}/{designatedHost}/{designatedPort}", run),
+    ];
 }

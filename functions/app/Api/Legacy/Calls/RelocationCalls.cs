@@ -2,12 +2,47 @@ using System.Globalization;
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Operations;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that move replicas about, and that tell whether they could be moved.</summary>
-internal sealed class RelocationCalls(OperationCalls calls, CallTargets targets, Compatibility compatibility)
+internal sealed class RelocationCalls(OperationCalls calls, CallTargets targets, Compatibility compatibility) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Change("relocate" + Below, RelocateAsync),
+        Change("relocate-below" + Below, RelocateAsync),
+        Change("relocate-replicas" + Below, RelocateReplicasAsync),
+        Change("relocate-slaves" + Below, RelocateReplicasAsync),
+        Change("regroup-replicas" + One, RegroupAsync),
+        Change("regroup-slaves" + One, RegroupAsync),
+        Change("regroup-replicas-gtid" + One, RegroupByGtidAsync),
+        Change("regroup-slaves-gtid" + One, RegroupByGtidAsync),
+        Change("regroup-replicas-bls" + One, RegroupBinlogServersAsync),
+        Change("regroup-slaves-bls" + One, RegroupBinlogServersAsync),
+        Change("move-up" + One, MoveUpAsync),
+        Change("move-up-replicas" + One, MoveUpReplicasAsync),
+        Change("move-up-slaves" + One, MoveUpReplicasAsync),
+        Change("move-below/{host}/{port}/{siblingHost}/{siblingPort}", MoveBelowAsync),
+        Change("move-below-gtid" + Below, MoveByGtidAsync),
+        Change("move-gtid" + Below, MoveByGtidAsync),
+        Change("move-replicas-gtid" + Below, MoveReplicasByGtidAsync),
+        Change("move-slaves-gtid" + Below, MoveReplicasByGtidAsync),
+        Change("move-equivalent" + Below, MoveEquivalentAsync),
+        Read("master-equivalent/{host}/{port}/{logFile}/{logPos}", EquivalentsAsync),
+        Change("repoint" + Below, RepointAsync),
+        Change("repoint-replicas" + One, RepointReplicasAsync),
+        Change("repoint-slaves" + One, RepointReplicasAsync),
+        Change("take-siblings" + One, TakeSiblingsAsync),
+        Change("enslave-siblings" + One, TakeSiblingsAsync),
+        Change("take-master" + One, TakePrimaryAsync),
+        Change("enslave-master" + One, TakePrimaryAsync),
+        Change("make-co-master" + One, MakeCoPrimaryAsync),
+        Read("can-replicate-from" + Below, CanReplicateAsync),
+        Read("can-replicate-from-gtid" + Below, CanReplicateByGtidAsync),
+    ];
+
     public Task<LegacyAnswer> RelocateAsync(LegacyCall call) => calls.OneAsync(call, "relocate", r => $"Instance {r.Instance} relocated below {r.Target}");
 
     public Task<LegacyAnswer> RelocateReplicasAsync(LegacyCall call) => calls.ManyAsync(

@@ -3,16 +3,29 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about this deployment.</summary>
-internal sealed class StatusCalls(FleetStore store, ManagerHeartbeats managers, Leadership lead, Ham4DbOptions options, TimeProvider time)
+internal sealed class StatusCalls(FleetStore store, ManagerHeartbeats managers, Leadership lead, Ham4DbOptions options, TimeProvider time) : ILegacyRoutes
 {
     private static readonly HashSet<string> Secret = new(["Authorization", "Cookie"], StringComparer.OrdinalIgnoreCase);
 
     private readonly string _token = Guid.NewGuid().ToString("N");
     private readonly DateTimeOffset _started = time.GetUtcNow();
+
+    /// <summary>The health of the service, which may have a path of its own.</summary>
+    public LegacyRoute HealthRoute => Read("health", HealthAsync);
+
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        HealthRoute,
+        Read("status", HealthAsync),
+        Read("lb-check", OkAsync),
+        Read("_ping", OkAsync),
+        Read("headers", HeadersAsync),
+    ];
 
     public static Task<LegacyAnswer> OkAsync(LegacyCall call) => Task.FromResult(LegacyAnswer.Raw("OK"));
 

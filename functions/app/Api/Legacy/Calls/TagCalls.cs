@@ -1,12 +1,25 @@
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Inventory.Tags;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about tags.</summary>
-internal sealed class TagCalls(CallTargets targets, Tags tags)
+internal sealed class TagCalls(CallTargets targets, Tags tags) : ILegacyRoutes
 {
+    public IEnumerable<LegacyRoute> Routes =>
+    [
+        Read("tagged", FindAsync),
+        Read("tags/{host}/{port}", ListAsync),
+        Read("tag-value/{host}/{port}/{tagName?}", ValueAsync),
+        Change("tag/{host}/{port}", PutAsync),
+        Change("tag/{host}/{port}/{tagName}/{tagValue}", PutAsync),
+        Change("untag/{host}/{port}/{tagName?}", RemoveAsync),
+        Change("untag-all", RemoveEverywhereAsync),
+        Change("untag-all/{tagName}/{tagValue}", RemoveEverywhereAsync),
+    ];
+
     public async Task<LegacyAnswer> FindAsync(LegacyCall call) =>
         LegacyAnswer.Raw(Keys(await tags.FindAsync(call.Query("tag"), call.Engine, call.Cancellation)));
 

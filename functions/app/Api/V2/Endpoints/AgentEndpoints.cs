@@ -12,19 +12,18 @@ namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about agents, and what agents report.</summary>
 internal sealed class AgentEndpoints(
-    AgentRegistration registration, AgentDirectory directory, AgentWarnings warnings, AgentDetails details, FleetLookup lookup, FleetReader reader, Audit audit, ChangeFilter change, IdempotencyFilter once)
+    AgentRegistration registration, AgentDirectory directory, AgentWarnings warnings, AgentDetails details, FleetLookup lookup, FleetReader reader, Audit audit) : IEndpointGroup
 {
     private const string Example =
         """{"engine":"postgresql","address":"10.0.0.11","port":5432,"agentPort":15000,"tls":true,"nodeName":"db1","clusterName":"orders","agentVersion":"1.0.0","intervalSeconds":10,"selfFencingSeconds":0}""";
 
-    /// <summary>Maps them.</summary>
     public void Map(RouteGroupBuilder group)
     {
         group.MapGet("/agents", ListAsync).Named("ListAgents", "Agents beside instances, as they last reported.", new() { Answer = typeof(IReadOnlyList<AgentView>), IsPaged = true }).FilteredByCluster().OfOwnClusters();
-        group.MapPost("/agents", ReportAsync).AddEndpointFilter(change).AddEndpointFilter(once)
+        group.MapPost("/agents", ReportAsync)
             .Named("ReportAgent", "The heartbeat of an agent: it makes the agent known, and the instance beside it.", new() { Answer = typeof(HeartbeatView), Body = typeof(AgentBody) });
         group.MapGet("/agents/{agent}", GetAsync).Named("GetAgent", "An agent.");
-        group.MapDelete("/agents/{agent}", ForgetAsync).AddEndpointFilter(change).AddEndpointFilter(once)
+        group.MapDelete("/agents/{agent}", ForgetAsync)
             .Named("ForgetAgent", "Forgets an agent; one that lives makes itself known again.", new() { Status = 204 });
     }
 

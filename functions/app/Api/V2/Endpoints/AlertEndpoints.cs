@@ -11,15 +11,14 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Takes alerts of other systems. What they name and nobody knows is answered with 200 all the same: a sender would only send it again.</summary>
-internal sealed class AlertEndpoints(IncomingAlerts alerts, ChangeFilter change, IdempotencyFilter once)
+internal sealed class AlertEndpoints(IncomingAlerts alerts) : IEndpointGroup
 {
-    /// <summary>Maps them.</summary>
     public void Map(RouteGroupBuilder group)
     {
         group.MapPost("/alerts/prometheus", (HttpContext context, CancellationToken cancellationToken) => ProbeAsync(context, AlertmanagerAlerts.Read, cancellationToken))
-            .AddEndpointFilter(change).AddEndpointFilter(once).Named("PrometheusAlerts", "Takes a message of Prometheus' Alertmanager (webhook version 4) and probes at once what it names.", new() { Body = typeof(JsonObject) });
+            .Named("PrometheusAlerts", "Takes a message of Prometheus' Alertmanager (webhook version 4) and probes at once what it names.", new() { Body = typeof(JsonObject) });
         group.MapPost("/alerts/azure", (HttpContext context, CancellationToken cancellationToken) => ProbeAsync(context, AzureMonitorAlerts.Read, cancellationToken))
-            .AddEndpointFilter(change).AddEndpointFilter(once).Named("AzureAlerts", "Takes a message of Azure Monitor (common alert schema) and probes at once what it names.", new() { Body = typeof(JsonObject) });
+            .Named("AzureAlerts", "Takes a message of Azure Monitor (common alert schema) and probes at once what it names.", new() { Body = typeof(JsonObject) });
     }
 
     private async Task<JsonHttpResult<AlertAnswer>> ProbeAsync(HttpContext context, Func<JsonElement, IReadOnlyList<IncomingAlert>> read, CancellationToken cancellationToken) =>

@@ -10,15 +10,35 @@ using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Store;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about clusters and instances.</summary>
-internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, FleetLookup lookup, FleetStore store, Ham4DbOptions options)
+internal sealed class ClusterEndpoints(FleetModel model, FleetReader reader, FleetLookup lookup, FleetStore store, Ham4DbOptions options) : IEndpointGroup
 {
     private const string Choose = "auto";
+
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet("/clusters", ListAsync)
+            .Named("ListClusters", "All clusters.", new() { Answer = typeof(IReadOnlyList<ClusterSummary>), IsPaged = true, IsVersioned = true }).OfOwnClusters();
+        group.MapGet("/clusters/{id}", GetAsync)
+            .Named("GetCluster", "A cluster: instances, findings, decisions.", new() { Answer = typeof(ClusterDetail), IsVersioned = true });
+        group.MapGet("/clusters/{id}/topology", TopologyAsync)
+            .Named("GetTopology", "A cluster as a tree.", new() { Answer = typeof(TopologyView), IsVersioned = true });
+        group.MapGet("/clusters/{id}/plan", PlanAsync)
+            .Named("PlanRecovery", "What a recovery would do: if an instance were dead, or a planned takeover.");
+        group.MapGet("/analysis", AnalysisAsync)
+            .Named("ListFindings", "What is wrong in all clusters.", new() { Answer = typeof(IReadOnlyList<FindingView>), IsPaged = true, IsVersioned = true }).FilteredByCluster().OfOwnClusters();
+        group.MapGet("/instances", InstancesAsync)
+            .Named("ListInstances", "All instances.", new() { Answer = typeof(IReadOnlyList<InstanceView>), IsPaged = true, IsVersioned = true }).FilteredByCluster().OfOwnClusters();
+        group.MapGet("/instances/{instance}", InstanceAsync)
+            .Named("GetInstance", "An instance.", new() { Answer = typeof(InstanceView) });
+    }
 
     public async Task<IResult> ListAsync(HttpContext context, CancellationToken cancellationToken)
     {

@@ -2,18 +2,43 @@ using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Store;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about what people decide of instances: downtimes, maintenance, promotion rules.</summary>
-internal sealed class DecisionEndpoints(Decisions decisions, Maintenance maintenance, FleetReader reader, FleetLookup lookup, TimeProvider time)
+internal sealed class DecisionEndpoints(Decisions decisions, Maintenance maintenance, FleetReader reader, FleetLookup lookup, TimeProvider time) : IEndpointGroup
 {
     private const string DefaultDuration = "10m";
     private const string Registrable = "prefer, neutral, prefer_not, must_not";
+
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet("/instances/{instance}/downtime", DowntimeAsync)
+            .Named("GetDowntime", "The downtime of an instance.", new() { Answer = typeof(DowntimeView), IsVersioned = true });
+        group.MapPost("/instances/{instance}/downtime", BeginDowntimeAsync)
+            .Named("BeginDowntime", "Begins a downtime, or replaces the one that runs.", new() { Answer = typeof(DowntimeView), Body = typeof(DowntimeBody), IsVersioned = true });
+        group.MapDelete("/instances/{instance}/downtime", EndDowntimeAsync)
+            .Named("EndDowntime", "Ends a downtime.", new() { Status = 204, IsVersioned = true });
+        group.MapPost("/instances/{instance}/maintenance", BeginMaintenanceAsync)
+            .Named("BeginMaintenance", "Begins a maintenance.", new() { Answer = typeof(MaintenanceRecord), Body = typeof(MaintenanceBody), Status = 201 });
+        group.MapDelete("/instances/{instance}/maintenance", EndMaintenanceAsync)
+            .Named("EndMaintenance", "Ends a maintenance.", EndpointDoc.NoContent);
+        group.MapPost("/instances/{instance}/candidate", RegisterCandidateAsync)
+            .Named("RegisterCandidate", "Sets the promotion rule of an instance.", new() { Answer = typeof(CandidateView), Body = typeof(CandidateBody) });
+        group.MapGet("/downtimes", DowntimesAsync)
+            .Named("ListDowntimes", "Active downtimes.", new() { IsPaged = true }).FilteredByCluster();
+        group.MapGet("/maintenance", MaintenanceAsync)
+            .Named("ListMaintenance", "Active maintenance.", new() { IsPaged = true }).FilteredByCluster();
+        group.MapGet("/candidates", CandidatesAsync)
+            .Named("ListCandidates", "Promotion rules that are registered.", new() { IsPaged = true }).FilteredByCluster();
+    }
 
     public async Task<JsonHttpResult<IReadOnlyList<DowntimeView>>> DowntimesAsync(string? cluster, HttpContext context, CancellationToken cancellationToken)
     {

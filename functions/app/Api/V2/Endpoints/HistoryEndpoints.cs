@@ -2,16 +2,24 @@ using System.Globalization;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about what clusters looked like.</summary>
-internal sealed class HistoryEndpoints(TopologyHistory history)
+internal sealed class HistoryEndpoints(TopologyHistory history) : IEndpointGroup
 {
     private const int DefaultSize = 100;
     private const int MaxSize = 1000;
+
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet("/clusters/{id}/history", GetAsync)
+            .Named("GetHistory", "When a cluster changed, newest first; or what it looked like at a time.", new() { Answer = typeof(HistoryView), Or = typeof(PastTopologyView) });
+    }
 
     public async Task<Results<JsonHttpResult<HistoryView>, JsonHttpResult<PastTopologyView>>> GetAsync(
         string id, string? at, string? until, string? size, HttpContext context, CancellationToken cancellationToken)

@@ -1,18 +1,36 @@
+using Ham4Db.Core.Operations;
 using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Api.V2.OpenApi;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about single instances.</summary>
-internal sealed class InstanceEndpoints(TopologyOperations operations, OperationAnswers answers, ErrantReporter errants, Instances known, FleetLookup lookup)
+internal sealed class InstanceEndpoints(TopologyOperations operations, OperationAnswers answers, ErrantReporter errants, Instances known, FleetLookup lookup) : IEndpointGroup
 {
     private const string Below = "below";
 
     private static readonly string[] Named = [Below, DryRun.Query, WaitChoice.Query];
+
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapPost("/clusters/{id}/forget", ForgetClusterAsync)
+            .Named("ForgetCluster", "Forgets all instances of a cluster.", EndpointDoc.NoContent);
+        group.MapPost("/instances", DiscoverAsync)
+            .Named("Discover", "Adds an instance; the rest of its cluster is found from it.", new() { Answer = typeof(InstanceView), Body = typeof(DiscoverBody), Status = 201 });
+        group.MapDelete("/instances/{instance}", ForgetAsync)
+            .Named("ForgetInstance", "Forgets an instance.", EndpointDoc.NoContent);
+        group.MapGet("/instances/{instance}/errant", ErrantAsync)
+            .Named("GetErrantTransactions", "The errant transactions of an instance, read from its binary logs, and the ways out as dry runs.");
+        group.MapPost("/instances/{instance}/{kind}", RunAsync)
+            .Named("OperateInstance", "Operates on an instance and waits for the end: fence-writes, set-read-only and so on.", new() { Answer = typeof(OperationResource), Plan = typeof(OperationPlan), Starts = true, Query = ["below"] });
+    }
 
     /// <summary>The errant transactions of an instance.</summary>
     public async Task<JsonHttpResult<ErrantReport>> ErrantAsync(string instance, HttpContext context, CancellationToken cancellationToken) =>

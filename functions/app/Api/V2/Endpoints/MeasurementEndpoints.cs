@@ -11,9 +11,8 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about what was measured of instances.</summary>
-internal sealed class MeasurementEndpoints(FleetLookup lookup, ProbeMeasurements measurements, ManagerHeartbeats managers)
+internal sealed class MeasurementEndpoints(FleetLookup lookup, ProbeMeasurements measurements, ManagerHeartbeats managers) : IEndpointGroup
 {
-    /// <summary>Maps them.</summary>
     public void Map(RouteGroupBuilder group) => group.MapGet("/instances/{instance}/measurements", GetAsync)
         .Named("GetMeasurements", "Lag and duration of the probes of an instance in the last hour, as far as the process that answers has probed it.");
 

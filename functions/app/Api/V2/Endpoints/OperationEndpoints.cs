@@ -3,19 +3,36 @@ using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Operations;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about operations on topologies, and about all that was asked for.</summary>
-internal sealed class OperationEndpoints(TopologyOperations operations, OperationRunner runs, OperationAnswers answers, FleetLookup lookup, Audit audit, TimeProvider time)
+internal sealed class OperationEndpoints(TopologyOperations operations, OperationRunner runs, OperationAnswers answers, FleetLookup lookup, Audit audit, TimeProvider time) : IEndpointGroup
 {
     private const string Example = "{\"kind\":\"relocate\",\"instance\":\"host:port\",\"below\":\"host:port\"}";
 
     private static readonly string[] Named = ["kind", "instance", "below", "pattern"];
+
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet("/clusters/{id}/operations/plan", PlanAsync)
+            .Named("PlanOperation", "What an operation would do. Changes nothing.", new() { Query = ["kind", "instance", "below", "pattern"] });
+        group.MapPost("/clusters/{id}/operations", RunAsync)
+            .Named("RunOperation", "Starts an operation on a cluster's topology.", EndpointDoc.Starting<OperationPlan>(typeof(OperationBody)));
+        group.MapGet("/operations", ListAsync)
+            .Named("ListOperations", "Operations, newest first.", new() { IsPaged = true }).FilteredByCluster();
+        group.MapGet("/operations/{uid}", GetAsync)
+            .Named("GetOperation", "An operation with its steps and result.", new() { Answer = typeof(OperationResource), Query = ["wait"] });
+        group.MapPost("/operations/{uid}/cancel", CancelAsync)
+            .Named("CancelOperation", "Cancels an operation: it makes no further step, and brings to an end what it has begun.", new() { Answer = typeof(OperationResource), Status = 202 });
+    }
 
     public async Task<JsonHttpResult<OperationPlan>> PlanAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {

@@ -2,15 +2,30 @@ using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Inventory;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about pools.</summary>
-internal sealed class PoolEndpoints(Pools pools, FleetReader reader, FleetLookup lookup)
+internal sealed class PoolEndpoints(Pools pools, FleetReader reader, FleetLookup lookup) : IEndpointGroup
 {
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet("/clusters/{id}/pools", OfClusterAsync)
+            .Named("ListPoolsOfCluster", "The instances of a cluster that are in pools, by pool.");
+        group.MapGet("/pools", ListAsync)
+            .Named("ListPools", "All pools.", new() { IsPaged = true });
+        group.MapPost("/pools", SubmitAsync)
+            .Named("SubmitPool", "Submits a pool, in place of one of the same name.", new() { Answer = typeof(InstancePool), Body = typeof(PoolBody) });
+        group.MapDelete("/pools/{name}", RemoveAsync)
+            .Named("RemovePool", "Ends a pool.", EndpointDoc.NoContent);
+    }
+
     public async Task<JsonHttpResult<IReadOnlyList<InstancePool>>> ListAsync(HttpContext context, CancellationToken cancellationToken) =>
         Listing.Of(context, await pools.ListAsync(cancellationToken));
 

@@ -3,15 +3,28 @@ using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Operations;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Recoveries that a person asks for.</summary>
-internal sealed class RecoverEndpoints(Recoveries recoveries, OperationAnswers answers, FleetReader reader, FleetLookup lookup)
+internal sealed class RecoverEndpoints(Recoveries recoveries, OperationAnswers answers, FleetReader reader, FleetLookup lookup) : IEndpointGroup
 {
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapPost("/clusters/{id}/recover", RecoverAsync)
+            .Named("Recover", "Recovers a failed instance now, even if automatic recovery is blocked.", EndpointDoc.Starting<RecoveryPlan>(typeof(RecoverBody), isOptional: true));
+        group.MapPost("/clusters/{id}/takeover", TakeOverAsync)
+            .Named("TakeOver", "Starts a planned takeover: a healthy primary hands over.", EndpointDoc.Starting<RecoveryPlan>(typeof(TakeoverBody), isOptional: true));
+        group.MapPost("/clusters/{id}/force-failover", ForceAsync)
+            .Named("ForceFailover", "Forces a failover; the primary may still be running and is fenced first.", EndpointDoc.Starting<RecoveryPlan>(typeof(ForceFailoverBody), isOptional: true));
+    }
+
     public async Task<IResult> RecoverAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {
         var body = await V2Body.ReadAsync(context.Request, "{\"instance\":\"host:port\",\"candidate\":\"host:port\"}", new RecoverBody(null, null), cancellationToken);

@@ -2,17 +2,42 @@ using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Recovery;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about recoveries.</summary>
-internal sealed class RecoveryEndpoints(RecoveryHistory history, DetectionHistory detections, Decisions decisions, FleetLookup lookup, FleetReader reader)
+internal sealed class RecoveryEndpoints(RecoveryHistory history, DetectionHistory detections, Decisions decisions, FleetLookup lookup, FleetReader reader) : IEndpointGroup
 {
     private const string Example = "{\"comment\":\"seen, disk replaced\"}";
+
+    private static readonly EndpointDoc Acknowledging = new() { Answer = typeof(AcknowledgedView), Body = typeof(CommentBody) };
+
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapPost("/clusters/{id}/acknowledge", AcknowledgeClusterAsync)
+            .Named("AcknowledgeCluster", "Acknowledges all recoveries of a cluster, which ends the block on further automatic ones.", Acknowledging);
+        group.MapGet("/recoveries", ListAsync)
+            .Named("ListRecoveries", "Recoveries, newest first.", new() { IsPaged = true }).FilteredByCluster().OfOwnClusters();
+        group.MapPost("/recoveries/acknowledge", AcknowledgeAllAsync)
+            .Named("AcknowledgeAll", "Acknowledges all recoveries.", Acknowledging);
+        group.MapGet("/recoveries/{uid}", GetAsync)
+            .Named("GetRecovery", "A recovery and its timeline.");
+        group.MapPost("/recoveries/{uid}/acknowledge", AcknowledgeAsync)
+            .Named("AcknowledgeRecovery", "Acknowledges a recovery, which ends the block on further automatic ones.", Acknowledging);
+        group.MapGet("/detections", DetectionsAsync)
+            .Named("ListDetections", "Detected failures, newest first.", new() { IsPaged = true }).FilteredByCluster();
+        group.MapGet("/analysis/changes", ChangesAsync)
+            .Named("ListAnalysisChanges", "Changes of the analysis of instances, newest first.", new() { Answer = typeof(IReadOnlyList<AnalysisChangeView>), IsPaged = true }).FilteredByCluster();
+        group.MapGet("/audit", AuditAsync)
+            .Named("ListAudit", "What was changed, and by whom, newest first.", new() { IsPaged = true }).FilteredByCluster();
+    }
 
     public async Task<JsonHttpResult<IReadOnlyList<RecoveryRecord>>> ListAsync(string? cluster, string? unacknowledged, HttpContext context, CancellationToken cancellationToken)
     {
@@ -63,18 +88,18 @@ internal sealed class RecoveryEndpoints(RecoveryHistory history, DetectionHistor
     {
         var comment = await CommentAsync(context, cancellationToken);
         if (await history.FindAsync(r => r.Uid == uid, cancellationToken) is null) throw OperationException.NotFound($"There is no recovery {uid}.");
-        return await AcknowledgeAsync(r => r.Uid == uid, comment, context, cancellationToken);
+        return await AcknowledgeMatchingAsync(r => r.Uid == uid, comment, context, cancellationToken);
     }
 
     public async Task<IResult> AcknowledgeClusterAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {
         var comment = await CommentAsync(context, cancellationToken);
         var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
-        return await AcknowledgeAsync(r => r.ClusterId == cluster.ClusterId, comment, context, cancellationToken);
+        return await AcknowledgeMatchingAsync(r => r.ClusterId == cluster.ClusterId, comment, context, cancellationToken);
     }
 
     public async Task<IResult> AcknowledgeAllAsync(HttpContext context, CancellationToken cancellationToken) =>
-        await AcknowledgeAsync(_ => true, await CommentAsync(context, cancellationToken), context, cancellationToken);
+        await AcknowledgeMatchingAsync(_ => true, await CommentAsync(context, cancellationToken), context, cancellationToken);
 
     public async Task<JsonHttpResult<RecoveryDetail>> GetAsync(string uid, CancellationToken cancellationToken)
     {
@@ -86,6 +111,6 @@ internal sealed class RecoveryEndpoints(RecoveryHistory history, DetectionHistor
     private static async Task<string> CommentAsync(HttpContext context, CancellationToken cancellationToken) =>
         Required.Text("comment", (await V2Body.ReadAsync<CommentBody>(context.Request, Example, none: null, cancellationToken)).Comment);
 
-    private async Task<IResult> AcknowledgeAsync(Func<RecoveryRecord, bool> isMeant, string comment, HttpContext context, CancellationToken cancellationToken) =>
+    private async Task<IResult> AcknowledgeMatchingAsync(Func<RecoveryRecord, bool> isMeant, string comment, HttpContext context, CancellationToken cancellationToken) =>
         TypedResults.Json(new AcknowledgedView(await decisions.AcknowledgeAsync(isMeant, comment, context.Caller(), cancellationToken)), V2Json.Options);
 }

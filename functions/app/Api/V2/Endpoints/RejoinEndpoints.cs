@@ -11,11 +11,10 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Has a former primary set back that does not rejoin by itself, because something would be discarded.</summary>
-internal sealed class RejoinEndpoints(FleetLookup lookup, EngineRegistry engines, AgentDirectory agents, Audit audit, ChangeFilter change, IdempotencyFilter once)
+internal sealed class RejoinEndpoints(FleetLookup lookup, EngineRegistry engines, AgentDirectory agents, Audit audit) : IEndpointGroup
 {
-    /// <summary>Maps it.</summary>
     public void Map(RouteGroupBuilder group) =>
-        group.MapPost("/instances/{instance}/rejoin", RejoinAsync).AddEndpointFilter(change).AddEndpointFilter(once)
+        group.MapPost("/instances/{instance}/rejoin", RejoinAsync)
             .Named("Rejoin", "Rejoins a former primary as a standby and discards transactions that only it has. dryRun lists them.", new() { Answer = typeof(RejoinView), Status = 202, Query = [DryRun.Query] });
 
     private async Task<IResult> RejoinAsync(string instance, HttpContext context, CancellationToken cancellationToken)

@@ -11,14 +11,13 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>What load balancers ask: 200 where traffic may be sent, 503 with the reason where not.</summary>
-internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Ham4DbOptions options)
+internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Ham4DbOptions options) : IEndpointGroup
 {
     private const string MaxLag = "max-lag";
     private const int MaxMaxLag = 86_400;
 
     private static readonly string[] Methods = ["GET", "HEAD"];
 
-    /// <summary>Maps them.</summary>
     public void Map(RouteGroupBuilder group)
     {
         group.MapMethods("/clusters/{id}/primary", Methods, OfClusterAsync).WithMetadata(LoadBalancerCheck.Mark)

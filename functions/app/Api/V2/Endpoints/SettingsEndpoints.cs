@@ -3,13 +3,27 @@ using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Clusters;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about what people set: everywhere, and for a cluster.</summary>
-internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, FleetReader reader, FleetLookup lookup)
+internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, FleetReader reader, FleetLookup lookup) : IEndpointGroup
 {
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet("/settings", GetAsync)
+            .Named("GetSettings", "Global settings.", new() { Answer = typeof(SettingsView), IsVersioned = true }).OfOwnClusters();
+        group.MapPost("/settings", ChangeAsync)
+            .Named("ChangeSettings", "Switches automatic recoveries off or on everywhere.", new() { Answer = typeof(SettingsView), Body = typeof(SettingsBody), IsVersioned = true });
+        group.MapGet("/clusters/{id}/settings", GetOfClusterAsync)
+            .Named("GetClusterSettings", "Settings of a cluster.", new() { Answer = typeof(ClusterSettings), IsVersioned = true });
+        group.MapPost("/clusters/{id}/settings", ChangeOfClusterAsync)
+            .Named("ChangeClusterSettings", "Switches automatic recoveries of a cluster off or on, or gives it an alias.", new() { Answer = typeof(ClusterSettings), Body = typeof(ClusterSettingsBody), IsVersioned = true });
+    }
+
     public async Task<IResult> GetAsync(HttpContext context, CancellationToken cancellationToken)
     {
         var value = await decisions.GetSwitchAsync(cancellationToken);

@@ -2,15 +2,32 @@ using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Inventory.Tags;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about tags.</summary>
-internal sealed class TagEndpoints(Tags tags, FleetReader reader, FleetLookup lookup)
+internal sealed class TagEndpoints(Tags tags, FleetReader reader, FleetLookup lookup) : IEndpointGroup
 {
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet("/clusters/{id}/tags", OfClusterAsync)
+            .Named("ListTagsOfCluster", "The instances of a cluster that have tags, with their tags.", new() { Answer = typeof(IReadOnlyList<TaggedView>), IsPaged = true });
+        group.MapGet("/instances/{instance}/tags", ListAsync)
+            .Named("ListTags", "Tags of an instance.", new() { IsPaged = true });
+        group.MapPost("/instances/{instance}/tags", PutAsync)
+            .Named("PutTag", "Puts a tag on an instance, in place of one of the same name.", new() { Answer = typeof(TagView), Body = typeof(TagBody) });
+        group.MapDelete("/instances/{instance}/tags/{name}", RemoveAsync)
+            .Named("RemoveTag", "Takes a tag off an instance.", EndpointDoc.NoContent);
+        group.MapGet("/tags", FindAsync)
+            .Named("FindTagged", "Instances by their tags.", new() { IsPaged = true });
+    }
+
     public async Task<JsonHttpResult<IReadOnlyList<InstanceKey>>> FindAsync(string? query, HttpContext context, CancellationToken cancellationToken) =>
         Listing.Of(context, await tags.FindAsync(query ?? "", EngineSegment.Of(context), cancellationToken));
 

@@ -10,16 +10,15 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about webhooks and deliveries to them.</summary>
-internal sealed class WebhookEndpoints(WebhookService webhooks, ChangeFilter change, IdempotencyFilter once, Ham4DbOptions options)
+internal sealed class WebhookEndpoints(WebhookService webhooks, Ham4DbOptions options) : IEndpointGroup
 {
-    /// <summary>Maps them.</summary>
     public void Map(RouteGroupBuilder group)
     {
         group.MapGet("/webhooks", ListAsync).Named("ListWebhooks", "Webhooks as they are configured, without secrets, and how many deliveries wait or were given up.");
-        group.MapPost("/webhooks/{name}/test", TestAsync).AddEndpointFilter(change).AddEndpointFilter(once).Named("TestWebhook", "Sends a test event.");
+        group.MapPost("/webhooks/{name}/test", TestAsync).Named("TestWebhook", "Sends a test event.");
         group.MapGet("/webhook-deliveries", DeliveriesAsync).Named("ListDeliveries", "Deliveries that were given up, the latest first, or those that wait.", new() { IsPaged = true });
-        group.MapPost("/webhook-deliveries/replay", ReplayAllAsync).AddEndpointFilter(change).AddEndpointFilter(once).Named("ReplayDeliveries", "Retries all failed deliveries.");
-        group.MapPost("/webhook-deliveries/{id}/replay", ReplayAsync).AddEndpointFilter(change).AddEndpointFilter(once)
+        group.MapPost("/webhook-deliveries/replay", ReplayAllAsync).Named("ReplayDeliveries", "Retries all failed deliveries.");
+        group.MapPost("/webhook-deliveries/{id}/replay", ReplayAsync)
             .Named("ReplayDelivery", "Retries one failed delivery, with its original id.");
     }
 

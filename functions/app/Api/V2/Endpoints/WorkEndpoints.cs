@@ -11,14 +11,13 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about what the service itself is at.</summary>
-internal sealed class WorkEndpoints(WorkQueues queues, FleetReader reader, FleetLookup lookup, ManagerHeartbeats managers, Leadership lead)
+internal sealed class WorkEndpoints(WorkQueues queues, FleetReader reader, FleetLookup lookup, ManagerHeartbeats managers, Leadership lead) : IEndpointGroup
 {
     private const int MostCounted = 1000;
     private const int MostShown = 50;
 
     private static readonly OrchestrationRuntimeStatus[] Unfinished = [OrchestrationRuntimeStatus.Running, OrchestrationRuntimeStatus.Pending, OrchestrationRuntimeStatus.Suspended];
 
-    /// <summary>Maps them.</summary>
     public void Map(RouteGroupBuilder group) => group.MapGet("/work", GetAsync)
         .Named("GetWork", "Background jobs: running orchestrations, queues with their waiting times, and probing processes.").OfOwnClusters();
 

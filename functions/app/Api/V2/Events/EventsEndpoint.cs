@@ -4,14 +4,16 @@ using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Http;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Hosting;
 
 namespace Ham4Db.Functions.Api.V2.Events;
 
 /// <summary>Live changes as server-sent events.</summary>
-internal sealed class EventsEndpoint(FleetEvents events, FleetLookup lookup, FleetReader reader, IHostApplicationLifetime lifetime, TimeProvider time)
+internal sealed class EventsEndpoint(FleetEvents events, FleetLookup lookup, FleetReader reader, IHostApplicationLifetime lifetime, TimeProvider time) : IEndpointGroup
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
@@ -26,6 +28,12 @@ internal sealed class EventsEndpoint(FleetEvents events, FleetLookup lookup, Fle
 
     /// <summary>Streams that are open.</summary>
     internal int Streams => _seats.Taken;
+
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet("/events", StreamAsync)
+            .Named("FollowEvents", "Live changes, as server-sent events.", new() { MediaType = "text/event-stream" }).FilteredByCluster().OfOwnClusters();
+    }
 
     public async Task StreamAsync(HttpContext context, string? cluster, string? after)
     {

@@ -1,8 +1,13 @@
+using Ham4Db.Functions.Api.V2.Contracts;
+
 namespace Ham4Db.Functions.Api.V2.OpenApi;
 
 /// <summary>What the documentation says of an endpoint beyond what its route and its handler say.</summary>
 internal sealed class EndpointDoc
 {
+    /// <summary>An endpoint that answers 204.</summary>
+    public static EndpointDoc NoContent { get; } = new() { Status = 204 };
+
     /// <summary>Type of the answer; null for what the handler says, or for none.</summary>
     public Type? Answer { get; init; }
 
@@ -35,4 +40,8 @@ internal sealed class EndpointDoc
 
     /// <summary>Names of values of its query that its handler reads by itself.</summary>
     public IReadOnlyList<string> Query { get; init; } = [];
+
+    /// <summary>An endpoint that starts an operation, and answers a dry run with its plan.</summary>
+    public static EndpointDoc Starting<TPlan>(Type body, bool isOptional = false) =>
+        new() { Answer = typeof(OperationResource), Plan = typeof(TPlan), Body = body, IsBodyOptional = isOptional, Starts = true };
 }

@@ -1,13 +1,20 @@
+using Ham4Db.Functions.Api.Legacy.Calls;
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+
 namespace Ham4Db.Functions.Api.Legacy;
 
 /// <summary>Paths that Ham4DB has and orchestrator has not, or has under another name. A cluster's id before an instance is not needed to find it.</summary>
-internal sealed partial class LegacyTable
+internal sealed class Ham4DbRoutes(
+    InstanceCalls instances,
+    ClusterCalls clusters,
+    AnalysisCalls analysis,
+    RecoveryCalls recovery,
+    InstanceOperationCalls operations,
+    PublishingCalls publishing,
+    MeasurementCalls measurements) : ILegacyRoutes
 {
-    private const string InCluster = "/{clusterId}/{host}/{port}";
-
-    private IReadOnlyList<LegacyRoute> Ham4DbPaths =>
+    public IEnumerable<LegacyRoute> Routes =>
     [
-        Read("manage/list", call => Task.FromResult(LegacyAnswer.Raw(Listing))),
         Change("discover" + InCluster, instances.DiscoverAsync) with { Verb = "PATCH" },
         Change("forget" + InCluster, instances.ForgetAsync) with { Verb = "DELETE" },
         Change("check/{host}/{port}", instances.CheckAsync),
@@ -41,9 +48,4 @@ internal sealed partial class LegacyTable
     private async Task<LegacyAnswer> SwitchOverAsync(LegacyCall call) => await recovery.IsCascadeAsync(call)
         ? await operations.Run(new("switchover", "switchover", "Switched over:"))(call)
         : await recovery.TakeOverToAsync(call);
-
-    private List<string> Listing =>
-    [
-        .. Routes.SelectMany(route => route.Methods, (route, method) => $"/api/{route.Path},{method}").Order(StringComparer.Ordinal),
-    ];
 }

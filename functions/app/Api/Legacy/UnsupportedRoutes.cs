@@ -1,12 +1,14 @@
+using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+
 namespace Ham4Db.Functions.Api.Legacy;
 
 /// <summary>Paths about parts that there are none of here. They say so, and what takes their place, instead of leaving a script with a path that is not found.</summary>
-internal sealed partial class LegacyTable
+internal sealed class UnsupportedRoutes : ILegacyRoutes
 {
     private const string Seconds = "/{seconds}";
     private const string Agents = "Agents not served: replicas are copied anew with 'reclone', or with the tools of the database";
 
-    private static IEnumerable<LegacyRoute> Absent =>
+    public IEnumerable<LegacyRoute> Routes =>
     [
         .. Each(
             path => $"{path}: this queue, or buffer, does not exist here; see /metrics",
