@@ -1,15 +1,12 @@
-using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
-using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Telemetry;
-using Ham4Db.Functions.Webhooks.Delivery;
-using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.Clusters;
 
@@ -18,8 +15,12 @@ namespace Ham4Db.Functions.Clusters;
 /// was made from: of two deployments that share a store and decide at once, one decides and the other decides anew on what the first has written.
 /// Every operation may run twice with the same input and ends in the same state, wherever the process died in the first run.
 /// </summary>
-public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, WebhookQueue webhooks, ManagerHeartbeats managers, Ham4DbOptions options, TimeProvider time) : TaskEntity<ClusterEntityState>
+public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, ManagerHeartbeats managers, Ham4DbOptions options, TimeProvider time) : TaskEntity<ClusterEntityState>
 {
+    private DateTimeOffset Now => time.GetUtcNow();
+
+    private DecidingManager Manager => new(managers.Name, managers.IsShared, store.DetachedSince is not null, State);
+
     /// <summary>Runs operations.</summary>
     [Function(DurableNames.ClusterEntity)]
     public static Task DispatchAsync([EntityTrigger] TaskEntityDispatcher dispatcher) => dispatcher.DispatchAsync<ClusterEntity>();
@@ -32,18 +33,14 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
         OperationRecord? superseded = null;
         var state = await DecideAsync(async state =>
         {
-            var opened = Open(state, open, global);
+            var opened = RecoveryTransitions.Open(state, open, global, Manager, options, Now);
             superseded = opened.LastOperation?.Uid == state.LastOperation?.Uid ? null : opened.LastOperation;
             return opened.LastRecovery is { IsAbandoned: true } left && left.Uid == state.ActiveRecovery?.Uid
-                ? opened with { Outbox = await TellAsync(state, left) }
+                ? opened with { Outbox = await outbox.AppendAsync(state, left) }
                 : opened;
         });
         await SaveEndedAsync(superseded);
-        if (state.LastRecovery is { IsAbandoned: true } abandoned)
-        {
-            await store.Steps.EndInterruptedAsync(abandoned.Uid, time.GetUtcNow(), CancellationToken.None);
-            await store.Recoveries.SaveAsync(abandoned, CancellationToken.None);
-        }
+        if (state.LastRecovery is { IsAbandoned: true } abandoned) await SaveAbandonedAsync(abandoned);
 
         var isTaken = open.Request.TakesOverFrom.Length == 0 || state.Work?.Manager == managers.Name;
         if (state.ActiveRecovery is not { } active || active.Uid != open.Uid || !isTaken)
@@ -55,7 +52,7 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
         await RecordAsync(active);
         await OpenAcceptedAsync(open.Uid, active.StartedAt);
         State = State with { Uid = open.Uid };
-        return new OpenRecoveryResult(IsAccepted: true, active.Epoch, "") { AsksFirst = AsksFirst(active), SoFar = SoFar(state, active) };
+        return new OpenRecoveryResult(IsAccepted: true, active.Epoch, "") { AsksFirst = outbox.RequiresApproval(active), SoFar = RecoveryTransitions.SoFar(state, active) };
     }
 
     /// <summary>Says why a recovery that is needed is not even asked for.</summary>
@@ -65,30 +62,8 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
     /// <returns>False when the recovery is no longer the active one.</returns>
     public async Task<bool> BeginPromotion(BeginPromotion begin)
     {
-        var plan = begin.Plan;
-        var decided = await DecideAsync(state => state.ActiveRecovery is not { } active || !IsOurs(state, begin.Uid)
-            ? state
-            : state with
-            {
-                ActiveRecovery = active with { Plan = plan },
-                Demoted =
-                [
-                    .. state.Demoted.Where(d => d.Key != plan.OldPrimary && d.Key != plan.Candidate && !begin.FailedCandidates.Contains(d.Key)),
-                    Demote(plan.OldPrimary, begin.OldPrimaryServerId) with { WasLossless = begin.WasLossless, FilteredBy = plan.FilteredBy },
-                    .. begin.FailedCandidates.Select(key => Demote(key, "")),
-                ],
-            });
+        var decided = await DecideAsync(state => IsOurs(state, begin.Uid) ? RecoveryTransitions.BeginPromotion(state, begin, Now) : state);
         return IsOurs(decided, begin.Uid);
-
-        DemotedInstance Demote(InstanceKey key, string serverId) =>
-            new()
-            {
-                Key = key,
-                ServerId = serverId,
-                RecoveryUid = begin.Uid,
-                At = time.GetUtcNow(),
-                PromotedAt = plan.Steps.FirstOrDefault(s => s.Kind == PlanStepKind.WaitForApply)?.GtidSet ?? "",
-            };
     }
 
     /// <summary>Marks the recovery as one that is undone: the old primary is not made read-only any more while it is made writable again.</summary>
@@ -102,19 +77,14 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
         var state = await DecideAsync(async state =>
         {
             if (state.ActiveRecovery is not { } active || !IsOurs(state, uid)) return state;
-            var ended = RecoveryGate.EndLeft(state, active, time.GetUtcNow());
-            return ended with { Outbox = await TellAsync(state, ended.LastRecovery!) };
+            var ended = RecoveryGate.EndLeft(state, active, Now);
+            return ended with { Outbox = await outbox.AppendAsync(state, ended.LastRecovery!) };
         });
-        if (state.LastRecovery is not { IsAbandoned: true } left || left.Uid != uid) return;
-        await store.Steps.EndInterruptedAsync(uid, time.GetUtcNow(), CancellationToken.None);
-        await store.Recoveries.SaveAsync(left, CancellationToken.None);
+        if (state.LastRecovery is { IsAbandoned: true } left && left.Uid == uid) await SaveAbandonedAsync(left);
     }
 
     /// <summary>Gives a primary its role back that a recovery had taken before it was left open: nobody else has it.</summary>
-    public async Task ReturnRole(string uid) => await DecideAsync(state =>
-        state is { ActiveRecovery: null, LastRecovery: { IsAbandoned: true } left } && left.Uid == uid && state.Demoted.Any(d => d.RecoveryUid == uid)
-            ? state with { Demoted = [.. state.Demoted.Where(d => d.RecoveryUid != uid)] }
-            : state);
+    public async Task ReturnRole(string uid) => await DecideAsync(state => DemotionTransitions.ReturnRole(state, uid));
 
     /// <summary>Ends a recovery.</summary>
     public async Task CloseRecovery(RecoveryOutcome outcome)
@@ -123,33 +93,12 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
         await DecideAsync(async state =>
         {
             ended = null;
-            if (state.ActiveRecovery is not { } active || !IsOurs(state, outcome.Uid)) return state;
-            var now = time.GetUtcNow();
-            var closed = active with
-            {
-                EndedAt = now,
-                Status = outcome.IsSuccessful ? RecoveryStatus.Succeeded : RecoveryStatus.Failed,
-                Successor = outcome.Successor,
-                Plan = outcome.Plan ?? active.Plan,
-                LostReplicas = outcome.LostReplicas,
-                Errors = outcome.Errors,
-            };
-            await store.Steps.EndInterruptedAsync(closed.Uid, now, CancellationToken.None);
-            await RecordAsync(closed);
-            ended = closed;
-            return state with
-            {
-                Outbox = await TellAsync(state, closed),
-                ActiveRecovery = null,
-                LastRecovery = closed,
-                RecentRecoveries = [closed.AsRecent(closed.Status), .. RecoveryGate.Recent(state, BlockPeriod, now)],
-                FormerAlias = closed.Kind.ChangesPrimary() && closed.Successor is not null && ClusterAlias.Configured(closed.ClusterName, options) is { Length: > 0 } alias ? alias : state.FormerAlias,
-                LatestPromotion = closed.Kind.ChangesPrimary() && closed.Successor is { } successor ? new LatestPromotion(successor, now) : state.LatestPromotion,
-                Announced = outcome.IsSuccessful ? [.. state.Announced.Where(d => d.Instance != closed.Failed)] : state.Announced,
-                Downtimes = outcome.IsSuccessful && closed.Kind.ChangesPrimary() ? LostInstances.After(state, outcome, options, now) : state.Downtimes,
-                Demoted = outcome.IsSuccessful || outcome.StaysDemoted ? state.Demoted : [.. state.Demoted.Where(d => d.RecoveryUid != active.Uid)],
-                Detections = [],
-            };
+            if (!IsOurs(state, outcome.Uid)) return state;
+            var closed = RecoveryTransitions.Close(state, outcome, options, Now);
+            ended = closed.LastRecovery!;
+            await store.Steps.EndInterruptedAsync(ended.Uid, ended.EndedAt!.Value, CancellationToken.None);
+            await RecordAsync(ended);
+            return closed with { Outbox = await outbox.AppendAsync(state, ended) };
         });
         if (ended is not null && RecoverySpans.AreWanted(ended)) RecoverySpans.Write(ended, await store.Steps.ListAsync(ended.Uid, CancellationToken.None));
     }
@@ -157,41 +106,18 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
     /// <summary>Says how the rejoin of a demoted primary went.</summary>
     public async Task ReportRejoin(RejoinReport report) => await DecideAsync(async state =>
     {
-        var rejoined = report.Problem.Length == 0;
-        if (rejoined && state.Demoted.FirstOrDefault(d => d.Key == report.Key) is { } back)
-            await store.Steps.EndInterruptedAsync(back.RecoveryUid, time.GetUtcNow(), CancellationToken.None);
-        var downtimes = new Dictionary<string, Downtime>(state.Downtimes);
-        if (rejoined) downtimes.Remove(FleetTables.RowKey(report.Key));
-        return state with
-        {
-            Downtimes = downtimes,
-            Demoted = rejoined
-                ? [.. state.Demoted.Where(d => d.Key != report.Key)]
-                : [.. state.Demoted.Select(d => d.Key == report.Key ? Tried(d, report) : d)],
-        };
+        if (report.Problem.Length == 0 && state.Demoted.FirstOrDefault(d => d.Key == report.Key) is { } back)
+            await store.Steps.EndInterruptedAsync(back.RecoveryUid, Now, CancellationToken.None);
+        return DemotionTransitions.ReportRejoin(state, report);
     });
 
     /// <summary>Lets a demoted primary be set back, whatever it alone has.</summary>
     /// <returns>Whether there is one of that address.</returns>
     public async Task<bool> ApproveRejoin(ApproveRejoin approval)
     {
-        var decided = await DecideAsync(state => state with
-        {
-            Demoted = [.. state.Demoted.Select(d => d.Key == approval.Key ? d with { ApprovalUid = approval.Uid, AwaitsDecision = false } : d)],
-        });
+        var decided = await DecideAsync(state => DemotionTransitions.ApproveRejoin(state, approval));
         return decided.Demoted.Any(d => d.Key == approval.Key);
     }
-
-    // A decision is for what was shown: if it came to nothing, the next one is another.
-    private static DemotedInstance Tried(DemotedInstance demoted, RejoinReport report) => demoted with
-    {
-        Problem = report.Problem,
-        ErrantGtidSet = report.ErrantGtidSet,
-        OwnLog = report.OwnLog,
-        IsBegun = report.IsBegun,
-        AwaitsDecision = report.AwaitsDecision,
-        ApprovalUid = report.AwaitsDecision ? "" : demoted.ApprovalUid,
-    };
 
     /// <summary>Registers findings, each once for as long as it is seen, and announces those that were not announced a while ago.</summary>
     public async Task Detect(IReadOnlyList<Detection> seen)
@@ -199,17 +125,9 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
         List<Detection> announced = [];
         await DecideAsync(async state =>
         {
-            var now = time.GetUtcNow();
-            var kept = seen.Select(d => state.Detections.FirstOrDefault(k => k.IsOf(d)) ?? d).ToList();
-            announced = [.. kept.Where(d => Detection.IsToBeAnnounced(state, d, TimeSpan.FromMinutes(options.FailureDetectionPeriodBlockMinutes), now)).Select(d => d with { At = now })];
-            var (outbox, told) = await TellAsync(state, kept, announced);
-            return state with
-            {
-                Outbox = outbox,
-                Detections = told,
-                Announced = [.. state.Announced.Where(a => now - a.At < TimeSpan.FromMinutes(options.FailureDetectionPeriodBlockMinutes) && !announced.Any(a.IsOf)), .. announced],
-                Block = kept.Count == 0 ? null : state.Block,
-            };
+            (var detected, announced) = DetectionTransitions.Detect(state, seen, TimeSpan.FromMinutes(options.FailureDetectionPeriodBlockMinutes), Now);
+            var (events, detections) = await outbox.AppendAsync(Context.Id.Key, state, detected.Detections, announced);
+            return detected with { Outbox = events, Detections = detections };
         });
         foreach (var detection in announced)
         {
@@ -235,44 +153,20 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
             var acknowledged = meant with { Acknowledgement = acknowledge.Acknowledgement };
             await store.Recoveries.SaveAsync(acknowledged, CancellationToken.None);
             count = 1;
-            return state with
-            {
-                LastRecovery = state.LastRecovery?.Uid == meant.Uid ? acknowledged : state.LastRecovery,
-                RecentRecoveries = [.. state.RecentRecoveries.Where(r => r.Uid != meant.Uid)],
-                Announced = [.. state.Announced.Where(d => d.Instance != meant.Failed)],
-                Block = null,
-            };
+            return RecoveryTransitions.Acknowledge(state, acknowledged);
         });
         return count;
     }
 
     /// <summary>Begins or replaces a downtime.</summary>
     /// <returns>False when another runs than the one that it was to replace.</returns>
-    public async Task<bool> BeginDowntime(BeginDowntime begin)
-    {
-        var row = FleetTables.RowKey(begin.Key);
-        var decided = await DecideAsync(state => begin.IsConditional && state.Downtimes.GetValueOrDefault(row) is var running && running != begin.Instead && running != begin.Downtime
-            ? state
-            : state with { Downtimes = new Dictionary<string, Downtime>(state.Downtimes) { [row] = begin.Downtime } });
-        return decided.Downtimes.GetValueOrDefault(row) == begin.Downtime;
-    }
+    public Task<bool> BeginDowntime(BeginDowntime begin) => ApplyAsync(state => InstanceTransitions.BeginDowntime(state, begin));
 
     /// <summary>Ends a downtime.</summary>
-    public async Task<EndedDowntime> EndDowntime(EndDowntime end)
-    {
-        var became = EndedDowntime.None;
-        await DecideAsync(state =>
-        {
-            var downtimes = new Dictionary<string, Downtime>(state.Downtimes);
-            var runs = downtimes.Remove(FleetTables.RowKey(end.Key), out var running);
-            became = end.IsConditional && running != end.Meant ? EndedDowntime.Changed : runs ? EndedDowntime.Ended : EndedDowntime.None;
-            return became == EndedDowntime.Ended ? state with { Downtimes = downtimes } : state;
-        });
-        return became;
-    }
+    public Task<EndedDowntime> EndDowntime(EndDowntime end) => ApplyAsync(state => InstanceTransitions.EndDowntime(state, end));
 
     /// <summary>Ends the downtimes of instances that were left behind and are well again, and renews those of the others where they last until then.</summary>
-    public async Task SettleLost(IReadOnlyList<InstanceKey> well) => await DecideAsync(state => LostInstances.Settle(state, well, options, time.GetUtcNow()));
+    public async Task SettleLost(IReadOnlyList<InstanceKey> well) => await DecideAsync(state => LostInstances.Settle(state, well, options, Now));
 
     /// <summary>Switches automatic recoveries of this cluster off or on.</summary>
     public async Task SetRecoveriesDisabled(bool disabled) => await DecideAsync(state => state with { AreRecoveriesDisabled = disabled });
@@ -288,83 +182,173 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
     }
 
     /// <summary>Registers a promotion rule.</summary>
-    public async Task RegisterPromotionRule(RegisterPromotionRule register) => await DecideAsync(state =>
-        state with
+    public async Task RegisterPromotionRule(RegisterPromotionRule register) => await DecideAsync(state => InstanceTransitions.RegisterPromotionRule(state, register));
+
+    /// <summary>Gives the right to operate on the cluster, with a new epoch, or says why not.</summary>
+    public async Task<OpenOperationResult> OpenOperation(OpenOperation open)
+    {
+        if (await WhyNotOpenAsync(open.Order.Uid, state => state.ActiveOperation?.Uid) is { } over) return new OpenOperationResult(IsAccepted: false, Epoch: 0, over);
+        var (now, refusal) = (Now, (string?)null);
+        OperationRecord? abandoned = null;
+        var state = await DecideAsync(state =>
         {
-            PromotionRules = new Dictionary<string, RegisteredPromotionRule>(state.PromotionRules) { [FleetTables.RowKey(register.Key)] = register.Rule },
+            (var opened, refusal, abandoned) = OperationTransitions.Open(state, open, Manager, now);
+            return opened;
         });
+        await SaveEndedAsync(abandoned);
+        if (refusal is not null)
+        {
+            await RefuseAcceptedAsync(open.Order.Uid, refusal);
+            return new OpenOperationResult(IsAccepted: false, state.Epoch, refusal);
+        }
+
+        await store.Operations.SaveAsync(state.ActiveOperation!, CancellationToken.None);
+        await OpenAcceptedAsync(open.Order.Uid, state.ActiveOperation!.StartedAt);
+        State = State with { OperationUid = open.Order.Uid };
+        return new OpenOperationResult(IsAccepted: true, state.Epoch, "") { AsksFirst = await outbox.RequiresApprovalAsync(state.ActiveOperation!) };
+    }
+
+    /// <summary>Ends an operation. One that a recovery has ended keeps that end, and tells how far it came.</summary>
+    public async Task CloseOperation(OperationOutcome outcome)
+    {
+        OperationRecord? ended = null;
+        await DecideAsync(async state =>
+        {
+            (var closed, ended) = OperationTransitions.Close(state, outcome, Now);
+            return state.ActiveOperation?.Uid == outcome.Uid ? closed with { Outbox = await outbox.AppendAsync(state, ended!) } : closed;
+        });
+        await SaveEndedAsync(ended);
+    }
+
+    /// <summary>Ends an operation whose manager is gone. Who asked for it can look how far it came, and ask again.</summary>
+    public async Task AbandonOperation(string uid)
+    {
+        var state = await DecideAsync(state => state.ActiveOperation?.Uid == uid ? OperationGate.Abandon(state, uid, Now) : state);
+        if (state.LastOperation is { } ended && ended.Uid == uid) await SaveEndedAsync(ended);
+    }
+
+    /// <summary>Has an operation make no further step. One that is only accepted is not begun at all.</summary>
+    /// <returns>Why it is not cancelled; empty when it is.</returns>
+    public async Task<string> CancelOperation(CancelOperation cancel)
+    {
+        var decided = await DecideAsync(state => OperationTransitions.Cancel(state, cancel));
+        if (decided.ActiveOperation is { } running && running.Uid == cancel.Uid)
+        {
+            await store.Operations.SaveAsync(running, CancellationToken.None);
+            return "";
+        }
+
+        if (decided.ActiveRecovery?.Uid == cancel.Uid)
+            return "A running recovery cannot be cancelled: that could leave the cluster without a writable primary. It rolls back by itself if it fails.";
+        if (await store.Accepted.FindAsync(cancel.Uid, CancellationToken.None) is not { OpenedAt: null, RefusedAt: null }) return "It has ended.";
+        await RefuseAcceptedAsync(cancel.Uid, $"It was cancelled by {cancel.Cancel.By} before it began.");
+        return "";
+    }
+
+    /// <summary>Begins a maintenance unless one runs.</summary>
+    /// <returns>The one that runs: the given one with its number, or another's.</returns>
+    public async Task<MaintenanceRecord> BeginMaintenance(MaintenanceRecord begin)
+    {
+        var row = FleetTables.RowKey(begin.Key);
+        var decided = await DecideAsync(async state =>
+        {
+            if (state.Maintenance.TryGetValue(row, out var running) && running.IsActive(Now)) return state;
+            var numbered = await store.Maintenance.AddAsync(begin, CancellationToken.None);
+            return state with { Maintenance = new Dictionary<string, MaintenanceRecord>(state.Maintenance) { [row] = numbered } };
+        });
+        return decided.Maintenance[row];
+    }
+
+    /// <summary>Ends the maintenance of an instance.</summary>
+    /// <returns>Whether one ran.</returns>
+    public async Task<bool> EndMaintenance(InstanceKey key)
+    {
+        var row = FleetTables.RowKey(key);
+        var ended = false;
+        await DecideAsync(async state =>
+        {
+            ended = state.Maintenance.TryGetValue(row, out var running) && running.IsActive(Now);
+            if (running is null) return state;
+            await store.Maintenance.RemoveAsync(running.Id, CancellationToken.None);
+            return state with { Maintenance = state.Maintenance.Where(m => m.Key != row).ToDictionary() };
+        });
+        return ended;
+    }
+
+    /// <summary>Removes downtimes, maintenance and promotion rules that have run out.</summary>
+    public async Task Expire() => await DecideAsync(async state =>
+    {
+        var now = Now;
+        if (!Expiry.IsDue(state, now)) return state;
+        foreach (var over in state.Maintenance.Values.Where(m => !m.IsActive(now)))
+            await store.Maintenance.RemoveAsync(over.Id, CancellationToken.None);
+        return Expiry.Apply(state, now);
+    });
+
+    /// <summary>Gives the cluster an alias that is stronger than any other; an empty one ends that.</summary>
+    public async Task SetAlias(string alias) => await DecideAsync(state => state with { AliasOverride = alias });
+
+    /// <summary>Says under which host replicas are to find an instance.</summary>
+    /// <returns>Whether there was a host before.</returns>
+    public Task<bool> RegisterVirtualName(RegisterVirtualName register) => ApplyAsync(state => InstanceTransitions.RegisterVirtualName(state, register));
+
+    /// <summary>Takes the decisions about a server along to its new address. Run twice, there is nothing left to take.</summary>
+    /// <returns>False while a recovery or an operation runs, which knows the server by its old address.</returns>
+    public async Task<bool> MoveInstance(MoveInstance move)
+    {
+        var decided = await DecideAsync(state => IsQuiet(state) ? InstanceTransitions.Move(state, move) : state);
+        return IsQuiet(decided);
+
+        static bool IsQuiet(ClusterState state) => state is { ActiveRecovery: null, ActiveOperation: null };
+    }
 
     /// <inheritdoc/>
     protected override ClusterEntityState InitializeState(TaskEntityOperation entityOperation) => new("");
 
-    private TimeSpan BlockPeriod => TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds);
-
-    // A rehearsal is nobody's recovery.
+    // The self-test is nobody's recovery.
     private Task RecordAsync(RecoveryRecord recovery) =>
         recovery.ClusterId == StartupSelfTest.ClusterId ? Task.CompletedTask : store.Recoveries.SaveAsync(recovery, CancellationToken.None);
 
-    private ClusterState Open(ClusterState state, OpenRecovery open, GlobalSwitch global)
+    private bool IsOurs(ClusterState state, string uid) => RecoveryTransitions.IsRunBy(state, uid, managers.Name);
+
+    // What was accepted is opened once: who starts it again, not knowing whether it was started, changes nothing.
+    private async Task<string?> WhyNotOpenAsync(string uid, Func<ClusterState, string?> active) =>
+        await store.Accepted.FindAsync(uid, CancellationToken.None) switch
+        {
+            { Refusal.Length: > 0 } refused => refused.Refusal,
+            { OpenedAt: not null } when active(await store.States.GetAsync(Context.Id.Key, CancellationToken.None)) != uid => "It was begun before, and has ended.",
+            _ => null,
+        };
+
+    private Task OpenAcceptedAsync(string uid, DateTimeOffset at) =>
+        store.Accepted.ChangeAsync(uid, accepted => accepted with { OpenedAt = accepted.OpenedAt ?? at }, CancellationToken.None);
+
+    private Task RefuseAcceptedAsync(string uid, string reason) => store.Accepted.ChangeAsync(
+        uid, accepted => accepted is { OpenedAt: null, RefusedAt: null } ? accepted with { RefusedAt = Now, Refusal = reason } : accepted, CancellationToken.None);
+
+    private async Task SaveEndedAsync(OperationRecord? ended)
     {
-        var (request, now) = (open.Request, time.GetUtcNow());
-        if (request.TakesOverFrom.Length > 0) return TakeOver(state, request, now);
-        if (state.ActiveRecovery?.Uid == open.Uid) return state;
-        state = OperationGate.Abandon(RecoveryGate.Abandon(state, request, IsOurs(state, State.Uid) ? State.Uid : "", now), ownUid: "", now);
-        if (RecoveryGate.Refuse(state, request, global, BlockPeriod, now) is { } block)
-            return state with { Block = block };
-        var recovery = new RecoveryRecord
-        {
-            Uid = open.Uid,
-            ClusterId = request.ClusterId,
-            ClusterName = request.ClusterName,
-            ClusterAlias = request.ClusterAlias,
-            Epoch = state.Epoch + 1,
-            Kind = request.Kind,
-            Code = request.Code,
-            Failed = request.Primary,
-            Replicas = request.Replicas,
-            Actor = request.Actor,
-            Command = request.Command,
-            IsForced = request.IsForced,
-            NoticedAt = request.NoticedAt,
-            StartedAt = open.At,
-        };
-        return OperationGate.Supersede(state, open.Uid, now) with
-        {
-            Epoch = recovery.Epoch,
-            ActiveRecovery = recovery,
-            Work = managers.IsShared ? new ManagerWork(open.Uid, managers.Name) { Request = request } : null,
-            Block = null,
-        };
+        if (ended is null) return;
+        await store.Steps.EndInterruptedAsync(ended.Uid, Now, CancellationToken.None);
+        await store.Operations.SaveAsync(ended, CancellationToken.None);
     }
 
-    // The new epoch stops the other manager before its next change, should it live after all.
-    private ClusterState TakeOver(ClusterState state, RecoveryRequest request, DateTimeOffset now)
+    private async Task SaveAbandonedAsync(RecoveryRecord abandoned)
     {
-        ClusterState Refuse(ClusterState left, string reason) => left with { Block = new BlockedRecovery(request.Primary, request.Code, reason, request.Uid, now, Until: null) };
-
-        if (state is not { ActiveRecovery: { } active, Work: { } work } || active.Uid != request.Uid || work.Uid != request.Uid) return Refuse(state, $"Recovery {request.Uid} has ended.");
-        if (work.Manager == managers.Name) return state;
-        if (work.Manager != request.TakesOverFrom) return Refuse(state, $"Manager {work.Manager} goes on with recovery {request.Uid}.");
-        // What is known of it without the store may be long out of date.
-        if (work.Handovers == ManagerWork.MostHandovers || store.DetachedSince is not null)
-            return Refuse(RecoveryGate.EndLeft(state, active, now), $"Recovery {request.Uid} was left by its manager and is given up; the next one begins anew.");
-        return state with
-        {
-            Epoch = state.Epoch + 1,
-            ActiveRecovery = active with { Epoch = state.Epoch + 1 },
-            Work = work with { Manager = managers.Name, Handovers = work.Handovers + 1 },
-        };
+        await store.Steps.EndInterruptedAsync(abandoned.Uid, Now, CancellationToken.None);
+        await store.Recoveries.SaveAsync(abandoned, CancellationToken.None);
     }
 
-    private static RecoverySoFar? SoFar(ClusterState state, RecoveryRecord active) => state.Work is { Handovers: > 0 } && active.Plan is { } plan
-        ? new RecoverySoFar(plan, [.. state.Demoted.Where(d => d.RecoveryUid == active.Uid && d.Key != plan.OldPrimary).Select(d => d.Key)], active.IsBeingUndone)
-        : null;
-
-    // Another manager may have gone on with it while this one was thought to be gone.
-    private bool IsOurs(ClusterState state, string uid) => state.ActiveRecovery?.Uid == uid && (state.Work is not { } work || work.Uid != uid || work.IsOf(managers.Name));
+    private async Task<T> ApplyAsync<T>(Func<ClusterState, (ClusterState State, T Result)> transition)
+    {
+        (ClusterState State, T Result) applied = default;
+        await DecideAsync(state => (applied = transition(state)).State);
+        return applied.Result;
+    }
 
     private Task<ClusterState> DecideAsync(Func<ClusterState, ClusterState> decide) => DecideAsync(state => Task.FromResult(decide(state)));
 
+    // Loads, applies, saves; again when somebody else saved first. A transition that returns the state it was given writes nothing.
     private async Task<ClusterState> DecideAsync(Func<ClusterState, Task<ClusterState>> decide)
     {
         while (true)
@@ -372,7 +356,7 @@ public sealed partial class ClusterEntity(FleetStore store, HookEvents hooks, We
             var (state, version) = await store.States.GetVersionedAsync(Context.Id.Key, CancellationToken.None);
             var decided = await decide(state);
             if (!ReferenceEquals(decided, state) && !await store.States.TrySaveAsync(Context.Id.Key, decided, version, CancellationToken.None)) continue;
-            if (Untold(decided, state) is { Count: > 0 } untold) await DispatchOutboxAsync(untold);
+            await outbox.DispatchAsync(Context.Id.Key, decided, state);
             return decided;
         }
     }

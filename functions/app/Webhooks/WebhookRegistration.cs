@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Alerts;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Webhooks.Delivery;
 using Ham4Db.Functions.Webhooks.Events;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,6 +12,7 @@ internal static class WebhookRegistration
     /// <summary>Registers webhooks, and what takes alerts.</summary>
     public static IServiceCollection AddWebhooks(this IServiceCollection services) => services
         .AddSingleton<HookEvents>()
+        .AddSingleton<ClusterOutbox>()
         .AddSingleton<WebhookQueue>()
         .AddSingleton<WebhookSender>()
         .AddSingleton<WebhookDispatcher>()
