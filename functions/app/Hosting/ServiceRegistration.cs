@@ -97,7 +97,7 @@ public static class ServiceRegistration
         services.AddSingleton<Prober>();
         services.TryAddSingleton<IShardQueue, NoShardQueue>();
         services.AddSingleton<ShardLeaseMonitor>();
-        services.AddSingleton<ShardProbers>();
+        services.AddSingleton<Func<Shard, Prober>>(provider => shard => ActivatorUtilities.CreateInstance<Prober>(provider, shard));
         services.AddSingleton<ShardCoordinator>();
         services.AddSingleton<OutboundDelivery>();
         services.TryAddSingleton(new ThisManager(isOneOfSeveral: false));

@@ -8,7 +8,7 @@ internal sealed class PublishPauses(TimeProvider time)
     private static readonly TimeSpan First = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentDictionary<string, (DateTimeOffset Until, TimeSpan Pause)> _paused = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (DateTimeOffset Until, int Failures)> _paused = new(StringComparer.Ordinal);
 
     /// <summary>Whether it is not to be tried yet.</summary>
     public bool IsPaused(string name) => _paused.TryGetValue(name, out var paused) && paused.Until > time.GetSteadyNow();
@@ -16,8 +16,8 @@ internal sealed class PublishPauses(TimeProvider time)
     /// <summary>It has failed.</summary>
     public void Fail(string name)
     {
-        var pause = _paused.TryGetValue(name, out var before) && before.Pause * 2 is var longer ? (longer < Longest ? longer : Longest) : First;
-        _paused[name] = (time.GetSteadyNow() + pause, pause);
+        var failures = _paused.GetValueOrDefault(name).Failures + 1;
+        _paused[name] = (time.GetSteadyNow() + BackOff.After(failures, First, Longest), failures);
     }
 
     /// <summary>It has succeeded.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Store;
 using Microsoft.Extensions.Hosting;
@@ -10,7 +11,7 @@ public sealed class ShardCoordinator(
     FleetStore store,
     ShardLeaseMonitor board,
     IShardQueue queue,
-    ShardProbers probers,
+    Func<Shard, Prober> createProber,
     ManagerHeartbeats managers,
     IHostApplicationLifetime lifetime,
     TimeProvider time,
@@ -98,7 +99,7 @@ public sealed class ShardCoordinator(
             {
                 ShardLog.Taken(logger, lease.Shard, ThisProcess, before.Length > 0 ? before : "nobody");
                 var shard = new Shard(lease.Shard, board.Count);
-                var run = new ShardWorker(shard, taken, saved, probers.Create(shard), store, board, queue, time, logger);
+                var run = new ShardWorker(shard, taken, saved, createProber(shard), store, board, queue, time, logger);
                 _runs[lease.Shard] = run;
                 run.Start(client, lifetime.ApplicationStopping);
                 return run;
