@@ -36,7 +36,7 @@ internal sealed class AgentChannels : IDisposable
         if (Uri.CheckHostName(agent.Host) == UriHostNameType.Unknown || agent.Port is < 1 or > 65535)
             throw new InstanceUnreachableException(new(ProbeFailureKind.NotAllowed, $"'{AgentFailures.Clean(agent.ToString())}' is not the address of an agent."));
         if (!agent.UsesTls && _options.Token.Length > 0 && !_options.AllowPlaintext && !IsLoopback(agent.Host))
-            throw new InstanceUnreachableException(new(ProbeFailureKind.NotAllowed, $"The agent at {agent} is reached without TLS, and the token is sent there only when plaintext is allowed."));
+            throw new InstanceUnreachableException(new(ProbeFailureKind.NotAllowed, $"The agent at {agent} has no TLS, so the token was not sent. Give the agent a certificate, or allow plaintext."));
         return new(_channels.GetOrAdd((agent.Host, agent.Port, agent.UsesTls), _ => Open(agent)));
     }
 

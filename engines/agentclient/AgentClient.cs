@@ -89,7 +89,7 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
                 if (last.Status == OperationStatus.OperationRunning) last = await WatchAsync(agent, request.OperationId, Left(), progress, cancellationToken) ?? last;
                 if (last.Status == OperationStatus.OperationSucceeded) return last;
                 if (last.Status == OperationStatus.OperationFailed)
-                    throw new InstanceOperationException($"The agent at {agent} could not do {NameOf(last)}: {AgentFailures.Clean(last.Message)}");
+                    throw new InstanceOperationException($"The agent at {agent} failed to run {NameOf(last)}: {AgentFailures.Clean(last.Message)}");
             }
             catch (InstanceUnreachableException exception) when (last is not null && exception.Failure.Kind is not (ProbeFailureKind.AccessDenied or ProbeFailureKind.NotAllowed) && (Left() > TimeSpan.Zero || exception.Failure.Kind is ProbeFailureKind.Timeout))
             {
@@ -97,7 +97,7 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             }
 
             if (Left() <= TimeSpan.Zero)
-                throw new InstanceOperationException($"The agent at {agent} has not ended {NameOf(last)} within {timeout.TotalSeconds:0} s, and goes on: {AgentFailures.Clean(last?.Message ?? "")}");
+                throw new InstanceOperationException($"The agent at {agent} is still running {NameOf(last)} after {timeout.TotalSeconds:0} s: {AgentFailures.Clean(last?.Message ?? "")}");
             await Task.Delay(options.RetryPause, cancellationToken);
         }
     }

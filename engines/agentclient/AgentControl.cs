@@ -18,12 +18,12 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
     /// <inheritdoc/>
     public async Task RunAsync(InstanceKey key, InstanceCommand command, ControlOrder order, CancellationToken cancellationToken)
     {
-        var agent = directory.Find(key) ?? throw new InstanceOperationException($"It takes an agent beside {key} for that, and none has registered.");
+        var agent = directory.Find(key) ?? throw new InstanceOperationException($"No agent is registered for {key}. Start ham4db-agent on its host.");
         var instance = await client.DescribeAsync(agent, members: false, LookTime, cancellationToken);
         if (instance.Engine != engine || instance.Port != key.Port)
-            throw new InstanceOperationException($"The agent at {agent} is not beside {key}: its instance is of the kind {instance.Engine} and has port {instance.Port}. Nothing was changed.");
+            throw new InstanceOperationException($"The agent at {agent} does not manage {key}: it manages {instance.Engine} on port {instance.Port}. Nothing was changed.");
         if (instance.Manager is ClusterManager.ManagerActive or ClusterManager.ManagerUnreachable)
-            throw new InstanceOperationException($"openGauss's cluster manager (CM) decides over the roles of the cluster of {key}: Ham4Db observes it and changes nothing.");
+            throw new InstanceOperationException($"openGauss's cluster manager (CM) controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl.");
         var request = RequestFor(command, order);
         request.OperationId = $"{order.Uid}-{command}";
         (request.Epoch, request.Reason) = ((ulong)order.Epoch, $"operation {order.Uid}");

@@ -13,13 +13,13 @@ internal static class AgentFailures
     public static Exception Of(AgentAddress agent, RpcException exception) => exception.StatusCode switch
     {
         StatusCode.Unauthenticated or StatusCode.PermissionDenied =>
-            Unreachable(ProbeFailureKind.AccessDenied, $"The agent at {agent} refuses us: {Clean(exception.Status.Detail)}", exception),
+            Unreachable(ProbeFailureKind.AccessDenied, $"The agent at {agent} denied access: {Clean(exception.Status.Detail)}", exception),
         StatusCode.FailedPrecondition when exception.Status.Detail.StartsWith("'epoch' is ", StringComparison.Ordinal) =>
-            new InstanceOperationException($"The agent at {agent} has heard of a newer decision, so this one is not carried out: {Clean(exception.Status.Detail)}", exception),
+            new InstanceOperationException($"The agent at {agent} rejected a stale epoch and changed nothing: {Clean(exception.Status.Detail)}", exception),
         StatusCode.InvalidArgument or StatusCode.FailedPrecondition or StatusCode.AlreadyExists or StatusCode.Aborted or StatusCode.NotFound =>
-            new InstanceOperationException($"The agent at {agent} refuses: {Clean(exception.Status.Detail)}", exception),
+            new InstanceOperationException($"The agent at {agent} rejected the request: {Clean(exception.Status.Detail)}", exception),
         // Of an action: that engine has none such. Of the service: there is no agent.
-        StatusCode.Unimplemented => new InstanceOperationException($"The agent at {agent} has no such thing: {Clean(exception.Status.Detail)}", exception),
+        StatusCode.Unimplemented => new InstanceOperationException($"The agent at {agent} does not support the request: {Clean(exception.Status.Detail)}", exception),
         _ => OfTransport(agent, exception),
     };
 

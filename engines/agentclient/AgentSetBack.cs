@@ -26,8 +26,8 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
     /// <inheritdoc/>
     public virtual string? WhyNot(InstanceKey key) => directory.Find(key) switch
     {
-        null => $"It takes an agent beside {key} to set it back, and none has registered.",
-        { IsLive: false } agent => $"It takes the agent beside {key} to set it back, and the one at {agent} has not been heard of late.",
+        null => $"{key} cannot rejoin as a standby: no agent is registered for it. Start ham4db-agent on its host.",
+        { IsLive: false } agent => $"{key} cannot rejoin as a standby: its agent at {agent} sends no heartbeats. Check ham4db-agent on its host.",
         _ => null,
     };
 
@@ -37,7 +37,7 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         var agent = AgentOf(old.Key);
         var instance = await DescribeAsync(old.Key, cancellationToken);
         if (instance.Engine != engine || instance.Port != old.Key.Port || (old.ServerId.Length > 0 && instance.SystemIdentifier.Length > 0 && instance.SystemIdentifier != old.ServerId))
-            throw new InstanceOperationException($"The agent at {agent} is not beside {old.Key}: its instance has port {instance.Port} and system identifier {instance.SystemIdentifier}, and {old.Key} has {old.ServerId}. Nothing was changed.");
+            throw new InstanceOperationException($"The agent at {agent} does not manage {old.Key}: its instance has port {instance.Port} and system identifier {instance.SystemIdentifier}, but {old.Key} has {old.ServerId}. Nothing was changed.");
         var (_, status, failures) = await FindBuildAsync(agent, order, cancellationToken);
         var isUnderWay = instance.HalfBuilt || status is OperationStatus.OperationRunning or OperationStatus.OperationInterrupted;
         return new SetBackState(instance.Fenced && !instance.Process.Alive, isUnderWay, IsStandby(instance), failures);
@@ -83,7 +83,7 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
     /// <summary>The agent beside an instance.</summary>
     /// <exception cref="InstanceUnreachableException">None is known.</exception>
     protected AgentAddress AgentOf(InstanceKey key) =>
-        directory.Find(key) ?? throw new InstanceUnreachableException(new ProbeFailure(ProbeFailureKind.UnknownHost, $"No agent is known beside {key}."));
+        directory.Find(key) ?? throw new InstanceUnreachableException(new ProbeFailure(ProbeFailureKind.UnknownHost, $"No agent is registered for {key}. Start ham4db-agent on its host."));
 
     // What has failed is told again for ever, so that another attempt has another id. One that runs or was interrupted is gone on with.
     private async Task<(string Id, OperationStatus Status, int Failures)> FindBuildAsync(AgentAddress agent, SetBackOrder order, CancellationToken cancellationToken)
@@ -97,6 +97,6 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
             else if (status is not OperationStatus.OperationSucceeded) return (id, status, failures);
         }
 
-        throw new InstanceOperationException($"The agent at {agent} was told {MostBuilds} times to build this instance for {order.Uid}.");
+        throw new InstanceOperationException($"The agent at {agent} has reached the limit of {MostBuilds} builds for {order.Uid}. Rebuild the instance by hand.");
     }
 }

@@ -12,13 +12,13 @@ internal static partial class Log
     [LoggerMessage(4202, LogLevel.Warning, "{Key}: not fenced: {Reason}")]
     public static partial void FenceFailed(ILogger logger, InstanceKey key, string reason);
 
-    [LoggerMessage(4203, LogLevel.Warning, "{Key}: does not follow {Source} with the data that it has ({State}); it is built anew, and what it alone has is discarded")]
+    [LoggerMessage(4203, LogLevel.Warning, "{Key}: cannot replicate from {Source} with its present data ({State}); rebuilding it, which discards its unreplicated transactions")]
     public static partial void Rebuilding(ILogger logger, InstanceKey key, InstanceKey source, string state);
 
     [LoggerMessage(4204, LogLevel.Information, "{Key}: {Action} by its agent, for {Uid}")]
     public static partial void Acting(ILogger logger, InstanceKey key, string action, string uid);
 
-    [LoggerMessage(4205, LogLevel.Information, "{Key}: its agent cannot tell the cluster's members: {Reason}")]
+    [LoggerMessage(4205, LogLevel.Information, "{Key}: its agent cannot list the cluster's members: {Reason}")]
     public static partial void MembersUnknown(ILogger logger, InstanceKey key, string reason);
 
     [LoggerMessage(4220, LogLevel.Warning, "The agent beside {Instance} is too old to hold a lock: upgrade it, or managers with separate stores may each promote a primary")]

@@ -121,7 +121,7 @@ public sealed class OpenGaussEngine : IDatabaseEngine
     {
         if (_look.Memory(key).Manager is { Length: > 0 } manager)
         {
-            Log.FenceFailed(_logger, key, $"{manager} decides over the roles of its cluster, which is observed only");
+            Log.FenceFailed(_logger, key, $"{manager} controls its cluster; Ham4Db only monitors it");
             return false;
         }
 
@@ -132,7 +132,7 @@ public sealed class OpenGaussEngine : IDatabaseEngine
                 OperationId = $"fence:{Guid.NewGuid():N}",
                 Epoch = _look.Memory(key).Epoch,
                 Action = OpenGaussAgent.Protocol.Action.Fence,
-                Reason = "its role is another's, or about to be",
+                Reason = "another instance is, or is becoming, the primary",
             };
             await _client.ActAsync(_look.AgentOf(key), request, timeout, null, CancellationToken.None);
             Log.Fenced(_logger, key);

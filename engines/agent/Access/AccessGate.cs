@@ -29,7 +29,7 @@ internal sealed class AccessGate(AgentOptions options, AgentPorts ports, Contact
             ? Check(context)
             : context.Request.Path.StartsWithSegments("/dtstruct.OpengaussAgent", StringComparison.Ordinal) && port == ports.Original
                 ? CheckOriginal(context)
-                : (StatusCode.Unimplemented, "There is no such service here.");
+                : (StatusCode.Unimplemented, "Unknown service: check the agent's port.");
         if (refusal is not var (status, message))
         {
             await next(context);

@@ -20,7 +20,7 @@ internal sealed class ClientCertificateCheck
     public string? Refuse(X509Certificate2? certificate)
     {
         if (certificate is null)
-            return "A client certificate is needed.";
+            return "A client certificate is required.";
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(_authorities);

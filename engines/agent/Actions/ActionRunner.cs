@@ -44,11 +44,11 @@ internal sealed class ActionRunner(OperationDesk desk, LeaseTable leases, IDatab
             return new(StatusCode.FailedPrecondition, LeaseTable.RunOut);
         var state = desk.State;
         if (state.HalfBuiltBy is { } id && request.Action is Action.Start or Action.Restart or Action.SetRole)
-            return new(StatusCode.FailedPrecondition, $"The build {id} has not ended well, so the data folder cannot be started; build it again.");
+            return new(StatusCode.FailedPrecondition, $"Cannot start: build {id} did not finish, so the data folder is incomplete. Run the build again.");
         // Without a role a folder starts as whatever it was.
         if (state.FenceReason is { } reason && (request.Action is Action.Failover or Action.Switchover or Action.Restart or Action.SetWritable
             || (request.Action is Action.Start or Action.SetRole && request.Role is not (Role.Standby or Role.CascadeStandby))))
-            return new(StatusCode.FailedPrecondition, $"The instance is fenced ({reason}): it starts as a standby only, by a role or a build, until it is unfenced.");
+            return new(StatusCode.FailedPrecondition, $"The instance is fenced ({reason}). Start or rebuild it as a standby, or unfence it first.");
         return null;
     }
 

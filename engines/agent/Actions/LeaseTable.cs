@@ -6,7 +6,7 @@ namespace Ham4Db.OpenGaussAgent.Actions;
 /// <summary>What sessions and a named lock are on a database that managers connect to: a manager that falls silent loses the lock, and is not heard any more.</summary>
 internal sealed class LeaseTable(TimeProvider time)
 {
-    public const string RunOut = "The lease has run out: its manager was silent for too long or the agent has restarted, and another manager may have acted since.";
+    public const string RunOut = "The lease has expired: it was not renewed in time, or the agent restarted. Another manager may have acted since.";
 
     private const int MostLeases = 1000;
 
@@ -49,7 +49,7 @@ internal sealed class LeaseTable(TimeProvider time)
         if (request.Step != LeaseStep.LeaseOpen && !_leases.ContainsKey(request.LeaseId))
             throw new RpcException(new(StatusCode.FailedPrecondition, RunOut));
         if (request.Step == LeaseStep.LeaseOpen && _leases.Count >= MostLeases)
-            throw new RpcException(new(StatusCode.Aborted, $"There are {MostLeases} leases already."));
+            throw new RpcException(new(StatusCode.Aborted, $"Too many leases: the limit is {MostLeases}."));
         _leases[request.LeaseId] = (request.Holder, TimeSpan.FromMilliseconds(request.SilenceMs), time.GetTimestamp());
     }
 

@@ -36,7 +36,7 @@ internal sealed class OperationDesk
             if (stored.WorkerPid > 0)
                 ProcessTable.Kill(stored.WorkerPid, stored.WorkerStart);
             operation.Status = OperationStatus.OperationInterrupted;
-            operation.Message = $"The agent ended while it was: {operation.Message}";
+            operation.Message = $"Interrupted because the agent stopped. Last step: {operation.Message}";
             operation.EndedAtUnixMs = Now;
             operation.Revision++;
             store.SaveOperation(operation.OperationId, stored with { Operation = JsonFormatter.Default.Format(operation), WorkerPid = 0 });
@@ -97,16 +97,16 @@ internal sealed class OperationDesk
             if (found is { } known)
             {
                 if (known.Request != digest)
-                    return (null, new(StatusCode.AlreadyExists, $"'operation_id' {request.OperationId} stands for another request."));
+                    return (null, new(StatusCode.AlreadyExists, $"'operation_id' {request.OperationId} was already used for another request. Use a new id."));
                 // Told again, not done again, whatever the epoch is now.
                 if (known.Operation.Status != OperationStatus.OperationInterrupted)
                     return (known.Operation, null);
             }
 
             if (request.Epoch < _state.Epoch)
-                return (null, new(StatusCode.FailedPrecondition, $"'epoch' is {request.Epoch}, older than {_state.Epoch}, which another caller has had."));
+                return (null, new(StatusCode.FailedPrecondition, $"'epoch' is {request.Epoch}, older than {_state.Epoch}: a newer recovery or operation has taken over."));
             if (_running is not null)
-                return (null, new(StatusCode.Aborted, $"The operation {_running.OperationId} ({_running.Action}) is under way; one at a time."));
+                return (null, new(StatusCode.Aborted, $"Operation {_running.OperationId} ({_running.Action}) is still running. Retry when it has finished."));
             if (request.Epoch > _state.Epoch)
                 Save(_state with { Epoch = request.Epoch });
             _running = new Operation

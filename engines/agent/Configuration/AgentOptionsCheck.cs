@@ -33,7 +33,7 @@ internal static class AgentOptionsCheck
     private static void CheckAdvertised(AgentOptions options, List<string> errors)
     {
         if (options.AdvertisedAddress.Length == 0 ? options.Server.Addresses.Count > 0 : IPAddress.TryParse(options.AdvertisedAddress, out var address) && AdvertisedAddress.IsAny(address))
-            errors.Add($"AdvertisedAddress is '{options.AdvertisedAddress}'; it must be an address at which the managers reach this host, never one that means all.");
+            errors.Add($"AdvertisedAddress is '{options.AdvertisedAddress}'; it must be an address at which the managers reach this host, not 0.0.0.0 or ::.");
     }
 
     private static void CheckAccess(AccessOptions access, IPAddress? listen, List<string> errors)
@@ -41,7 +41,7 @@ internal static class AgentOptionsCheck
         if (access.CertificateFile.Length > 0 != access.KeyFile.Length > 0)
             errors.Add("Access:CertificateFile and Access:KeyFile are needed together.");
         if (access.ClientAuthorityFile.Length > 0 && !access.UsesTls)
-            errors.Add("Access:ClientAuthorityFile needs Access:CertificateFile: callers' certificates come with TLS.");
+            errors.Add("Access:ClientAuthorityFile needs Access:CertificateFile: client certificates require TLS.");
         if (access.ClientNames.Count > 0 && access.ClientAuthorityFile.Length == 0)
             errors.Add("Access:ClientNames needs Access:ClientAuthorityFile.");
         if (access.Token.Length == 0 && access.ClientAuthorityFile.Length == 0)
@@ -84,7 +84,7 @@ internal static class AgentOptionsCheck
                 $"Fencing:AfterSeconds + 2 x Fencing:IntervalSeconds + Fencing:StopTimeoutSeconds is {fencing.Longest.TotalSeconds:0.##} s; it must be shorter than "
                 + $"Fencing:ServerPromotesAfterSeconds, {fencing.ServerPromotesAfter.TotalSeconds:0.##} s: otherwise there may be two primaries.");
         if (options.Server.Addresses.Count == 0)
-            errors.Add("Fencing:Enabled needs Server:Addresses: an agent that knows no manager cannot lose it.");
+            errors.Add("Fencing:Enabled needs Server:Addresses: self-fencing depends on heartbeats to the managers.");
         else if (options.Server.Interval * 2 >= fencing.After)
             errors.Add($"Server:IntervalSeconds is {options.Server.Interval.TotalSeconds:0.##}; with fencing it must be shorter than half of Fencing:AfterSeconds, or one lost heartbeat would fence a primary.");
     }

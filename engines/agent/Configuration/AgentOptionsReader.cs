@@ -19,7 +19,7 @@ internal static class AgentOptionsReader
         }
         catch (InvalidDataException e)
         {
-            throw new ConfigurationException($"{file} is no valid JSON: {e.InnerException?.Message ?? e.Message}", e);
+            throw new ConfigurationException($"{file} is not valid JSON: {e.InnerException?.Message ?? e.Message}", e);
         }
     }
 
@@ -50,7 +50,7 @@ internal static class AgentOptionsReader
         };
         options = options with { AdvertisedAddress = reader.Text("AdvertisedAddress", AdvertisedAddress.Choose(listen, options.Server.Addresses)) };
         AgentOptionsCheck.Check(options, reader.Errors);
-        reader.Errors.AddRange(reader.UnknownKeys().Select(key => $"{key} is no key of the agent."));
+        reader.Errors.AddRange(reader.UnknownKeys().Select(key => $"{key} is not a configuration key of the agent."));
         return reader.Errors.Count == 0 ? options : throw new ConfigurationException(string.Join('\n', reader.Errors));
     }
 

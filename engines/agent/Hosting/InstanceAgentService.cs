@@ -43,7 +43,7 @@ internal sealed class InstanceAgentService(InstanceDescriber describer, ActionRu
         try
         {
             return await database.ReadLogAsync(request.Timeline, request.From, context.CancellationToken)
-                ?? throw new RpcException(new Status(StatusCode.Unimplemented, "The log of this engine cannot be read."));
+                ?? throw new RpcException(new Status(StatusCode.Unimplemented, "Reading the WAL is not supported for this engine."));
         }
         catch (ActionFailedException e)
         {

@@ -13,7 +13,7 @@ internal static partial class Log
     [LoggerMessage(2, LogLevel.Warning, "A call of {Path} from {Address} was refused: {Message}")]
     public static partial void Unauthenticated(ILogger logger, IPAddress? address, string path, string message);
 
-    [LoggerMessage(10, LogLevel.Information, "{Action} {Operation} begins, asked for by {Caller}: {Reason}")]
+    [LoggerMessage(10, LogLevel.Information, "{Action} {Operation} started, requested by {Caller}: {Reason}")]
     public static partial void Begun(ILogger logger, Action action, string operation, string caller, string reason);
 
     [LoggerMessage(11, LogLevel.Information, "{Action} {Operation} is done")]
@@ -22,19 +22,19 @@ internal static partial class Log
     [LoggerMessage(12, LogLevel.Error, "{Action} {Operation} failed: {Message}")]
     public static partial void Failed(ILogger logger, Action action, string operation, string message);
 
-    [LoggerMessage(13, LogLevel.Error, "{Action} {Operation} broke off")]
+    [LoggerMessage(13, LogLevel.Error, "{Action} {Operation} failed unexpectedly")]
     public static partial void Broken(ILogger logger, Action action, string operation, Exception exception);
 
-    [LoggerMessage(14, LogLevel.Warning, "{Action} {Operation}, asked for by {Caller}, was refused: {Message}")]
+    [LoggerMessage(14, LogLevel.Warning, "{Action} {Operation}, requested by {Caller}, was refused: {Message}")]
     public static partial void Refused(ILogger logger, Action action, string operation, string caller, string message);
 
     [LoggerMessage(20, LogLevel.Critical, "The primary is fenced: {Reason}")]
     public static partial void Fenced(ILogger logger, string reason);
 
-    [LoggerMessage(21, LogLevel.Critical, "A primary that must not write could not be stopped: {Message}")]
+    [LoggerMessage(21, LogLevel.Critical, "Fencing failed: the primary may still accept writes. Stop it by hand. {Message}")]
     public static partial void FenceFailed(ILogger logger, string message);
 
-    [LoggerMessage(25, LogLevel.Warning, "The database is asked by its programs, as it refused a kept connection or what was asked over it: {Message}")]
+    [LoggerMessage(25, LogLevel.Warning, "The persistent connection to the database failed; using its command-line tools instead: {Message}")]
     public static partial void SessionRefused(ILogger logger, string message);
 
     [LoggerMessage(26, LogLevel.Error, "{Problem} The reason: {Message}")]

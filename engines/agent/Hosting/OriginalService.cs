@@ -43,7 +43,7 @@ internal sealed class OriginalService(AgentOptions options, InstanceDescriber de
     private async Task ActAsync(ActRequest act, ServerCallContext context)
     {
         if (!options.Original.Actions)
-            throw new RpcException(new Status(StatusCode.PermissionDenied, "Actions by this service are off (Original:Actions)."));
+            throw new RpcException(new Status(StatusCode.PermissionDenied, "Actions over the first Ham4DB's protocol are disabled. Set Original:Actions to true to allow them."));
         act.OperationId = $"original-{Guid.NewGuid():N}";
         // It knows no epochs.
         act.Epoch = desk.State.Epoch;

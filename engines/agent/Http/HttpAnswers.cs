@@ -35,19 +35,19 @@ internal sealed class HttpAnswers(AgentOptions options, InstanceDescriber descri
     private string Metrics(Instance instance)
     {
         var text = new StringBuilder();
-        Gauge(text, "database_process_up", "The database's first process lives.", instance.Process.Alive ? 1 : 0);
-        Gauge(text, "database_answers", "The database answers its own programs.", instance.Answers ? 1 : 0);
-        Gauge(text, "database_healthy", "It answers and nothing is wrong with it.", instance.Healthy ? 1 : 0);
-        Gauge(text, "database_primary", "It answers, and is a primary.", instance.Answers && instance.Role == Role.Primary ? 1 : 0);
+        Gauge(text, "database_process_up", "1 if the postmaster is running.", instance.Process.Alive ? 1 : 0);
+        Gauge(text, "database_answers", "1 if the database answers local status queries.", instance.Answers ? 1 : 0);
+        Gauge(text, "database_healthy", "1 if the database answers and reports no problem.", instance.Healthy ? 1 : 0);
+        Gauge(text, "database_primary", "1 if the database answers and is a primary.", instance.Answers && instance.Role == Role.Primary ? 1 : 0);
         Gauge(text, "senders", "Standbys that stream from it.", instance.Senders.Count);
         Gauge(text, "timeline", "Its timeline.", instance.Timeline);
-        Gauge(text, "uptime_seconds", "Since the database started.", instance.UptimeSeconds);
+        Gauge(text, "uptime_seconds", "Seconds since the database started.", instance.UptimeSeconds);
         Gauge(text, "received_bytes", "Position received or written in the write-ahead log.", instance.Role == Role.Primary ? instance.Positions?.Written ?? 0 : instance.Positions?.Received ?? 0);
         Gauge(text, "replayed_bytes", "Position replayed.", instance.Positions?.Replayed ?? 0);
-        Gauge(text, "fenced", "It may not be a primary.", instance.Fenced ? 1 : 0);
-        Gauge(text, "operation_running", "An action is under way.", instance.RunningOperation.Length > 0 ? 1 : 0);
-        Gauge(text, "collection_seconds", "How long the last look took.", instance.CollectionMs / 1000.0);
-        Gauge(text, "server_contact_age_seconds", "Since a manager was last heard of.", contacts.SinceServer.TotalSeconds);
+        Gauge(text, "fenced", "1 if the instance is fenced: it may not run as a primary.", instance.Fenced ? 1 : 0);
+        Gauge(text, "operation_running", "1 while an operation is running.", instance.RunningOperation.Length > 0 ? 1 : 0);
+        Gauge(text, "collection_seconds", "Duration of the last status check.", instance.CollectionMs / 1000.0);
+        Gauge(text, "server_contact_age_seconds", "Seconds since the last contact with a manager.", contacts.SinceServer.TotalSeconds);
         return text.ToString();
     }
 

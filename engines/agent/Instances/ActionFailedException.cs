@@ -21,7 +21,7 @@ internal sealed class ActionFailedException : Exception
 
     public ActionFailedException(string program, CommandResult result)
         : base(result.TimedOut
-            ? $"{program} did not end in time: {result.Tail}"
+            ? $"{program} timed out: {result.Tail}"
             : $"{program} failed with exit code {result.ExitCode}: {result.Tail}")
     {
     }

@@ -137,7 +137,7 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         // A cascade standby changes roles with its standby.
         var wanted = before == Role.CascadeStandby && verb == "switchover" ? Role.Standby : Role.Primary;
         if (!await RunUntilRoleAsync(verb, wanted, progress, cancellationToken) && await RoleAsync(cancellationToken) is var after && after.Role != wanted)
-            throw new ActionFailedException($"After gs_ctl {verb} the instance calls itself '{after.RoleText}', not '{wanted}'.");
+            throw new ActionFailedException($"After gs_ctl {verb} the instance reports the role '{after.RoleText}', not '{wanted}'.");
         // Standbys copy their primary's settings, its last read-only too. Taken back here, as the manager may be gone by now.
         if (wanted == Role.Primary && await MayBeReadOnlyAsync(cancellationToken))
             await ReloadAsync(Writable, cancellationToken);
@@ -218,7 +218,7 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         if ((WalPosition.Parse(kept) ?? await _look.ReadLogEndAsync(cancellationToken)) is { } received)
             instance.Positions.Received = Math.Max(received, Math.Max(instance.Positions.Received, instance.Positions.Replayed));
         else
-            instance.Notes.Add("It does not tell what it has received: it may have more than it has replayed.");
+            instance.Notes.Add("The received WAL position is unknown: it may be ahead of the replayed one.");
     }
 
     private static IEnumerable<string> ModeOf(Role role) => role switch
@@ -247,10 +247,10 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
                 (instance.State, instance.StateText) = (State.Down, "Down");
                 break;
             case GsCtlOutcome.FromFile:
-                instance.Notes.Add("The instance takes no connection; its role and state are from a file and may be old.");
+                instance.Notes.Add("The instance accepts no connections; its role and state are from a file and may be stale.");
                 break;
             case GsCtlOutcome.Unclear:
-                instance.Notes.Add("What gs_ctl query printed is not understood.");
+                instance.Notes.Add("The output of gs_ctl query is not understood.");
                 break;
         }
 

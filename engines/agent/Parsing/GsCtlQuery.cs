@@ -38,7 +38,7 @@ internal static class GsCtlQuery
             if (line.Contains("exc_sql failed", StringComparison.Ordinal))
             {
                 report.Outcome = GsCtlOutcome.QueryFailed;
-                Note(report, "The instance failed at the question for its state.");
+                Note(report, "The instance returned an error for the state query.");
                 return report;
             }
 

@@ -124,7 +124,7 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
         var seconds = ((int)options.Database.ActionTimeout.TotalSeconds).ToString(CultureInfo.InvariantCulture);
         await programs.DoAsync("pg_ctl", ["promote", "-D", programs.DataFolder, "-w", "-t", seconds, "-s"], progress, cancellationToken);
         if (await _rejoin.SqlAsync("SELECT pg_is_in_recovery()", cancellationToken) != "f")
-            throw new ActionFailedException("pg_ctl promote ended well, and the instance is still in recovery.");
+            throw new ActionFailedException("pg_ctl promote succeeded, but the instance is still in recovery. Check the database's log.");
     }
 
     private async Task SetAsync(string setting, string value, CancellationToken cancellationToken)
@@ -153,7 +153,7 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
         var answer = await programs.QueryAsync("psql", _rejoin.SqlArguments(PostgreSqlQuestion.Sql), cancellationToken);
         if (!answer.Succeeded)
         {
-            instance.Notes.Add(answer.TimedOut ? $"psql had no answer within {options.Database.QueryTimeout.TotalSeconds:0.#} s." : $"psql had no answer: {answer.Tail}");
+            instance.Notes.Add(answer.TimedOut ? $"psql timed out after {options.Database.QueryTimeout.TotalSeconds:0.#} s." : $"psql failed: {answer.Tail}");
             (instance.State, instance.StateText) = answer.Error.Contains("starting up", StringComparison.Ordinal) ? (State.Starting, "Starting") : (State.Unknown, "Unknown");
             return;
         }
@@ -171,7 +171,7 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
         }
         catch (JsonException e)
         {
-            instance.Notes.Add($"What the database answered is not understood: {e.Message}");
+            instance.Notes.Add($"The database's answer is not understood: {e.Message}");
         }
     }
 }

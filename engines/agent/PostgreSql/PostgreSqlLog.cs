@@ -16,7 +16,7 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
     public async Task<LogPart> ReadAsync(uint timeline, ulong from, CancellationToken cancellationToken)
     {
         if (Postmaster.Read(programs.DataFolder).Process.Alive)
-            throw new ActionFailedException("The instance runs: its log is read when it is down, or more could be written while it is read.");
+            throw new ActionFailedException("The instance is running and could write more WAL. Stop it before reading its WAL.");
         var dump = new WalDump(from);
         var result = await programs.ReadAsync(
             "pg_waldump",

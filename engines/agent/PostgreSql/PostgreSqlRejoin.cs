@@ -156,7 +156,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         while (await SqlAsync("SELECT coalesce((SELECT status FROM pg_stat_wal_receiver), 'none')", cancellationToken) is var status and not "streaming")
         {
             if (time.GetElapsedTime(start) > StreamTimeout)
-                throw new ActionFailedException($"It was built and started, and does not stream from {request.SourceHost}:{request.SourcePort} (its receiver: {status}); see {_database.LogFile}.");
+                throw new ActionFailedException($"The standby was rebuilt and started, but does not stream from {request.SourceHost}:{request.SourcePort} (WAL receiver: {status}); see {_database.LogFile}.");
             await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellationToken);
         }
     }

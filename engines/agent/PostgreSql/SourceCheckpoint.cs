@@ -34,7 +34,7 @@ internal sealed class SourceCheckpoint(DatabasePrograms programs, TimeProvider t
                 return "";
             if (time.GetElapsedTime(start) > Patience)
                 return "The source made no checkpoint since its promotion, and Database:ManagerUser may not ask for one (GRANT pg_checkpoint).";
-            progress.Say("waiting for a checkpoint of the source's own: Database:ManagerUser may not ask for one (GRANT pg_checkpoint)");
+            progress.Say("waiting for the source's next checkpoint: Database:ManagerUser may not request one (GRANT pg_checkpoint)");
             await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
         }
     }

@@ -24,7 +24,7 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
     /// <summary>The agent beside an instance.</summary>
     /// <exception cref="InstanceUnreachableException">None is known.</exception>
     public AgentAddress AgentOf(InstanceKey key) => directory.Find(key)
-        ?? throw new InstanceUnreachableException(new(ProbeFailureKind.Error, $"No agent is known beside {key}: start ham4db-agent there and let it register."));
+        ?? throw new InstanceUnreachableException(new(ProbeFailureKind.Error, $"No agent is registered for {key}. Start ham4db-agent on its host."));
 
     /// <summary>What its agent says of an instance, whatever its state is.</summary>
     /// <exception cref="InstanceUnreachableException">The agent is not known or cannot be reached, or stands beside another kind of database.</exception>
@@ -34,9 +34,9 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
         memory.LastLook = null;
         var instance = await QueryAgentAsync(key, memory, timeout > options.AnswerTimeout ? timeout : options.AnswerTimeout, cancellationToken);
         if (instance.Engine != Engine.Opengauss)
-            throw new InstanceUnreachableException(new(ProbeFailureKind.Error, $"The agent beside {key} looks after a database of another kind ({instance.Engine})."));
+            throw new InstanceUnreachableException(new(ProbeFailureKind.Error, $"The agent for {key} manages another engine ({instance.Engine})."));
         if (instance.Port != key.Port)
-            throw new InstanceUnreachableException(new(ProbeFailureKind.Error, $"The agent beside {key} looks after the instance at port {instance.Port}: there is none at {key}, or it has another agent."));
+            throw new InstanceUnreachableException(new(ProbeFailureKind.Error, $"The agent for {key} manages the instance at port {instance.Port}. Check the port of {key}, or start an agent for it."));
         await LearnAsync(key, instance, cancellationToken);
         memory.LastLook = Tuple.Create(instance, time.GetTimestamp());
         return instance;
@@ -91,7 +91,7 @@ internal sealed class InstanceLook(AgentClient client, IAgentDirectory directory
     public ProbeFailure? WhyNot(InstanceKey key, Instance instance) => instance switch
     {
         { Fenced: true } => null,
-        { Process: not { Alive: true }, HalfBuilt: true } => new(ProbeFailureKind.Refused, $"{key} is down, says its agent: a build has not ended well, and it must be built again."),
+        { Process: not { Alive: true }, HalfBuilt: true } => new(ProbeFailureKind.Refused, $"{key} is down, says its agent: its last build did not finish. Run the build again."),
         { Process: not { Alive: true } } => new(ProbeFailureKind.Refused, $"{key} is down, says its agent: {AgentStatus.Describe(instance)}.") { IsDown = true },
         { Answers: false, LoginProblem.Length: > 0 } => new(ProbeFailureKind.AccessDenied, $"{key}: {AgentStatus.Clean(instance.LoginProblem)}"),
         { Answers: false } => new(ProbeFailureKind.Timeout, $"{key} does not answer its agent; its process is in the state {AgentStatus.Clean(instance.Process.State)}."),

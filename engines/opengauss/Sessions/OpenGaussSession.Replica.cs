@@ -43,11 +43,11 @@ internal sealed partial class OpenGaussSession
         var instance = await DescribeAsync(cancellationToken);
         if (instance.Fenced || instance.HalfBuilt || instance.Process is not { Alive: true } || AgentStatus.IsPrimary(instance))
         {
-            throw new InstanceOperationException($"{key} is no standby that runs ({(instance.HalfBuilt ? "half built" : AgentStatus.Describe(instance))}), so it follows nobody: start it as one, or build it anew.");
+            throw new InstanceOperationException($"{key} is not a running standby ({(instance.HalfBuilt ? "half built" : AgentStatus.Describe(instance))}). Start it as a standby, or rebuild it.");
         }
 
         if (await UntilAsync(now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken)) return;
         instance = await DescribeAsync(cancellationToken);
-        throw new InstanceOperationException($"{key} has not found {source} by itself within {options.FollowTimeout.TotalSeconds:F0} s and says: {AgentStatus.Describe(instance)}. Restart it, or build it anew.");
+        throw new InstanceOperationException($"{key} did not connect to {source} within {options.FollowTimeout.TotalSeconds:F0} s; its state: {AgentStatus.Describe(instance)}. Restart or rebuild it.");
     }
 }

@@ -44,7 +44,7 @@ internal sealed partial class OpenGaussSession(
     {
         var instance = await DescribeLatelyAsync(cancellationToken);
         if (AgentStatus.ManagerOf(instance) is { Length: > 0 } manager)
-            throw new InstanceOperationException($"{manager} decides over the roles of the cluster of {key}: Ham4Db observes it and changes nothing.");
+            throw new InstanceOperationException($"{manager} controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl.");
         request.OperationId = $"{_uid}:{request.Action}:{Guid.NewGuid():N}";
         // Epochs of two stores say nothing of each other: under a lease the locks decide who may act.
         request.Epoch = _lease.Length > 0 ? Math.Max(_epoch ?? 0, instance.Epoch) : _epoch ?? instance.Epoch;

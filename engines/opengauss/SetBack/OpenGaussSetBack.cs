@@ -26,7 +26,7 @@ internal sealed class OpenGaussSetBack(AgentClient client, IAgentDirectory direc
     /// <inheritdoc/>
     public override string? WhyNot(InstanceKey key) => look.Memory(key) switch
     {
-        { Manager: { Length: > 0 } manager } => $"{manager} decides over the roles of the cluster of {key}.",
+        { Manager: { Length: > 0 } manager } => $"{manager} controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl.",
         { AgentAnswers: false } => $"The agent beside {key} does not answer.",
         _ => null,
     };
@@ -34,11 +34,11 @@ internal sealed class OpenGaussSetBack(AgentClient client, IAgentDirectory direc
     /// <inheritdoc/>
     public override async Task<OwnTransactions> ReadOwnAsync(InstanceSnapshot old, InstanceSnapshot successor, SetBackOrder order, CancellationToken cancellationToken)
     {
-        if (await FollowsAsItIsAsync(old.Key, successor.Key, order, cancellationToken)) return new OwnTransactions(0, AreBeforeRestart: true, "its log is a part of its successor's");
+        if (await FollowsAsItIsAsync(old.Key, successor.Key, order, cancellationToken)) return new OwnTransactions(0, AreBeforeRestart: true, "the new primary has all of its WAL");
         var state = AgentStatus.DescribeState(await DescribeAsync(old.Key, cancellationToken));
         await StopAsync(old.Key, order, cancellationToken);
         if (options.RebuildsOldPrimary) Log.Rebuilding(logger, old.Key, successor.Key, state);
-        return new OwnTransactions(null, AreBeforeRestart: false, $"it cannot follow with the data that it has ({state}), and nobody can count the transactions that it has alone")
+        return new OwnTransactions(null, AreBeforeRestart: false, $"it cannot replicate with its present data ({state}), and its unreplicated transactions cannot be counted")
         {
             AreExpendable = options.RebuildsOldPrimary,
         };
@@ -56,10 +56,10 @@ internal sealed class OpenGaussSetBack(AgentClient client, IAgentDirectory direc
 
         // It followed with the data that it has, and was not yet known to have nothing of its own: it is looked at again.
         if (!instance.HalfBuilt && !order.IsApproved && !options.RebuildsOldPrimary)
-            throw new InstanceOperationException($"{key} does not follow {source} any more: {AgentStatus.DescribeState(instance)}.");
+            throw new InstanceOperationException($"{key} no longer replicates from {source}: {AgentStatus.DescribeState(instance)}.");
         await base.FollowAsync(key, source, order, limit, cancellationToken);
         if (!await look.UntilAsync(key, now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken))
-            throw new InstanceOperationException($"{key} was built anew and does not follow {source}: {AgentStatus.Describe(await DescribeAsync(key, cancellationToken))}.");
+            throw new InstanceOperationException($"{key} was rebuilt but does not replicate from {source}: {AgentStatus.Describe(await DescribeAsync(key, cancellationToken))}.");
     }
 
     /// <inheritdoc/>

@@ -40,7 +40,7 @@ public static class CallClusterEntity
         }
         catch (TimeoutException exception)
         {
-            throw new StoreUnavailableException($"{operation} of cluster {clusterId} was not written down within {Patience.TotalSeconds:F0} s; the log says why. It may still be done: look before you ask again.", exception);
+            throw new StoreUnavailableException($"{operation} of cluster {clusterId} was not saved within {Patience.TotalSeconds:F0} s; the log says why. It may still complete: check before you retry.", exception);
         }
     }
 

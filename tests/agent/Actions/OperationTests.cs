@@ -98,7 +98,7 @@ public sealed class OperationTests : IDisposable
         await using var agent = await RunningAgent.StartAsync(options with { Database = options.Database with { ActionTimeout = TimeSpan.FromMilliseconds(300), QueryTimeout = TimeSpan.FromMilliseconds(500) } });
         var failed = await agent.ActAsync(new() { Action = Action.Restart });
         Assert.Equal(OperationStatus.OperationFailed, failed.Status);
-        Assert.Contains("did not end in time", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("timed out", failed.Message, StringComparison.Ordinal);
         using var server = _programs.StartServer();
         var instance = await agent.DescribeAsync();
         Assert.False(instance.Healthy);

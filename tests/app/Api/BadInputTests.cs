@@ -42,7 +42,7 @@ public sealed class BadInputTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyF
     [InlineData("ack-recovery/1?comment=x", "Recovery not found: 1")]
     [InlineData("ack-recovery/uid/abc?comment=x", "Recovery not found: abc")]
     [InlineData("ack-recovery/cluster/shop", "No acknowledge comment given")]
-    [InlineData("ack-recovery/cluster/nosuch?comment=x", "Neither a cluster nor a recovery is known by the name nosuch.")]
+    [InlineData("ack-recovery/cluster/nosuch?comment=x", "No cluster or recovery is named nosuch.")]
     [InlineData("ack-recovery/instance/db1/3306?comment=%20", "No acknowledge comment given")]
     [InlineData("ack-all-recoveries", "No acknowledge comment given")]
     [InlineData("audit/x", "Invalid page: x")]

@@ -36,14 +36,14 @@ public sealed class AgentClientTests : IDisposable
         Assert.Null(await _client.FindAsync(agent.Address, "r:2", Generous, Token));
 
         var old = await Assert.ThrowsAsync<InstanceOperationException>(() => ActAsync(agent, new() { OperationId = "r:2", Action = Action.SetWritable, Epoch = 4 }));
-        Assert.Equal($"The agent at {agent.Address} has heard of a newer decision, so this one is not carried out: 'epoch' is 4, older than 5, which another caller has had.", old.Message);
+        Assert.All([$"{agent.Address}", "stale epoch", "4, older than 5"], fact => Assert.Contains(fact, old.Message, StringComparison.Ordinal));
         var nothing = await Assert.ThrowsAsync<InstanceOperationException>(() => ActAsync(agent, new() { OperationId = "r:3", Epoch = 5 }));
         Assert.Contains("ACTION_NONE", nothing.Message, StringComparison.Ordinal);
         var other = await Assert.ThrowsAsync<InstanceOperationException>(() => ActAsync(agent, new() { OperationId = "r:1", Action = Action.Stop, Epoch = 5 }));
-        Assert.Contains("stands for another request", other.Message, StringComparison.Ordinal);
+        Assert.Contains("'operation_id'", other.Message, StringComparison.Ordinal);
         _programs.Write("gs_ctl", "echo 'it is \x1b[31mbroken'; exit 3");
         var failed = await Assert.ThrowsAsync<InstanceOperationException>(() => ActAsync(agent, new() { OperationId = "r:4", Action = Action.Restart, Epoch = 5 }));
-        Assert.Contains("could not do Restart (r:4): gs_ctl failed with exit code 3: it is  [31mbroken", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("Restart (r:4): gs_ctl failed with exit code 3: it is  [31mbroken", failed.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -55,10 +55,10 @@ public sealed class AgentClientTests : IDisposable
         var work = _client.ActAsync(agent.Address, new() { OperationId = "b", Action = Action.Build, Epoch = 1 }, Generous, new Seen(operation => seen.Add(operation.HasPercent ? operation.Percent : null)), Token);
         await Eventually.BecomesAsync("the build is half done", async () => (await _client.FindAsync(agent.Address, "b", Generous, Token))?.Percent == 50);
         var busy = await Assert.ThrowsAsync<InstanceOperationException>(() => ActAsync(agent, new() { OperationId = "s", Action = Action.Stop, Epoch = 1 }));
-        Assert.Contains("is under way; one at a time", busy.Message, StringComparison.Ordinal);
+        Assert.Contains("b (Build)", busy.Message, StringComparison.Ordinal);
         var late = await Assert.ThrowsAsync<InstanceOperationException>(
             () => _client.ActAsync(agent.Address, new() { OperationId = "b", Action = Action.Build, Epoch = 1 }, TimeSpan.FromSeconds(3), null, Token));
-        Assert.Contains("has not ended Build (b) within 3 s, and goes on", late.Message, StringComparison.Ordinal);
+        Assert.Contains("Build (b) after 3 s", late.Message, StringComparison.Ordinal);
         await File.WriteAllTextAsync(gate, "", Token);
         Assert.Equal(OperationStatus.OperationSucceeded, (await work).Status);
         Assert.Contains(50, seen);

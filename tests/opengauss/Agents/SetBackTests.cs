@@ -29,7 +29,7 @@ public sealed class SetBackTests
         var failure = await Assert.ThrowsAsync<InstanceOperationException>(
             () => engine.SetBack.FollowAsync(key, source, order, TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken));
 
-        Assert.Contains(isBuilt ? "was built anew and does not follow" : "does not follow 127.0.0.2:5432 any more: Need repair (WAL segment removed)", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(isBuilt ? "rebuilt" : "127.0.0.2:5432: Need repair (WAL segment removed)", failure.Message, StringComparison.Ordinal);
         Assert.Equal(isBuilt, programs.Changes.Any(call => call.StartsWith("gs_ctl|build", StringComparison.Ordinal)));
     }
 

@@ -43,7 +43,7 @@ public sealed class FailoverTests
         await fleet.Topology.Primary.ExecuteAsync("SET synchronous_commit = local; INSERT INTO writes VALUES (-1, 'of nobody')", Cancelled);
         await fleet.Agents[0].StartAsync();
         await fleet.WaitForAsync("it waits for a decision", async () => (await fleet.StateAsync()).Demoted is [{ AwaitsDecision: true }]);
-        Assert.Contains("with the data that it has", (await fleet.StateAsync()).Demoted.Single().Problem, StringComparison.Ordinal);
+        Assert.Contains("cannot be counted", (await fleet.StateAsync()).Demoted.Single().Problem, StringComparison.Ordinal);
         Assert.False(fleet.Topology.Primary.IsRunning);
         var shown = await fleet.PostAsync($"instances/{fleet.Key(0)}/rejoin?dryRun=true");
         Assert.False(shown.GetProperty("isAccepted").GetBoolean());

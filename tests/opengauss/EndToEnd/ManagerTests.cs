@@ -42,7 +42,7 @@ public sealed class ManagerTests
         Assert.True(await silent.TryLockAsync("ham4db", TimeSpan.Zero, Cancelled));
         await using var next = await OpenAsync(fleet, 1, "next", seconds: 60);
         Assert.True(await next.TryLockAsync("ham4db", OpenGaussFleet.Generous, Cancelled));
-        Assert.Contains("lease has run out", (await Assert.ThrowsAsync<InstanceOperationException>(() => silent.SetReadOnlyAsync(false, Cancelled))).Message, StringComparison.Ordinal);
+        Assert.Contains("lease has expired", (await Assert.ThrowsAsync<InstanceOperationException>(() => silent.SetReadOnlyAsync(false, Cancelled))).Message, StringComparison.Ordinal);
         Assert.Empty(fleet.Topology.ToldToFailOver());
 
         fleet.Topology.HoldFailovers(true);

@@ -50,7 +50,7 @@ public sealed class RejoinTests
         Assert.True(recovery.Status == RecoveryStatus.Succeeded, await fleet.DescribeAsync());
         await ReturnAsync(fleet.Topology.Primary);
         await fleet.WaitForAsync("it is read-only", async () => await fleet.Topology.Primary.QueryAsync<string>("SHOW default_transaction_read_only", Cancelled) == "on", Patience);
-        await fleet.WaitForAsync("it is told that this takes an agent", async () => (await fleet.StateAsync()).Demoted is [{ Problem: var problem }] && problem.Contains("none has registered", StringComparison.Ordinal), Patience);
+        await fleet.WaitForAsync("it is told that this takes an agent", async () => (await fleet.StateAsync()).Demoted is [{ Problem: var problem }] && problem.Contains("no agent is registered", StringComparison.Ordinal), Patience);
         // Whoever insists can write there all the same, and gets an answer.
         await fleet.WaitForAsync("somebody insists", async () =>
         {

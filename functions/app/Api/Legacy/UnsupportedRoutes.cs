@@ -6,7 +6,7 @@ namespace Ham4Db.Functions.Api.Legacy;
 internal sealed class UnsupportedRoutes : ILegacyRoutes
 {
     private const string Seconds = "/{seconds}";
-    private const string Agents = "Agents not served: replicas are copied anew with 'reclone', or with the tools of the database";
+    private const string Agents = "Agents not served: rebuild replicas with 'reclone' or the database's own tools";
 
     public IEnumerable<LegacyRoute> Routes =>
     [
@@ -16,8 +16,8 @@ internal sealed class UnsupportedRoutes : ILegacyRoutes
              "backend-query-metrics-aggregated" + Seconds, "write-buffer-metrics-raw" + Seconds, "write-buffer-metrics-aggregated" + Seconds,
              "discovery-queue-metric-raw" + Seconds, "discovery-queue-metric-aggregated" + Seconds, "backend-query-metric-raw" + Seconds,
              "backend-query-metric-aggregated" + Seconds, "write-buffer-metric-raw" + Seconds, "write-buffer-metric-aggregated" + Seconds]),
-        .. Each(_ => "Caches do not count their hits here", ["manage/cache/hit"]),
-        .. Each(_ => "Only openGauss tells how far a copy has come", ["info/sync" + InCluster]),
+        .. Each(_ => "Cache hit counters are not supported; see /metrics", ["manage/cache/hit"]),
+        .. Each(_ => "Build progress is available for openGauss only", ["info/sync" + InCluster]),
         .. Each(
             _ => Agents,
             ["seeds", "agent-umount/{host}", "agent-mount/{host}", "agent-create-snapshot/{host}", "agent-removelv/{host}", "agent-mysql-stop/{host}",

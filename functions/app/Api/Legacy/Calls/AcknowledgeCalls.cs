@@ -31,7 +31,7 @@ internal sealed class AcknowledgeCalls(CallTargets targets, Decisions decisions,
         var (comment, hint) = (Comment(call), call["cluster"]);
         var isMeant = await scope.OfClusterAsync(hint, call);
         var name = (await scope.FindClusterAsync(hint, call))?.Name ?? (await history.FindAsync(isMeant, call.Cancellation))?.ClusterName
-            ?? throw OperationException.NotFound($"Neither a cluster nor a recovery is known by the name {hint}.");
+            ?? throw OperationException.NotFound($"No cluster or recovery is named {hint}.");
         return await AcknowledgeAsync(isMeant, comment, name, call);
     }
 

@@ -22,7 +22,7 @@ internal sealed class DetectionCalls(DetectionHistory detections, Ham4DbOptions 
 
     public async Task<LegacyAnswer> GetAsync(LegacyCall call) => long.TryParse(call["id"], NumberStyles.None, CultureInfo.InvariantCulture, out var id)
         ? Answer(await detections.FindAsync(id, call.Cancellation))
-        : throw OperationException.Invalid($"Invalid detection id: {call["id"]}; it is the number that the list of detections gives.");
+        : throw OperationException.Invalid($"Invalid detection id: {call["id"]}; use an id from /api/audit-failure-detection.");
 
     public async Task<LegacyAnswer> ChangelogAsync(LegacyCall call) =>
         LegacyAnswer.Raw((await detections.ChangesAsync(call.Engine, call.Cancellation)).Select(DetectionMapper.Map).ToList());

@@ -34,7 +34,7 @@ internal sealed class MaintenanceCalls(CallTargets targets, Maintenance maintena
     public async Task<LegacyAnswer> EndByIdAsync(LegacyCall call)
     {
         if (!long.TryParse(call["maintenanceKey"], NumberStyles.None, CultureInfo.InvariantCulture, out var id))
-            throw OperationException.Invalid($"Invalid maintenance key: {call["maintenanceKey"]}; it is the number that the list of maintenance gives.");
+            throw OperationException.Invalid($"Invalid maintenance key: {call["maintenanceKey"]}; use an id from /api/maintenance.");
         return await maintenance.EndAsync(id, call.Caller, call.Cancellation)
             ? LegacyAnswer.Ok($"Maintenance ended: {id}", id)
             : LegacyAnswer.Ok($"Maintenance ended: {id} (it did not run)", id);

@@ -63,10 +63,10 @@ internal sealed class ManagerCalls(ManagerHeartbeats managers, Leadership lead, 
         Peers = managers.Living.Select(LegacyHealth.HostOf).ToList(),
     });
 
-    public Task<LegacyAnswer> SnapshotAsync(LegacyCall call) => AmongSeveral(call, () => "The store keeps everything; there is no log to make a snapshot of");
+    public Task<LegacyAnswer> SnapshotAsync(LegacyCall call) => AmongSeveral(call, () => "No snapshot is needed: state is in the shared store, not in a raft log");
 
     public Task<LegacyAnswer> ChangePeersAsync(LegacyCall call) => managers.IsShared
-        ? Task.FromResult(LegacyAnswer.Error($"{Name(call)}: a manager is there when it runs with the same Storage, and gone when it is stopped"))
+        ? Task.FromResult(LegacyAnswer.Error($"{Name(call)}: to add a manager, start it with the same Storage; to remove one, stop it"))
         : NotSeveral(call);
 
     /// <summary>The manager whose host a text is part of leads from now on.</summary>
@@ -77,7 +77,7 @@ internal sealed class ManagerCalls(ManagerHeartbeats managers, Leadership lead, 
         var living = managers.Living;
         var next = living.FirstOrDefault(manager => LegacyHealth.HostOf(manager) == hint) ?? living.FirstOrDefault(manager => $"{LegacyHealth.HostOf(manager)} {manager.Name}".Contains(hint, StringComparison.OrdinalIgnoreCase));
         return next is null
-            ? LegacyAnswer.Error($"{Name(call)}: no manager that lives is called '{hint}'; there are {string.Join(", ", living.Select(LegacyHealth.HostOf))}")
+            ? LegacyAnswer.Error($"{Name(call)}: no running manager is named '{hint}'; running: {string.Join(", ", living.Select(LegacyHealth.HostOf))}")
             : await HandToAsync(next, hint, call);
     }
 
@@ -97,7 +97,7 @@ internal sealed class ManagerCalls(ManagerHeartbeats managers, Leadership lead, 
 
     private async Task<LegacyAnswer> HandToAsync(ManagerRecord next, string? details, LegacyCall call) => await lead.HandToAsync(next, call.Cancellation)
         ? LegacyAnswer.Ok($"{next.Name} at {LegacyHealth.HostOf(next)} leads now", details)
-        : LegacyAnswer.Error("The lead has just changed; look who has it and try again");
+        : LegacyAnswer.Error("The leader has just changed; check /api/raft-leader and try again");
 
     private Task<LegacyAnswer> AmongSeveral(LegacyCall call, Func<object> answer) => managers.IsShared ? Task.FromResult(LegacyAnswer.Raw(answer())) : NotSeveral(call);
 

@@ -48,7 +48,7 @@ internal sealed class PseudoGtidCalls(CallTargets targets, OperationCalls calls,
     {
         var instance = await targets.InstanceAsync(call);
         if (instance.Cluster.Topology.SourceOf(instance.Key) is not { } source)
-            throw OperationException.Refused($"{instance.Key} replicates from nobody that is known: there is no source in whose place it could be made the primary.");
+            throw OperationException.Refused($"{instance.Key} cannot be promoted: it has no known source to replace.");
         var run = await recoveries.RunAsync(recoveries.RecoverAsync(source.Key, instance.Key, call.Caller, call.Cancellation), call.Caller, call.Cancellation);
         return run.Recovery?.Successor is { } successor
             ? LegacyAnswer.Ok($"Instance {successor} now made master", InstanceMapper.Map(await targets.InstanceAsync(call)))

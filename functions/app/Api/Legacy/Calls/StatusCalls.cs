@@ -37,7 +37,7 @@ internal sealed class StatusCalls(FleetStore store, ManagerHeartbeats managers, 
     {
         try
         {
-            if (store.DetachedSince is { } since) throw new StoreUnavailableException($"the store that the managers share cannot be reached since {since:u}; a copy is used.");
+            if (store.DetachedSince is { } since) throw new StoreUnavailableException($"the shared store has been unreachable since {since:u}; a local copy is used.");
             var heartbeats = await store.Clusters.GetHeartbeatsAsync(call.Cancellation);
             var node = Node(heartbeats.Values.Select(h => (DateTimeOffset?)h.At).DefaultIfEmpty().Max());
             return LegacyAnswer.Ok("Application node is healthy", Health(node, error: null));
