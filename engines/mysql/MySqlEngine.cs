@@ -77,6 +77,9 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
     }
 
     /// <inheritdoc/>
+    public Task WhenDisconnected(InstanceKey key) => Link(key).Liveness.WhenDisconnected();
+
+    /// <inheritdoc/>
     public Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var link = Link(key);

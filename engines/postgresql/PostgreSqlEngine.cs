@@ -80,6 +80,9 @@ public sealed class PostgreSqlEngine(PostgreSqlEngineOptions options, TimeProvid
     public Task<LivenessOutcome> PingAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) => Link(key).Liveness.PingAsync(timeout, cancellationToken);
 
     /// <inheritdoc/>
+    public Task WhenDisconnected(InstanceKey key) => Link(key).Liveness.WhenDisconnected();
+
+    /// <inheritdoc/>
     public Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) => Link(key).Liveness.TryFenceAsync(timeout, cancellationToken);
 
     /// <inheritdoc/>

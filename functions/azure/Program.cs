@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Hosting.Warmup;
 using Ham4Db.Functions.Managers.Leases;
 using Ham4Db.Functions.Telemetry;
 using Microsoft.Azure.Functions.Worker.Builder;
@@ -12,7 +13,7 @@ builder.ConfigureFunctionsWebApplication();
 // The framework tells of each request and of each orchestration that is started.
 builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
 builder.Services.AddSingleton<IShardQueue, StorageShardQueue>();
-builder.Services.AddHam4Db(configuration);
+builder.Services.AddHam4Db(configuration).AddHostedService<RecoveryWarmup>();
 builder.Services.AddOpenTelemetryExport(builder.Configuration);
 builder.Services.AddAzureMonitorExport(builder.Configuration);
 NeededFunctions.Register(builder.Services);

@@ -1,11 +1,10 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Ham4Db.Bench.Rivals;
-using Ham4Db.Topologies;
 
 namespace Ham4Db.Bench;
 
-/// <summary>Rounds of faults on each engine; prints for each phase least, median and largest milliseconds after the fault, and JSON.</summary>
+/// <summary>Rounds of faults on each engine; prints for each phase least, median and largest milliseconds after the fault.</summary>
 internal static class FailoverBench
 {
     public static async Task<int> RunAsync(string[] args)
@@ -13,34 +12,30 @@ internal static class FailoverBench
         var rounds = int.Parse(BenchArguments.Find(args, "--rounds") ?? "5");
         string[] engines = BenchArguments.Find(args, "--engine") is { } engine ? [engine] : ["mariadb", "mysql", "postgresql", "opengauss"];
         string[] faults = BenchArguments.Find(args, "--fault") is { } fault ? [fault] : ["kill", "hang", "takeover"];
-        if (BenchArguments.Find(args, "--rival") is { } rival)
-        {
-            if (BenchArguments.Find(args, "--service") is { } service) Contender.Service = [service];
-            if (BenchArguments.Find(args, "--settle") is { } seconds) RivalBench.Settling = TimeSpan.FromSeconds(int.Parse(seconds));
-            if (engines[0] is "mariadb" or "mysql")
-                return await RivalBench.RunAsync(rival, Enum.Parse<ServerFlavor>(engines[0], ignoreCase: true), faults, int.Parse(BenchArguments.Find(args, "--managers") ?? "1"), rounds);
-            await Console.Error.WriteLineAsync("A rival speaks orchestrator's API, which knows only --engine mariadb and mysql.");
-            return 2;
-        }
-
-        List<RoundResult> results = [];
-        foreach (var (one, two) in engines.SelectMany(e => faults.Select(f => (e, f))))
-        {
-            for (var round = 1; round <= rounds; round++) results.Add(await RoundAsync(one, two));
-            Print(one, two, [.. results.Where(r => r.Engine == one && r.Fault == two)]);
-        }
-
-        Console.WriteLine(JsonSerializer.Serialize(results));
-        return results.All(r => r is { Error.Length: 0, LostRows: 0 } && IsSafe(r)) ? 0 : 1;
+        var (rival, managers) = (BenchArguments.Find(args, "--rival"), int.Parse(BenchArguments.Find(args, "--managers") ?? "1"));
+        if (BenchArguments.Find(args, "--settle") is { } seconds) RivalBench.Settling = TimeSpan.FromSeconds(int.Parse(seconds));
+        var code = 0;
+        // A rival speaks orchestrator's API, which knows MySQL and MariaDB only.
+        foreach (var one in engines)
+            code |= one == "opengauss" ? await RunOpenGaussAsync(faults, rounds) : await RivalBench.RunAsync(one == "postgresql" ? null : rival, one, faults, managers, rounds);
+        return code;
     }
 
-    // A hung primary wakes as writable as it was; how long it stays so is measured.
-    private static bool IsSafe(RoundResult round) =>
-        round.MostWritable is 1 or null || (round.Fault == "hang" && round.Milliseconds.GetValueOrDefault(FailoverRound.WritableAfterWaking, double.MaxValue) <= 1500);
-
-    private static async Task<RoundResult> RoundAsync(string engine, string fault)
+    private static async Task<int> RunOpenGaussAsync(string[] faults, int rounds)
     {
-        using var child = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, [typeof(FailoverBench).Assembly.Location, "failover-round", engine, fault])
+        List<RoundResult> results = [];
+        foreach (var fault in faults)
+        {
+            for (var round = 1; round <= rounds; round++) results.Add(await RoundAsync(fault));
+            Print("opengauss", fault, [.. results.Where(r => r.Fault == fault)]);
+        }
+
+        return results.All(r => r is { Error.Length: 0, LostRows: 0, MostWritable: 1 }) ? 0 : 1;
+    }
+
+    private static async Task<RoundResult> RoundAsync(string fault)
+    {
+        using var child = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, [typeof(FailoverBench).Assembly.Location, "failover-round", fault])
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,

@@ -43,7 +43,7 @@ internal static class ScaleBench
         {
             if (watch.Elapsed > FoundWithin) throw new InvalidOperationException($"Of {instances} instances {(await service.ReadMetricsAsync()).Sum("ham4db_instances")} were found within {FoundWithin.TotalMinutes} min.");
             // To ask costs as well: everything is counted anew for it.
-            await Task.Delay(2000);
+            await Task.Delay(Math.Min(instances / 2, 2000));
         }
 
         var found = watch.Elapsed;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Ham4Db.Bench.Rivals;
 using Microsoft.Data.Sqlite;
 
 namespace Ham4Db.Bench;
@@ -21,8 +22,8 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
         options["DataFolder"] = Path.Combine(_folder, "data");
         var file = Path.Combine(_folder, "ham4db.conf.json");
         File.WriteAllText(file, JsonSerializer.Serialize(options));
-        string[] arguments = [Path.Combine(AppContext.BaseDirectory, "ham4db.dll"), "up", "--config", file];
-        _process = new Process { StartInfo = new ProcessStartInfo("dotnet", arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true } };
+        string[] arguments = [.. Contender.Service[1..], "up", "--config", file];
+        _process = new Process { StartInfo = new ProcessStartInfo(Contender.Service[0], arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true } };
         _process.OutputDataReceived += (_, said) => Read(said.Data);
         _process.ErrorDataReceived += (_, said) => Read(said.Data);
         _process.Start();

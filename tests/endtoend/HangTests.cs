@@ -1,4 +1,6 @@
+using Ham4Db.Core.Analysis;
 using Ham4Db.EndToEnd.Tests.Support;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;
@@ -61,6 +63,46 @@ public sealed class HangTests
             foreach (var client in stubborn) await client.DisposeAsync();
         }
     }
+
+    [Fact]
+    public async Task A_stall_within_the_tolerance_passes_and_a_hang_is_known_by_heartbeats_without_a_reconnect()
+    {
+        await using var fleet = await StartWithPatientReplicasAsync(o => o with { HangToleranceMilliseconds = 6000 });
+        fleet.Topology.Primary.Hang();
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(3.5));
+        fleet.Topology.Primary.Resume();
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(2));
+        await fleet.WaitUntilWellAsync(0);
+
+        fleet.Topology.Primary.Hang();
+        await fleet.AssertSucceededAsync(await fleet.WaitForRecoveryAsync());
+        Assert.Equal(["heartbeats-overdue"], await EvidenceAsync(fleet));
+    }
+
+    [Fact]
+    public async Task A_hang_that_is_left_to_a_person_stays_a_dead_primary()
+    {
+        await using var fleet = await StartWithPatientReplicasAsync(o => o with { RecoverMasterClusterFilters = [] });
+        fleet.Topology.Primary.Hang();
+        await fleet.WaitForAsync("the replicas have connected anew", async () => (await EvidenceAsync(fleet)).Contains("reconnect-replicas"));
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(2));
+        Assert.Contains(await fleet.FindingsAsync(), finding => finding.Code == AnalysisCode.DeadPrimary);
+    }
+
+    // As servers come, they wait a minute before they give up on their source.
+    private static Task<Fleet> StartWithPatientReplicasAsync(Func<Ham4DbOptions, Ham4DbOptions> configure) => Fleet.StartAsync(
+        new TopologyOptions
+        {
+            Flavor = ServerFlavor.MySql,
+            Layout = TopologyLayout.ThreeNodes,
+            PerformanceSchema = true,
+            ExtraSettings = new Dictionary<int, IReadOnlyList<string>> { [1] = ["replica-net-timeout=60"], [2] = ["replica-net-timeout=60"] },
+        },
+        configure,
+        Cancelled);
+
+    private static async Task<List<string>> EvidenceAsync(Fleet fleet) =>
+        await fleet.Store.Audit.ListAsync(fleet.Key(0), Cancelled).Select(record => record.Type).Where(type => type is "heartbeats-overdue" or "reconnect-replicas").ToListAsync(Cancelled);
 
     private static async Task<(DatabaseServer Old, DatabaseServer Successor)> HangAsync(Fleet fleet, WriterProbe writer)
     {

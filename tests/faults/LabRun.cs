@@ -100,7 +100,7 @@ internal static class LabRun
         }
     }
 
-    private static async Task<bool> IsFoundAsync(LabFleet fleet, ManagerApi api)
+    public static async Task<bool> IsFoundAsync(LabFleet fleet, ManagerApi api)
     {
         for (var end = RunClock.Now + FoundWithin; RunClock.Now < end; await Task.Delay(100))
         {

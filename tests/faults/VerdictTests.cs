@@ -93,7 +93,7 @@ public sealed class VerdictTests
 
         public override DbConnection NewClient() => throw new NotSupportedException();
 
-        public override Task<ClusterVisibility> LookAsync(DbConnection connection) => throw new NotSupportedException();
+        public override Task<ServerStatus> LookAsync(DbConnection connection) => throw new NotSupportedException();
 
         protected override Task LaunchAsync(bool isWritable) => throw new NotSupportedException();
     }

@@ -70,6 +70,14 @@ public sealed class TopologyNetwork
     public Task IsolateAsync(int index, CancellationToken cancellationToken = default) =>
         IpAsync($"link set {CableOf(index)} nomaster", cancellationToken);
 
+    /// <summary>What server <paramref name="index"/> sends queues up behind a narrow line.</summary>
+    public Task ThrottleAsync(int index, int kilobits, CancellationToken cancellationToken = default) =>
+        IpAsync($"netns exec {NamespaceOf(index)} tc qdisc replace dev eth0 root tbf rate {kilobits}kbit burst 1600 latency 2s", cancellationToken);
+
+    /// <summary>Undoes <see cref="ThrottleAsync"/>.</summary>
+    public Task UnthrottleAsync(int index, CancellationToken cancellationToken = default) =>
+        IpAsync($"netns exec {NamespaceOf(index)} tc qdisc del dev eth0 root", cancellationToken);
+
     /// <summary>Undoes all cuts.</summary>
     public async Task HealAsync(CancellationToken cancellationToken = default)
     {

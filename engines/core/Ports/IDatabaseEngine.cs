@@ -23,6 +23,10 @@ public interface IDatabaseEngine
     /// <param name="cancellationToken">Stops the question.</param>
     Task<LivenessOutcome> PingAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken);
 
+    /// <summary>Ends when the connection of the last ping is closed from the other side, as by a killed server: a reason to ping now, and no verdict.</summary>
+    /// <returns>A task that never ends where the engine cannot tell.</returns>
+    Task WhenDisconnected(InstanceKey key) => new TaskCompletionSource().Task;
+
     /// <summary>Asks the instance, over its kept liveness connection, to become read-only, without waiting longer than <paramref name="timeout"/>: a hung server finds the request first when it wakes.</summary>
     /// <returns>Whether the server confirmed within the time.</returns>
     Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken);

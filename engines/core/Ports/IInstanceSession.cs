@@ -11,6 +11,9 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <summary>The instance.</summary>
     InstanceKey Key { get; }
 
+    /// <summary>Its binary logs and GTIDs. A server that has none lists none, and refuses changes.</summary>
+    IBinlogSession Binlog => this as IBinlogSession ?? new NoBinlogSession(Key);
+
     /// <summary>Takes a named lock on the server (GET_LOCK, advisory lock); it lives as long as the session. Taken again by the same session it is still held.</summary>
     /// <returns>False when another session holds it for longer than <paramref name="wait"/>.</returns>
     Task<bool> TryLockAsync(string name, TimeSpan wait, CancellationToken cancellationToken);
@@ -41,6 +44,9 @@ public partial interface IInstanceSession : IAsyncDisposable
 
     /// <summary>Stops and starts the receiver, so that a hung or cut connection to the source shows itself. Received transactions are kept.</summary>
     Task ReconnectReceiverAsync(CancellationToken cancellationToken);
+
+    /// <summary>What the receiver has heard of its source; null where it is not connected, or does not tell.</summary>
+    Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken) => Task.FromResult<ReceiverProgress?>(null);
 
     /// <summary>Forgets the source for good.</summary>
     Task ResetReplicationAsync(CancellationToken cancellationToken);
@@ -83,4 +89,27 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <summary>Reads the credentials that the instance replicates with: ReplicationCredentialsQuery, else the server's own record.</summary>
     /// <returns>Null when they cannot be read.</returns>
     Task<ReplicationCredentials?> ReadReplicationCredentialsAsync(CancellationToken cancellationToken);
+
+    /// <summary>Waits until the instance has executed its source's log up to <paramref name="position"/>.</summary>
+    /// <returns>False when it has not within <paramref name="timeout"/>.</returns>
+    Task<bool> WaitForPositionAsync(BinlogCoordinates position, TimeSpan timeout, CancellationToken cancellationToken);
+
+    /// <summary>Ends the statement that a connection runs; the connection stays. Nothing happens where it is gone.</summary>
+    /// <param name="connectionId">Number of the connection (MySQL: process id).</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>Whether there was such a connection.</returns>
+    Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Puts the replica aside: its source's host gets <see cref="InstanceKey.DetachedPrefix"/> in front, so that it cannot follow anybody by accident.
+    /// Port, account, TLS settings and the way it positions itself stay. Replication is left stopped; what was received and not yet applied is
+    /// fetched again after <see cref="ReattachAsync"/>. Nothing happens where the replica is detached already.
+    /// </summary>
+    Task DetachAsync(CancellationToken cancellationToken);
+
+    /// <summary>Takes the mark of <see cref="DetachAsync"/> away again. Replication is left stopped. Nothing happens where there is no mark.</summary>
+    Task ReattachAsync(CancellationToken cancellationToken);
+
+    /// <summary>Makes the replica apply everything <paramref name="seconds"/> later than its source; 0 is at once. The applier is left stopped, and the receiver too where the server wants that.</summary>
+    Task SetDelayAsync(long seconds, CancellationToken cancellationToken);
 }

@@ -1,6 +1,8 @@
+using System.Net.Sockets;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.MySql.Dialects;
+using Ham4Db.Engines.Shared;
 using MySqlConnector;
 
 namespace Ham4Db.Engines.MySql.Connections;
@@ -9,7 +11,7 @@ namespace Ham4Db.Engines.MySql.Connections;
 /// One connection to one server. Every call returns within its bound even when the server hangs: the driver's own cancellation would
 /// open a second connection to kill the query, so none is asked for; the socket is closed later, behind the caller's back.
 /// </summary>
-internal sealed class ServerConnection(InstanceKey key, MySqlConnection connection, MySqlDialect dialect) : IDisposable
+internal sealed class ServerConnection(InstanceKey key, MySqlConnection connection, MySqlDialect dialect) : IKeptConnection
 {
     private const int UnknownSystemVariable = 1193;
 
@@ -23,6 +25,9 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
 
     /// <summary>Whether the connection is idle and whole.</summary>
     public bool IsUsable { get; private set; } = true;
+
+    /// <inheritdoc/>
+    public Socket? Socket => field ??= DriverSocket.Find(connection, "m_session", "m_socket");
 
     /// <summary>Sends a statement without a result along with the first batch, which costs no round trip. A server that does not know what it sets does without it.</summary>
     public void BeginWith(string statement) => _first = statement;

@@ -4,16 +4,13 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Engines.MySql.Connections;
 using Ham4Db.Engines.MySql.Dialects;
 using Ham4Db.Engines.MySql.Sessions;
+using Ham4Db.Engines.Shared;
 using Microsoft.Extensions.Logging;
 using MySqlConnector;
 
 namespace Ham4Db.Engines.MySql.Liveness;
 
-/// <summary>
-/// The kept connections over which one instance is asked whether it lives. Towards a writable instance there are two, used in turn, so that
-/// both are known to work: when the server hangs, one is stuck with a question and the other still carries the request to become read-only
-/// into the server's socket, where a server that wakes finds it before anything that clients send later.
-/// </summary>
+/// <summary>Pings and fences one instance over kept connections. A hung server that wakes finds the request to become read-only before anything that clients sent later.</summary>
 internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener opener, MySqlEngineOptions options, ILogger logger) : IDisposable
 {
     /// <summary>How long a request to become read-only waits for a hung server.</summary>
@@ -23,16 +20,14 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
     private static readonly TimeSpan HelperPatience = TimeSpan.FromSeconds(30);
 
     /// <summary>Two of liveness and one of full probes.</summary>
-    private const int KeptConnections = 3;
+    private const int MostKept = 3;
 
     private static readonly TimeSpan HelperPause = TimeSpan.FromSeconds(1);
 
-    private readonly Lock _lock = new();
-    private readonly Queue<ServerConnection> _idle = [];
-    private readonly OpeningAttempt _opening = new(key, opener, options.ConnectTimeout);
-    private volatile bool _isSuspect;
-    private bool _isOpeningSpare;
-    private volatile bool _isClosed;
+    private readonly KeptConnections<ServerConnection> _kept = new(() => opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None));
+    private readonly OpeningAttempt<ServerConnection> _opening =
+        new(timeout => opener.OpenAsync(key, timeout, CancellationToken.None), timeout => FailureClassifier.Timeout(key, timeout), options.ConnectTimeout);
+
     private Task<bool>? _fence;
 
     /// <summary>Asks once.</summary>
@@ -46,7 +41,7 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
 
         try
         {
-            var connection = Take() ?? await OpenOrTakeAsync(other, timeout, cancellationToken);
+            var connection = _kept.TakeForPing() ?? await OpenOrTakeAsync(other, timeout, cancellationToken);
             BatchResult answer;
             try
             {
@@ -55,7 +50,7 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Disconnected && Left() > TimeSpan.Zero)
             {
                 // A kept connection may have been ended by the server for reasons of its own; a new one tells whether the server lives.
-                DropIdle();
+                _kept.Failed(exception.Failure);
                 connection = await _opening.WaitAsync(Left(), cancellationToken);
                 answer = await connection.QueryAsync(Question(connection.Dialect), Left(), cancellationToken);
             }
@@ -67,14 +62,13 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             }
 
             var isWritable = answer.Scalar is "0" or "OFF";
-            Give(connection);
-            if (isWritable) KeepSpare();
+            _kept.Give(connection);
+            if (isWritable) _kept.KeepSpare();
             return new(true, isWritable, null);
         }
         catch (InstanceUnreachableException exception)
         {
-            if (exception.Failure.Kind == ProbeFailureKind.Timeout) _isSuspect = true;
-            else DropIdle();
+            _kept.Failed(exception.Failure);
             return new(exception.Failure is { Kind: ProbeFailureKind.AccessDenied or ProbeFailureKind.TooManyConnections } or { IsPartial: true }, null, FailureClassifier.OfWhole(key, exception, timeout));
         }
     }
@@ -96,8 +90,7 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
                 Volatile.Write(ref _fence, pending);
             }
 
-            var left = timeout - Stopwatch.GetElapsedTime(started);
-            return await pending.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken);
+            return await pending.WaitAsync(_opening.Left(timeout - Stopwatch.GetElapsedTime(started)), cancellationToken);
         }
         catch (TimeoutException)
         {
@@ -112,17 +105,13 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
     }
 
     /// <summary>Takes a kept connection, if one is idle.</summary>
-    public ServerConnection? TakeAny()
-    {
-        lock (_lock) return _idle.TryDequeue(out var connection) ? connection : null;
-    }
+    public ServerConnection? TakeAny() => _kept.Take();
+
+    /// <inheritdoc cref="KeptConnections{T}.WhenDisconnected"/>
+    public Task WhenDisconnected() => _kept.WhenDisconnected();
 
     /// <summary>Closes idle connections; a request that waits for a hung server stays.</summary>
-    public void Dispose()
-    {
-        _isClosed = true;
-        DropIdle();
-    }
+    public void Dispose() => _kept.Dispose();
 
     private static string Question(MySqlDialect dialect) => dialect switch
     {
@@ -157,7 +146,7 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
                 {
                     answer = await switching;
                 }
-                catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Disconnected && attempt <= KeptConnections)
+                catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Disconnected && attempt <= MostKept)
                 {
                     // The server may have ended a kept connection long ago. Where a new one cannot be opened either, that says why.
                     connection = TakeAny() ?? other() ?? await opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None);
@@ -167,7 +156,7 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             if (answer.Error is { } error)
             {
                 Log.FenceFailed(logger, key, FailureClassifier.Classify(key, error, FencePatience).Message);
-                Give(connection);
+                _kept.Give(connection);
                 return false;
             }
         }
@@ -184,7 +173,7 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
     /// <summary>A server that wakes takes the request at once, but it may hold commits that wait for acknowledgements.</summary>
     private async Task HelpAsync(Task switching)
     {
-        while (!switching.IsCompleted && !_isClosed)
+        while (!switching.IsCompleted && !_kept.IsClosed)
         {
             try
             {
@@ -205,63 +194,12 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
         {
             var killed = await ClientConnections.EndAsync(connection, options.OperationTimeout, CancellationToken.None);
             Log.Fenced(logger, key, elapsed, killed.Ended);
-            Give(connection);
+            _kept.Give(connection);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or MySqlException)
         {
             Log.FenceFailed(logger, key, FailureClassifier.Classify(key, exception, options.OperationTimeout).Message);
             connection.Dispose();
-        }
-    }
-
-    private ServerConnection? Take() => _isSuspect ? null : TakeAny();
-
-    private void Give(ServerConnection connection)
-    {
-        lock (_lock)
-        {
-            _isSuspect = false;
-            if (!_isClosed && connection.IsUsable && _idle.Count < 2)
-            {
-                _idle.Enqueue(connection);
-                return;
-            }
-        }
-
-        connection.Dispose();
-    }
-
-    private void DropIdle()
-    {
-        lock (_lock)
-            while (_idle.TryDequeue(out var connection))
-                connection.Dispose();
-    }
-
-    private void KeepSpare()
-    {
-        lock (_lock)
-        {
-            if (_isOpeningSpare || _isClosed || _idle.Count >= 2) return;
-            _isOpeningSpare = true;
-        }
-
-        _ = OpenSpareAsync();
-    }
-
-    private async Task OpenSpareAsync()
-    {
-        try
-        {
-            Give(await opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None));
-        }
-        catch (InstanceUnreachableException)
-        {
-            // The next answer tries again; without a spare, fencing has to connect first.
-        }
-        finally
-        {
-            _isOpeningSpare = false;
         }
     }
 }

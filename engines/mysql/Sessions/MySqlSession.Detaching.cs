@@ -22,7 +22,7 @@ internal sealed partial class MySqlSession
     /// <summary>Changes the host alone. A new host makes the server forget its position, so that it is told again.</summary>
     private async Task RenameSourceAsync(string host, CancellationToken cancellationToken)
     {
-        await StopBothAsync(cancellationToken);
+        await StopReplicationAsync(cancellationToken);
         await EndApplierAsync(cancellationToken);
         // Read when nothing moves any more.
         var channel = await RequireChannelAsync(cancellationToken);

@@ -24,7 +24,7 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task TakeServerNumberBackAsync(long number, CancellationToken cancellationToken)
     {
-        await StopBothAsync(cancellationToken);
+        await StopReplicationAsync(cancellationToken);
         await RunAsync("taking the server_id back", $"SET GLOBAL server_id = {number}", cancellationToken);
     }
 
@@ -48,7 +48,7 @@ internal sealed partial class MySqlSession
             await RunAsync("borrowing a server_id", $"SET GLOBAL server_id = {borrowed}", cancellationToken);
             await StartReplicationAsync(cancellationToken);
             if (!await waitAsync()) throw new InstanceOperationException($"it took longer than {FetchPatience.TotalMinutes:0} minutes");
-            await StopBothAsync(cancellationToken);
+            await StopReplicationAsync(cancellationToken);
         }
         catch (InstanceOperationException exception)
         {

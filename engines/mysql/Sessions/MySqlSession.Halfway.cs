@@ -69,9 +69,10 @@ internal sealed partial class MySqlSession
     /// Stops both threads. An applier that is halfway has nothing to apply any more, and is told to stop only when it is known what becomes of it:
     /// the server keeps others from changing the source for seconds while it waits.
     /// </summary>
-    private async Task StopBothAsync(CancellationToken cancellationToken)
+    private async Task StopBothAsync(ReplicationStatus channel, CancellationToken cancellationToken)
     {
-        if (await ReadChannelAsync(cancellationToken) is not { } channel || !await IsHalfwayAsync(channel, cancellationToken))
+        if (channel is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }) return;
+        if (!await IsHalfwayAsync(channel, cancellationToken))
         {
             await StopAsync("stopping replication", Dialect.Stop, cancellationToken);
             return;

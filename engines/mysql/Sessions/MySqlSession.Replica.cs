@@ -13,7 +13,7 @@ internal sealed partial class MySqlSession
     public async Task SetGtidPositioningAsync(bool enabled, CancellationToken cancellationToken)
     {
         if ((await RequireChannelAsync(cancellationToken)).UsesGtid == enabled) return;
-        await StopBothAsync(cancellationToken);
+        await StopReplicationAsync(cancellationToken);
         await EndApplierAsync(cancellationToken);
         var channel = await RequireChannelAsync(cancellationToken);
         var byGtid = Dialect.IsMariaDb ? "MASTER_USE_GTID = slave_pos" : $"{Dialect.Source}_AUTO_POSITION = 1";

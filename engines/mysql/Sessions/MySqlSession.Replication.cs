@@ -15,7 +15,7 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task StopReplicationAsync(CancellationToken cancellationToken)
     {
-        if (await ReadChannelAsync(cancellationToken) is not null) await StopBothAsync(cancellationToken);
+        if (await ReadChannelAsync(cancellationToken) is { } channel) await StopBothAsync(channel, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -73,8 +73,8 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task ResetReplicationAsync(CancellationToken cancellationToken)
     {
-        if (await ReadOnlyChannelAsync(cancellationToken) is null) return;
-        await StopBothAsync(cancellationToken);
+        if (await ReadOnlyChannelAsync(cancellationToken) is not { } channel) return;
+        await StopBothAsync(channel, cancellationToken);
         await ForgetSourceAsync(cancellationToken);
     }
 

@@ -27,7 +27,7 @@ internal sealed partial class MySqlSession
             settings.AddRange([$"{word}_USER = {SqlText.Quote(credentials.User)}", $"{word}_PASSWORD = {SqlText.Quote(credentials.Password)}"]);
         settings.AddRange(TlsSettings(how.Tls, useTls));
 
-        if (channel is not null) await StopBothAsync(cancellationToken);
+        if (channel is not null) await StopBothAsync(channel, cancellationToken);
         // Followed by GTID, another source makes an applier that is halfway drop what it has begun; how it is positioned cannot be changed meanwhile.
         if (how.Position is null && channel is { UsesOracleGtid: true } && _isHalfway)
         {

@@ -95,7 +95,7 @@ internal sealed partial class MySqlSession
         while (true)
         {
             var left = timeout - Stopwatch.GetElapsedTime(started);
-            var isWholeSlice = left >= WaitSlice;
+            var isWholeSlice = left >= WaitSlice - PollInterval;
             if (await isReachedAsync(isWholeSlice ? 1 : 0)) return true;
             if (await ReadChannelAsync(cancellationToken) is { Applier: ReplicationThreadState.Stopped } channel)
             {

@@ -8,7 +8,7 @@ using MySqlConnector;
 namespace Ham4Db.Engines.MySql.Sessions;
 
 /// <summary>Changes on one MySQL or MariaDB server over one connection.</summary>
-internal sealed partial class MySqlSession(InstanceKey key, ServerConnection connection, ConnectionOpener opener, MySqlEngineOptions options, InstanceProbe probe, InstanceMemory memory) : IInstanceSession
+internal sealed partial class MySqlSession(InstanceKey key, ServerConnection connection, ConnectionOpener opener, MySqlEngineOptions options, InstanceProbe probe, InstanceMemory memory) : IInstanceSession, IBinlogSession
 {
     /// <inheritdoc/>
     public InstanceKey Key { get; } = key;

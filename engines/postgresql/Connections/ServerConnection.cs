@@ -1,11 +1,13 @@
+using System.Net.Sockets;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Engines.Shared;
 using Npgsql;
 
 namespace Ham4Db.Engines.PostgreSql.Connections;
 
 /// <summary>One connection to one server. Every answer is text; one that does not come in time breaks the connection.</summary>
-internal sealed class ServerConnection(InstanceKey key, NpgsqlConnection connection) : IDisposable
+internal sealed class ServerConnection(InstanceKey key, NpgsqlConnection connection) : IKeptConnection
 {
     private volatile bool _isBroken;
 
@@ -14,6 +16,9 @@ internal sealed class ServerConnection(InstanceKey key, NpgsqlConnection connect
 
     /// <summary>Whether another question can be asked over it.</summary>
     public bool IsUsable => !_isBroken && connection.State == System.Data.ConnectionState.Open;
+
+    /// <inheritdoc/>
+    public Socket? Socket => field ??= DriverSocket.Find(connection, "Connector", "_socket");
 
     /// <summary>Asks several questions in one round trip.</summary>
     /// <returns>The rows of each, as text; null for NULL.</returns>

@@ -3,15 +3,13 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.PostgreSql.Connections;
 using Ham4Db.Engines.PostgreSql.Sessions;
+using Ham4Db.Engines.Shared;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Ham4Db.Engines.PostgreSql.Liveness;
 
-/// <summary>
-/// The kept connections over which one instance is asked whether it lives. Towards a writable instance there are two, used in turn: when the server
-/// hangs, one is stuck with a question and the other still carries the request to become read-only to a server that wakes.
-/// </summary>
+/// <summary>Pings and fences one instance over kept connections. A hung server that wakes finds the request to become read-only before anything that clients sent later.</summary>
 internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener opener, PostgreSqlEngineOptions options, ILogger logger) : IDisposable
 {
     private const string Question = "SELECT (NOT pg_is_in_recovery() AND current_setting('default_transaction_read_only') = 'off')::text";
@@ -19,12 +17,10 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
     /// <summary>How long a request to become read-only waits for a hung server.</summary>
     private static readonly TimeSpan FencePatience = TimeSpan.FromHours(1);
 
-    private readonly Lock _lock = new();
-    private readonly Queue<ServerConnection> _idle = [];
-    private volatile bool _isSuspect;
-    private volatile bool _isClosed;
-    private bool _isOpeningSpare;
-    private Task<ServerConnection>? _opening;
+    private readonly KeptConnections<ServerConnection> _kept = new(() => opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None));
+    private readonly OpeningAttempt<ServerConnection> _opening =
+        new(timeout => opener.OpenAsync(key, timeout, CancellationToken.None), timeout => FailureClassifier.Timeout(key, timeout), options.ConnectTimeout);
+
     private Task<bool>? _fence;
 
     /// <summary>Asks once.</summary>
@@ -35,7 +31,7 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
 
         try
         {
-            var connection = (_isSuspect ? null : Take()) ?? await OpenAsync(timeout, cancellationToken);
+            var connection = _kept.TakeForPing() ?? await _opening.WaitAsync(timeout, cancellationToken);
             IReadOnlyList<string?[]> answer;
             try
             {
@@ -44,20 +40,19 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Disconnected && Left() > TimeSpan.Zero)
             {
                 // A kept connection may have been ended by the server for reasons of its own; a new one tells whether the server lives.
-                DropIdle();
-                connection = await OpenAsync(Left(), cancellationToken);
+                _kept.Failed(exception.Failure);
+                connection = await _opening.WaitAsync(Left(), cancellationToken);
                 answer = await connection.AskAsync(Question, Left(), cancellationToken);
             }
 
             var isWritable = answer[0][0] is "true" or "t";
-            Give(connection);
-            if (isWritable) KeepSpare();
+            _kept.Give(connection);
+            if (isWritable) _kept.KeepSpare();
             return new(true, isWritable, null);
         }
         catch (InstanceUnreachableException exception)
         {
-            if (exception.Failure.Kind == ProbeFailureKind.Timeout) _isSuspect = true;
-            else DropIdle();
+            _kept.Failed(exception.Failure);
             return new(exception.Failure.Kind is ProbeFailureKind.AccessDenied or ProbeFailureKind.TooManyConnections, null, exception.Failure);
         }
         catch (PostgresException exception)
@@ -75,12 +70,11 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             var pending = Volatile.Read(ref _fence);
             if (pending is null or { IsCompleted: true })
             {
-                pending = FenceAsync(Take() ?? await OpenAsync(timeout, cancellationToken));
+                pending = FenceAsync(_kept.Take() ?? await _opening.WaitAsync(timeout, cancellationToken));
                 Volatile.Write(ref _fence, pending);
             }
 
-            var left = timeout - Stopwatch.GetElapsedTime(started);
-            return await pending.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken);
+            return await pending.WaitAsync(_opening.Left(timeout - Stopwatch.GetElapsedTime(started)), cancellationToken);
         }
         catch (TimeoutException)
         {
@@ -94,12 +88,11 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
         }
     }
 
+    /// <inheritdoc cref="KeptConnections{T}.WhenDisconnected"/>
+    public Task WhenDisconnected() => _kept.WhenDisconnected();
+
     /// <summary>Closes idle connections; a request that waits for a hung server stays.</summary>
-    public void Dispose()
-    {
-        _isClosed = true;
-        DropIdle();
-    }
+    public void Dispose() => _kept.Dispose();
 
     private async Task<bool> FenceAsync(ServerConnection connection)
     {
@@ -109,7 +102,7 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             // A standby is read-only by itself, and would be so after its promotion too if this were set on it.
             if (await connection.AskAsync("SELECT pg_is_in_recovery()::text", FencePatience, CancellationToken.None) is [["true" or "t"], ..])
             {
-                Give(connection);
+                _kept.Give(connection);
                 return true;
             }
 
@@ -120,7 +113,7 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             var clients = await ClientConnections.EndAsync(connection, FencePatience, CancellationToken.None);
             Log.Fenced(logger, key, (long)Stopwatch.GetElapsedTime(started).TotalMilliseconds, clients.Ended);
             if (clients.Left.Count > 0) Log.ClientsLeft(logger, key, string.Join("; ", clients.Left));
-            Give(connection);
+            _kept.Give(connection);
             return true;
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or PostgresException)
@@ -128,92 +121,6 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             Log.FenceFailed(logger, key, FailureClassifier.Classify(key, exception, options.OperationTimeout).Message);
             connection.Dispose();
             return false;
-        }
-    }
-
-    // One attempt that several questions may wait for in turn: a server that wakes is not to find one connection for each of them.
-    private async Task<ServerConnection> OpenAsync(TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        Task<ServerConnection> attempt;
-        lock (_lock)
-        {
-            if (_opening is null or { IsFaulted: true } or { IsCanceled: true })
-                _opening = opener.OpenAsync(key, timeout > options.ConnectTimeout ? timeout : options.ConnectTimeout, CancellationToken.None);
-            attempt = _opening;
-        }
-
-        try
-        {
-            await attempt.WaitAsync(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero, cancellationToken);
-        }
-        catch (TimeoutException exception)
-        {
-            throw new InstanceUnreachableException(FailureClassifier.Timeout(key, timeout), exception);
-        }
-
-        lock (_lock)
-        {
-            if (_opening == attempt)
-            {
-                _opening = null;
-                return attempt.Result;
-            }
-        }
-
-        return await OpenAsync(timeout, cancellationToken);
-    }
-
-    private ServerConnection? Take()
-    {
-        lock (_lock) return _idle.TryDequeue(out var connection) ? connection : null;
-    }
-
-    private void Give(ServerConnection connection)
-    {
-        lock (_lock)
-        {
-            _isSuspect = false;
-            if (!_isClosed && connection.IsUsable && _idle.Count < 2)
-            {
-                _idle.Enqueue(connection);
-                return;
-            }
-        }
-
-        connection.Dispose();
-    }
-
-    private void DropIdle()
-    {
-        lock (_lock)
-            while (_idle.TryDequeue(out var connection))
-                connection.Dispose();
-    }
-
-    private void KeepSpare()
-    {
-        lock (_lock)
-        {
-            if (_isOpeningSpare || _isClosed || _idle.Count >= 2) return;
-            _isOpeningSpare = true;
-        }
-
-        _ = OpenSpareAsync();
-    }
-
-    private async Task OpenSpareAsync()
-    {
-        try
-        {
-            Give(await opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None));
-        }
-        catch (InstanceUnreachableException)
-        {
-            // The next answer tries again; without a spare, fencing has to connect first.
-        }
-        finally
-        {
-            _isOpeningSpare = false;
         }
     }
 }

@@ -82,6 +82,13 @@ internal sealed partial class PostgreSqlSession
     }
 
     /// <inheritdoc/>
+    /// <remarks>An idle source keeps no period: its silence proves nothing.</remarks>
+    public async Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken) =>
+        await ScalarAsync("SELECT last_msg_receipt_time::text FROM pg_stat_wal_receiver WHERE status = 'streaming'", cancellationToken) is { Length: > 0 } heard
+            ? new(key, heard, HeartbeatPeriod: null)
+            : null;
+
+    /// <inheritdoc/>
     public async Task ResetReplicationAsync(CancellationToken cancellationToken)
     {
         if (await ReadFactsAsync(cancellationToken) is not { IsInRecovery: true } facts) return;
@@ -93,7 +100,7 @@ internal sealed partial class PostgreSqlSession
     /// <inheritdoc/>
     public async Task RepointAsync(InstanceKey source, RepointOptions repoint, CancellationToken cancellationToken)
     {
-        if (repoint.Position is not null) throw NoSuchThing("positions in a source's log that a replica is given: it finds its place by itself");
+        if (repoint.Position is not null) throw new InstanceOperationException($"{key} is a PostgreSQL server: it is given no position, and finds its place by itself.");
         var facts = await StandbyAsync(cancellationToken);
         var settings = facts.PrimaryConnInfo.To(source);
         if (repoint.Credentials is { } account) settings = settings.With("user", account.User).With("password", account.Password);

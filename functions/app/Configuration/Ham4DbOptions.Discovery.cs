@@ -10,6 +10,10 @@ public sealed partial record Ham4DbOptions
     [OptionRule(Min = 100, Max = 1000)]
     public int LivenessPollMilliseconds { get; init; } = 250;
 
+    /// <summary>Milliseconds that a primary may stand still before it counts as hung, unless its replicas give up on it sooner. Raise it where snapshots or migrations pause machines for longer. Default 1700.</summary>
+    [OptionRule(Min = 1500, Max = 30_000)]
+    public int HangToleranceMilliseconds { get; init; } = 1700;
+
     /// <summary>Probes that may run at the same time. Default 300.</summary>
     [OptionRule(Min = 1, Max = 10_000)]
     public int DiscoveryMaxConcurrency { get; init; } = 300;

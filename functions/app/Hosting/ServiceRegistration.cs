@@ -91,8 +91,7 @@ public static class ServiceRegistration
         services.AddSingleton<Discovery>();
         services.AddSingleton<MembershipReconciler>();
         services.AddSingleton<GlobalSwitchCache>();
-        services.AddSingleton<WatchServices>();
-        services.AddSingleton<ClusterWatchFactory>();
+        services.AddClusterMonitoring();
         services.AddSingleton(Shard.Whole);
         services.AddSingleton<Prober>();
         services.TryAddSingleton<IShardQueue, NoShardQueue>();

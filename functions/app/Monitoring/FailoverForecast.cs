@@ -5,11 +5,12 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Store.Caches;
 
 namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>Foretells what would happen if a cluster's primary died now: who would take over by the plan, and whether anything would begin by itself, by the very rules that decide it then.</summary>
-public sealed class FailoverForecast(string clusterId, WatchServices services)
+public sealed class FailoverForecast(MonitoredCluster cluster, GlobalSwitchCache globalSwitch, Ham4DbOptions options, TimeProvider time)
 {
     // Planning grows with the square of a cluster: of very large ones the outlook may be some seconds old, so that it takes no more than this part of the time.
     private const int Share = 20;
@@ -25,27 +26,27 @@ public sealed class FailoverForecast(string clusterId, WatchServices services)
     public async Task<FailoverOutlook> MakeAsync(ClusterTopology topology, ClusterMember primary, ClusterNames names, ClusterState state, CancellationToken cancellationToken)
     {
         var plan = Plan(topology, primary.Key);
-        var refusal = WhyNotByItself(primary, names, state, await services.Switch.ReadAsync(cancellationToken));
+        var refusal = WhyNotByItself(primary, names, state, await globalSwitch.ReadAsync(cancellationToken));
         return new FailoverOutlook(plan.IsExecutable ? plan.Candidate : null, refusal is null ? plan.Blockers : [new(BlockerCode.NotAutomatic, refusal), .. plan.Blockers]);
     }
 
     private RecoveryPlan Plan(ClusterTopology topology, InstanceKey primary)
     {
-        if (_planned is { } last && last.Primary == primary && services.Time.GetElapsedTime(last.At) < last.Took * Share) return last.Plan;
-        var started = services.Time.GetTimestamp();
-        var plan = RecoveryPlanner.PlanDeadPrimary(topology, primary, Policies.ForRecovery(services.Options, topology));
-        _planned = (primary, plan, services.Time.GetTimestamp(), services.Time.GetElapsedTime(started));
+        if (_planned is { } last && last.Primary == primary && time.GetElapsedTime(last.At) < last.Took * Share) return last.Plan;
+        var started = time.GetTimestamp();
+        var plan = RecoveryPlanner.PlanDeadPrimary(topology, primary, Policies.ForRecovery(options, topology));
+        _planned = (primary, plan, time.GetTimestamp(), time.GetElapsedTime(started));
         return plan;
     }
 
     private string? WhyNotByItself(ClusterMember primary, ClusterNames names, ClusterState state, GlobalSwitch global)
     {
-        var now = services.Time.GetUtcNow();
+        var now = time.GetUtcNow();
         // The gate looks at downtimes itself, and says until when.
-        var finding = new Finding { ClusterId = clusterId, Instance = primary.Key, Code = AnalysisCode.DeadPrimary, Description = "", Counts = new ReplicaCounts() };
-        if (AutoRecoveryPolicy.WhyNot(finding, RecoveryKind.DeadPrimary, services.Options, names.Name, names.Alias) is { } reason) return reason;
-        var request = new RecoveryRequest { ClusterId = clusterId, Primary = primary.Key, Kind = RecoveryKind.DeadPrimary, Code = AnalysisCode.DeadPrimary };
-        return RecoveryGate.Refuse(state with { ActiveRecovery = null }, request, global, TimeSpan.FromSeconds(services.Options.RecoveryPeriodBlockSeconds), now) switch
+        var finding = new Finding { ClusterId = cluster.Id, Instance = primary.Key, Code = AnalysisCode.DeadPrimary, Description = "", Counts = new ReplicaCounts() };
+        if (AutoRecoveryPolicy.WhyNot(finding, RecoveryKind.DeadPrimary, options, names.Name, names.Alias) is { } reason) return reason;
+        var request = new RecoveryRequest { ClusterId = cluster.Id, Primary = primary.Key, Kind = RecoveryKind.DeadPrimary, Code = AnalysisCode.DeadPrimary };
+        return RecoveryGate.Refuse(state with { ActiveRecovery = null }, request, global, TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds), now) switch
         {
             null => null,
             // By the clock and not by what is left of the time: it is written down, and would be another sentence each second.

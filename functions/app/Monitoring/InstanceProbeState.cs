@@ -9,8 +9,6 @@ namespace Ham4Db.Functions.Monitoring;
 public sealed class InstanceProbeState(ClusterMember member, double share)
 {
     private static readonly TimeSpan LookCloserEvery = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ReconnectEvery = TimeSpan.FromSeconds(30);
-
     private static readonly TimeSpan LookAgainEvery = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan PauseOfOurs = TimeSpan.FromMilliseconds(250);
@@ -19,7 +17,6 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
 
     private DateTimeOffset _lookedCloser;
     private DateTimeOffset _lookedAgain;
-    private DateTimeOffset _reconnected;
     private int _pauses;
     private int _postponed;
 
@@ -36,10 +33,13 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     public int Failures { get; private set; }
 
     /// <summary>Liveness questions that went unanswered in a row.</summary>
-    public int MissedAnswers { get; set; }
+    public int MissedAnswers { get; private set; }
 
     /// <summary>When it last said that it lives; null where it has not, or was not asked.</summary>
-    public DateTimeOffset? AnsweredAt { get; set; }
+    public DateTimeOffset? AnsweredAt { get; private set; }
+
+    /// <summary>When its replicas may next be asked whether it hangs; null when they were not since it last answered.</summary>
+    public DateTimeOffset? NextHangCheck { get; set; }
 
     /// <summary>When the present trouble began: the first question that went unanswered was asked (UTC).</summary>
     public DateTimeOffset? TroubleSince { get; private set; }
@@ -132,11 +132,6 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
         return true;
     }
 
-    /// <summary>Whether the replicas may be asked to reconnect: not again and again.</summary>
-    public bool MayReconnectReplicas(DateTimeOffset now)
-    {
-        if (now - _reconnected < ReconnectEvery) return false;
-        _reconnected = now;
-        return true;
-    }
+    /// <summary>Counts an answered ping.</summary>
+    public void Answered(DateTimeOffset now) => (MissedAnswers, AnsweredAt, NextHangCheck) = (0, now, null);
 }

@@ -8,9 +8,9 @@ using Ham4Db.Functions.Telemetry;
 
 namespace Ham4Db.Functions.Monitoring;
 
-/// <summary>Probes the fleet, or a shard of it. Each tick lets every cluster's watch do what is due; a cluster in trouble delays no other.</summary>
+/// <summary>Probes the fleet, or a shard of it. Each tick lets every cluster's monitor do what is due; a cluster in trouble delays no other.</summary>
 public sealed class Prober(
-    ClusterWatchFactory watches, Discovery discovery, FleetStore store, Ham4DbOptions options, Shard shard, ServiceMetrics metrics, TimeProvider time, ILogger<Prober> logger)
+    IServiceProvider services, Discovery discovery, FleetStore store, Ham4DbOptions options, Shard shard, ServiceMetrics metrics, TimeProvider time, ILogger<Prober> logger)
 {
     private const int SeedsAtOnce = 200;
 
@@ -20,7 +20,7 @@ public sealed class Prober(
     private static readonly TimeSpan SeedPatience = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SeedAgain = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentDictionary<string, ClusterMonitor> _watches = new();
+    private readonly ConcurrentDictionary<string, ClusterMonitor> _monitors = new();
     private readonly HashSet<InstanceKey> _seeds = [];
     private Task _seeding = Task.CompletedTask;
     private Task _running = Task.CompletedTask;
@@ -29,7 +29,7 @@ public sealed class Prober(
     private bool _begun;
 
     /// <summary>Whether there are servers to watch and not one of them answers.</summary>
-    public bool SeesNothing => !_watches.IsEmpty && _watches.Values.All(watch => watch.SeesNothing);
+    public bool SeesNothing => !_monitors.IsEmpty && _monitors.Values.All(monitor => monitor.SeesNothing);
 
     /// <summary>Does what is due within one second. Work that takes longer goes on beside the next ticks.</summary>
     public async Task TickAsync(DurableTaskClient client, CancellationToken cancellationToken)
@@ -41,10 +41,10 @@ public sealed class Prober(
         await BeginAsync(client, cancellationToken);
         await SeedAsync(cancellationToken);
         var directory = await store.Directory.GetRecentAsync(cancellationToken);
-        if (_watches.Keys.Where(id => !directory.ByCluster.ContainsKey(id)).ToList() is { Count: > 0 } missed) await ForgetAsync(missed, cancellationToken);
+        if (_monitors.Keys.Where(id => !directory.ByCluster.ContainsKey(id)).ToList() is { Count: > 0 } missed) await ForgetAsync(missed, cancellationToken);
         var spread = Spread(directory.ByCluster.Count);
         var running = Task.WhenAll(directory.ByCluster.Where(cluster => shard.Has(cluster.Key)).Select(cluster =>
-            _watches.GetOrAdd(cluster.Key, watches.Create).TickAsync(cluster.Value, client, end - time.GetSteadyNow(), spread, cancellationToken)));
+            _monitors.GetOrAdd(cluster.Key, id => ClusterMonitor.Create(services, id)).TickAsync(cluster.Value, client, end - time.GetSteadyNow(), spread, cancellationToken)));
         _running = _running.IsCompleted ? running : Task.WhenAll(_running, running);
         await Task.WhenAny(running, Task.Delay(end - time.GetSteadyNow() is { Ticks: > 0 } left ? left : TimeSpan.Zero, time, cancellationToken));
     }
@@ -53,11 +53,11 @@ public sealed class Prober(
     public async Task StopAsync()
     {
         await Task.WhenAll(_running, _seeding).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        foreach (var id in _watches.Keys)
+        foreach (var id in _monitors.Keys)
         {
-            if (!_watches.TryRemove(id, out var watch)) continue;
-            await watch.ForgetAsync();
-            watch.Dispose();
+            if (!_monitors.TryRemove(id, out var monitor)) continue;
+            await monitor.ForgetAsync();
+            monitor.Dispose();
         }
     }
 
@@ -67,10 +67,10 @@ public sealed class Prober(
         var directory = await store.Directory.GetAsync(cancellationToken);
         foreach (var gone in missed.Where(id => !directory.ByCluster.ContainsKey(id)))
         {
-            if (_watches.TryRemove(gone, out var watch))
+            if (_monitors.TryRemove(gone, out var monitor))
             {
-                await watch.ForgetAsync();
-                watch.Dispose();
+                await monitor.ForgetAsync();
+                monitor.Dispose();
             }
 
             await store.Clusters.RemoveAsync(gone, cancellationToken);

@@ -28,7 +28,7 @@ public sealed class OperationPrechecks(EngineRegistry engines)
         try
         {
             await using var session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, cancellationToken);
-            return await session.WhyNotCloneAsync(cancellationToken);
+            return await session.Binlog.WhyNotCloneAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
@@ -41,7 +41,7 @@ public sealed class OperationPrechecks(EngineRegistry engines)
         try
         {
             await using var session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, cancellationToken);
-            return await session.FindFailedTransactionAsync(cancellationToken);
+            return await session.Binlog.FindFailedTransactionAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {

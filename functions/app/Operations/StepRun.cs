@@ -54,7 +54,7 @@ public sealed record StepRun(FencingToken Ticket, OperationStep Step, IInstanceS
     /// <exception cref="InstanceOperationException">It does not get there.</exception>
     public async Task ApplyUntilAsync(BinlogCoordinates position, InstanceKey whose, CancellationToken cancellationToken)
     {
-        if (!await Session.ApplyUntilAsync(position, ApplyTimeout, cancellationToken))
+        if (!await Session.Binlog.ApplyUntilAsync(position, ApplyTimeout, cancellationToken))
             throw new InstanceOperationException($"{Step.Target} did not apply up to {position}, where {whose} stands, within {ApplyTimeout.TotalSeconds:F0} s.");
     }
 }

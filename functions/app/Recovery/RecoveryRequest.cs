@@ -1,5 +1,6 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
 
 namespace Ham4Db.Functions.Recovery;
 
@@ -32,6 +33,9 @@ public sealed record RecoveryRequest
 
     /// <summary>Its replicas now.</summary>
     public IReadOnlyList<InstanceKey> Replicas { get; init; } = [];
+
+    /// <summary>Those that call themselves connected, and whose heartbeats are overdue.</summary>
+    public IReadOnlyList<ReceiverProgress> SilentReplicas { get; init; } = [];
 
     /// <summary>The successor that was asked for; null to choose the best.</summary>
     public InstanceKey? Designated { get; init; }

@@ -1,6 +1,7 @@
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Hosting.Warmup;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Managers.Leases;
 using Ham4Db.Functions.Monitoring;
@@ -51,7 +52,7 @@ internal sealed class AppHost : IAsyncDisposable
         builder.Services.AddSingleton<IHostQueues, EmbeddedQueues>();
         builder.Services.AddSingleton<IShardQueue, EmbeddedShardQueue>();
         builder.Services.AddSingleton(new ThisManager(StoreAddress.IsOne(options.Storage)));
-        builder.Services.AddHam4Db(configuration);
+        builder.Services.AddHam4Db(configuration).AddHostedService<RecoveryWarmup>();
         builder.Services.AddOpenTelemetryExport(builder.Configuration);
         // Signals are the command line's: it decides what is stopped, and in which order.
         builder.Services.Replace(ServiceDescriptor.Singleton<IHostLifetime, NoSignals>());

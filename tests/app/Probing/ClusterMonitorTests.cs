@@ -33,7 +33,7 @@ public sealed class ClusterMonitorTests : IDisposable
     public async Task A_round_whose_moment_is_yet_to_come_is_not_left_out_because_the_one_before_has_not_ended()
     {
         await using var services = await StartAsync();
-        using var watch = services.GetRequiredService<ClusterWatchFactory>().Create(Cluster);
+        using var watch = ClusterMonitor.Create(services, Cluster);
         var (asked, answer, questions) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), 0);
         _fleet.Pinging = _ =>
         {

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Api.ReadModel;
@@ -7,7 +5,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Tests.Fakes;
 using Ham4Db.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -24,7 +22,6 @@ public sealed class HeartbeatTests : IDisposable
 
     private readonly StoreFolder _folder = new();
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 5, 4, 12, 0, 0, TimeSpan.Zero));
-    private readonly ConcurrentDictionary<InstanceKey, InstanceProbeState> _instances = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -37,14 +34,15 @@ public sealed class HeartbeatTests : IDisposable
     {
         var counted = new CountingStore(_folder.Tables);
         await using var services = Services(isFree ? _folder.Tables : counted);
-        var (watch, reaction) = (services.GetRequiredService<WatchServices>(), new Reaction(Cluster, services.GetRequiredService<WatchServices>()));
+        using var scope = services.CreateClusterScope(Cluster);
+        var store = services.GetRequiredService<FleetStore>();
         var members = Members();
         var beats = new HashSet<DateTimeOffset>();
         var writes = 0;
         for (var round = 0; round <= 12; round++)
         {
-            await ReactAsync(watch, reaction, members);
-            var beat = await watch.Store.Clusters.GetHeartbeatAsync(Cluster, Token);
+            await WriteAsync(scope.ServiceProvider, members);
+            var beat = await store.Clusters.GetHeartbeatAsync(Cluster, Token);
             beats.Add(beat!.At);
             // Before the next round too, and were that late, everybody who looks finds it up to date.
             Assert.All(members, member => Assert.True(Freshness.Of(member, beat, PollSeconds, _time.GetUtcNow().AddSeconds(PollSeconds - 1)).IsUpToDate));
@@ -60,16 +58,17 @@ public sealed class HeartbeatTests : IDisposable
     public async Task An_instance_that_does_not_answer_is_written_at_once_whenever_the_last_heartbeat_was()
     {
         await using var services = Services(new CountingStore(_folder.Tables));
-        var (watch, reaction) = (services.GetRequiredService<WatchServices>(), new Reaction(Cluster, services.GetRequiredService<WatchServices>()));
+        using var scope = services.CreateClusterScope(Cluster);
+        var store = services.GetRequiredService<FleetStore>();
         var members = Members();
-        await ReactAsync(watch, reaction, members);
+        await WriteAsync(scope.ServiceProvider, members);
         _time.Advance(TimeSpan.FromSeconds(PollSeconds));
         members[1] = TopologyReader.Apply(members[1], new ProbeOutcome(null, new ProbeFailure(ProbeFailureKind.Timeout, "It did not answer.")), _time.GetUtcNow());
-        await ReactAsync(watch, reaction, members);
+        await WriteAsync(scope.ServiceProvider, members);
 
-        var written = await watch.Store.Members.ListAsync(Cluster, Token);
+        var written = await store.Members.ListAsync(Cluster, Token);
         Assert.Equal([true, false], written.Select(member => member.IsLastCheckValid));
-        Assert.Equal(_time.GetUtcNow().AddSeconds(-PollSeconds), (await watch.Store.Clusters.GetHeartbeatAsync(Cluster, Token))!.At);
+        Assert.Equal(_time.GetUtcNow().AddSeconds(-PollSeconds), (await store.Clusters.GetHeartbeatAsync(Cluster, Token))!.At);
     }
 
     private static ServiceProvider BuildServices(ITableStore tables, TimeProvider time)
@@ -100,11 +99,14 @@ public sealed class HeartbeatTests : IDisposable
                 Replication = number == 1 ? null : new ReplicationStatus { Source = Key(1), SourceServerId = "1", Receiver = ReplicationThreadState.Running, Applier = ReplicationThreadState.Running },
             },
         })];
-        foreach (var member in members) _instances[member.Key] = new InstanceProbeState(member, share: 0);
         return members;
     }
 
-    // Nothing is found, and so nothing is started: no client is asked for anything.
-    private Task ReactAsync(WatchServices watch, Reaction reaction, List<ClusterMember> members) =>
-        reaction.ReactAsync(watch.Reader.Compose(Cluster, members, reaction.State), new List<Finding>(), _instances, client: null!, Token);
+    private static async Task WriteAsync(IServiceProvider parts, List<ClusterMember> members)
+    {
+        var (cluster, writer) = (parts.GetRequiredService<MonitoredCluster>(), parts.GetRequiredService<ClusterStateWriter>());
+        foreach (var member in members) cluster.Instances.TryAdd(member.Key, new InstanceProbeState(member, share: 0));
+        var topology = parts.GetRequiredService<TopologyReader>().Compose(Cluster, members, cluster.State);
+        await writer.WriteAsync(await writer.DescribeAsync(topology, [], Token), topology, Token);
+    }
 }

@@ -24,7 +24,7 @@ public sealed class LeftRecoveryTests
         await using var host = await StartAsync();
         var (keys, cluster) = await ClusterAsync(host);
         var client = host.Service<DurableTaskClient>();
-        using var watch = host.Service<ClusterWatchFactory>().Create(cluster);
+        using var watch = ClusterMonitor.Create(host.Services, cluster);
         var request = await OpenAsync(host, cluster, keys[0]);
         await client.ScheduleNewOrchestrationInstanceAsync(
             DurableNames.RecoverCluster, request, new StartOrchestrationOptions(RecoverCluster.InstanceId(cluster), DateTimeOffset.UtcNow.AddHours(1)), Token);
@@ -46,7 +46,7 @@ public sealed class LeftRecoveryTests
         await using var host = await StartAsync();
         var (keys, cluster) = await ClusterAsync(host);
         var client = host.Service<DurableTaskClient>();
-        using var watch = host.Service<ClusterWatchFactory>().Create(cluster);
+        using var watch = ClusterMonitor.Create(host.Services, cluster);
         var request = await OpenAsync(host, cluster, keys[0]);
         await client.ScheduleNewOrchestrationInstanceAsync(
             DurableNames.RecoverCluster, request, new StartOrchestrationOptions(RecoverCluster.InstanceId(cluster), DateTimeOffset.UtcNow.AddHours(1)), Token);

@@ -44,7 +44,7 @@ public sealed class ReturnedPrimaryTests : IDisposable
         primary.StartedAt = DateTimeOffset.UtcNow - (Second * 5);
         primary.Events = [new LogEvent(new BinlogCoordinates("mysql-bin.000008", 4), 0, "Previous_gtids", $"{primary.ServerId}:1-90")];
 
-        using var watch = services.GetRequiredService<ClusterWatchFactory>().Create(Cluster);
+        using var watch = ClusterMonitor.Create(services, Cluster);
         primary.IsAlive = !isSilent;
         _fleet.OpeningSession = _ => isLogClosed ? throw new InstanceUnreachableException(new ProbeFailure(ProbeFailureKind.Timeout, "It is busy.")) : Task.CompletedTask;
         await TickAsync(watch, services);

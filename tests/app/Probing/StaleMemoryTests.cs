@@ -33,7 +33,7 @@ public sealed class StaleMemoryTests : IDisposable
         await using var host = await StartAsync();
         var keys = await host.AddClusterAsync("db");
         var cluster = await ClusterAsync(host, keys[0]);
-        using var watch = host.Service<ClusterWatchFactory>().Create(cluster);
+        using var watch = ClusterMonitor.Create(host.Services, cluster);
         await TickAsync(host, watch, cluster);
         await _tables.KeepAsync(FleetTables.Decisions, Token);
         var now = DateTimeOffset.UtcNow;
@@ -72,7 +72,7 @@ public sealed class StaleMemoryTests : IDisposable
         if (!stands) await DecideAsync(host, cluster, state => state with { Demoted = [] });
         host.Fleet[keys[2]].IsReadOnly = false;
 
-        using var watch = host.Service<ClusterWatchFactory>().Create(cluster);
+        using var watch = ClusterMonitor.Create(host.Services, cluster);
         for (var i = 0; i < 3; i++) await TickAsync(host, watch, cluster);
         if (stands) Assert.True(host.Fleet[keys[2]].IsReadOnly);
         else Assert.False(host.Fleet[keys[2]].IsReadOnly);

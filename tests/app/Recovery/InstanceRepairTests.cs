@@ -6,7 +6,6 @@ using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Repair;
-using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -43,12 +42,11 @@ public sealed class InstanceRepairTests
     {
         await using var host = await ApiHost.StartAsync();
         var (keys, input) = await PrepareAsync(host, demotedBy);
-        var watch = new Reaction(input.Ticket.ClusterId, ActivatorUtilities.GetServiceOrCreateInstance<WatchServices>(host.Services))
-        {
-            State = await host.Store.States.GetAsync(input.Ticket.ClusterId, ApiHost.Cancellation),
-        };
+        using var scope = host.Services.CreateClusterScope(input.Ticket.ClusterId);
+        scope.ServiceProvider.GetRequiredService<MonitoredCluster>().State = await host.Store.States.GetAsync(input.Ticket.ClusterId, ApiHost.Cancellation);
+        var fencer = scope.ServiceProvider.GetRequiredService<DemotedPrimaryFencer>();
         var answer = new LivenessOutcome(IsAlive: true, IsWritable: true, null);
-        Assert.Equal(isFenced, await watch.FenceIfDemotedAsync(host.Fleet[keys[0]].Snapshot(host.Fleet), answer, ApiHost.Cancellation));
+        Assert.Equal(isFenced, await fencer.FenceIfDemotedAsync(host.Fleet[keys[0]].Snapshot(host.Fleet), answer, ApiHost.Cancellation));
         Assert.Equal(isFenced, host.Fleet[keys[0]].IsReadOnly);
     }
 

@@ -8,7 +8,7 @@ namespace Ham4Db.Bench.Rivals;
 /// <summary>The managers of one product, each a process: Ham4Db, or any program that reads orchestrator's configuration and speaks its API.</summary>
 /// <param name="rival">A shell's command in which {config} stands for the configuration file; null for Ham4Db.</param>
 /// <param name="servers">What they watch.</param>
-internal sealed class Contender(string? rival, Topology servers) : IAsyncDisposable
+internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-rival-").FullName;
     private readonly HttpClient _http = new();
@@ -42,10 +42,10 @@ internal sealed class Contender(string? rival, Topology servers) : IAsyncDisposa
 
         foreach (var (api, process) in _managers)
         {
-            while (await TryGetAsync(api + "all-instances") is not { ValueKind: JsonValueKind.Array } all || all.GetArrayLength() < servers.Servers.Count)
+            while (await TryGetAsync(api + "all-instances") is not { ValueKind: JsonValueKind.Array } all || all.GetArrayLength() < servers.All.Count)
             {
                 if (process.HasExited) throw new InvalidOperationException($"A manager ended at its start: {File.ReadLines(Path.Combine(_folder, "0", "log")).LastOrDefault()}");
-                foreach (var server in servers.Servers) await TryGetAsync($"{api}discover/{server.Host}/{server.Port}");
+                foreach (var server in servers.All) await TryGetAsync($"{api}{servers.PathPrefix}discover/{server.Host}/{server.Port}");
                 await Task.Delay(500, cancellationToken);
             }
         }
@@ -65,10 +65,36 @@ internal sealed class Contender(string? rival, Topology servers) : IAsyncDisposa
         throw new InvalidOperationException("No manager is in charge.");
     }
 
-    public async Task TakeOverAsync(DatabaseServer successor, CancellationToken cancellationToken)
+    public async Task TakeOverAsync(IDatabaseServer successor, CancellationToken cancellationToken)
     {
         using var answer = await _http.GetAsync($"{_managers[0].Api}graceful-master-takeover-auto/{servers.Primary.Host}/{servers.Primary.Port}/{successor.Host}/{successor.Port}", cancellationToken);
         if (!answer.IsSuccessStatusCode) throw new InvalidOperationException((await answer.Content.ReadFromJsonAsync<JsonElement>(cancellationToken)).GetProperty("Message").GetString());
+    }
+
+    /// <summary>When each phase of our latest recovery had ended; nothing of a rival.</summary>
+    public async Task<Dictionary<string, DateTimeOffset>> ReadPhasesAsync(CancellationToken cancellationToken)
+    {
+        if (rival is not null) return [];
+        var api = _managers.First(manager => !manager.Process.HasExited).Api + "v2/recoveries";
+        while (true)
+        {
+            var latest = (await _http.GetFromJsonAsync<JsonElement>(api, cancellationToken))[0];
+            if (latest.TryGetProperty("endedAt", out var ended) && ended.ValueKind == JsonValueKind.String)
+            {
+                Dictionary<string, DateTimeOffset> phases = new() { ["opened"] = latest.GetProperty("startedAt").GetDateTimeOffset() };
+                var detail = await _http.GetFromJsonAsync<JsonElement>($"{api}/{latest.GetProperty("uid")}", cancellationToken);
+                foreach (var step in detail.GetProperty("steps").EnumerateArray().Where(step => step.GetProperty("endedAt").ValueKind == JsonValueKind.String))
+                {
+                    phases.TryAdd($"{step.GetProperty("step")} begun", step.GetProperty("startedAt").GetDateTimeOffset());
+                    phases[$"{step.GetProperty("step")} ended"] = step.GetProperty("endedAt").GetDateTimeOffset();
+                }
+
+                phases["closed"] = ended.GetDateTimeOffset();
+                return phases;
+            }
+
+            await Task.Delay(50, cancellationToken);
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -87,13 +113,10 @@ internal sealed class Contender(string? rival, Topology servers) : IAsyncDisposa
 
     private static string FreeAddress() => $"127.0.0.1:{FreePorts.Choose()}";
 
-    private Dictionary<string, object> Common(string address) => new()
+    private Dictionary<string, object> Common(string address) => new(servers.Settings)
     {
         ["ListenAddress"] = address,
         ["HTTPAdvertise"] = $"http://{address}",
-        ["MySQLTopologyUser"] = servers.ManagerUser,
-        ["MySQLTopologyPassword"] = servers.ManagerPassword,
-        ["ReplicationCredentialsQuery"] = $"SELECT '{servers.ReplicationUser}', '{servers.ReplicationPassword}'",
         ["RecoverMasterClusterFilters"] = new[] { "*" },
     };
 

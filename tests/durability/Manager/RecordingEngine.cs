@@ -14,6 +14,8 @@ internal sealed class RecordingEngine(IDatabaseEngine engine, Breakpoints breakp
 
     public Task<LivenessOutcome> PingAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) => engine.PingAsync(key, timeout, cancellationToken);
 
+    public Task WhenDisconnected(InstanceKey key) => engine.WhenDisconnected(key);
+
     public Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
         breakpoints.AroundAsync("server fence", () => engine.TryFenceAsync(key, timeout, cancellationToken));
 

@@ -4,7 +4,7 @@ using Ham4Db.Core.Ports;
 namespace Ham4Db.Durability.Tests.Manager;
 
 /// <summary>A session that reports its changes.</summary>
-internal sealed partial class RecordingSession(IInstanceSession session, Breakpoints breakpoints) : IInstanceSession
+internal sealed partial class RecordingSession(IInstanceSession session, Breakpoints breakpoints) : IInstanceSession, IBinlogSession
 {
     public InstanceKey Key => session.Key;
 
@@ -34,6 +34,8 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
         breakpoints.AroundAsync("server start replication", () => session.StartReplicationAsync(cancellationToken));
 
     public Task ReconnectReceiverAsync(CancellationToken cancellationToken) => session.ReconnectReceiverAsync(cancellationToken);
+
+    public Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken) => session.ReadReceiverProgressAsync(cancellationToken);
 
     public Task ResetReplicationAsync(CancellationToken cancellationToken) =>
         breakpoints.AroundAsync("server reset replication", () => session.ResetReplicationAsync(cancellationToken));

@@ -14,7 +14,7 @@ internal sealed class ReignWatch : IAsyncDisposable
     private readonly Story _story;
     private readonly List<Reign> _ended = [];
     private readonly Dictionary<LabServer, Reign> _open = [];
-    private readonly Dictionary<LabServer, ClusterVisibility> _sights = [];
+    private readonly Dictionary<LabServer, ServerStatus> _sights = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _loops;
 
@@ -111,27 +111,27 @@ internal sealed class ReignWatch : IAsyncDisposable
     /// <param name="server">The server.</param>
     /// <param name="sight">What it said; null for no answer.</param>
     /// <param name="question">From the question to the answer.</param>
-    private void See(LabServer server, ClusterVisibility? sight, Span question)
+    private void See(LabServer server, ServerStatus? sight, Span question)
     {
         lock (_lock)
         {
-            if (sight is { } said && _sights.GetValueOrDefault(server, ClusterVisibility.ReadOnly) != said)
+            if (sight is { } said && _sights.GetValueOrDefault(server, ServerStatus.ReadOnly) != said)
             {
                 _sights[server] = said;
                 _story.Tell($"{server.Name} says that it is {Text(said)}");
             }
 
-            if (sight == ClusterVisibility.Primary)
+            if (sight == ServerStatus.Primary)
                 _open[server] = _open.TryGetValue(server, out var reign) ? reign with { Sure = reign.Sure with { To = question.From } } : new Reign(server, new Span(question.To, question.To));
             else if (_open.Remove(server, out var ended)) _ended.Add(ended);
         }
     }
 
-    private static string Text(ClusterVisibility sight) => sight switch
+    private static string Text(ServerStatus sight) => sight switch
     {
-        ClusterVisibility.Primary => "a writable primary",
-        ClusterVisibility.Waiting => "a primary whose commits wait",
-        ClusterVisibility.WritableReplica => "a writable replica",
+        ServerStatus.Primary => "a writable primary",
+        ServerStatus.Waiting => "a primary whose commits wait",
+        ServerStatus.WritableReplica => "a writable replica",
         _ => "read-only",
     };
 }

@@ -60,6 +60,10 @@ internal sealed class ServiceProcess : IAsyncDisposable
         _process = null;
     }
 
+    public void Hang() => ServerLauncher.Signal(_process!, ServerLauncher.SignalStop);
+
+    public void Resume() => ServerLauncher.Signal(_process!, ServerLauncher.SignalContinue);
+
     /// <summary>What it logged, over all its starts.</summary>
     public string ReadLog() => string.Join("\n--- killed and started again ---\n", _logs.Where(File.Exists).Select(File.ReadAllText));
 

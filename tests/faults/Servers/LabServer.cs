@@ -57,7 +57,7 @@ internal abstract class LabServer(int index, IDatabaseServer server)
     public abstract DbConnection NewClient();
 
     /// <summary>What it says of itself.</summary>
-    public abstract Task<ClusterVisibility> LookAsync(DbConnection connection);
+    public abstract Task<ServerStatus> LookAsync(DbConnection connection);
 
     public async Task ExecuteAsync(string sql)
     {

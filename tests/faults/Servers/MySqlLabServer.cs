@@ -16,14 +16,14 @@ internal sealed class MySqlLabServer(int index, DatabaseServer server) : LabServ
 
     public override DbConnection NewClient() => Client(Host, Port);
 
-    public override async Task<ClusterVisibility> LookAsync(DbConnection connection)
+    public override async Task<ServerStatus> LookAsync(DbConnection connection)
     {
         // Newer MariaDB says OFF, all others 0.
-        if (await ScalarAsync(connection, "SELECT @@global.read_only") is not ("0" or "OFF")) return ClusterVisibility.ReadOnly;
-        if (await ReplicatesAsync(connection)) return ClusterVisibility.WritableReplica;
+        if (await ScalarAsync(connection, "SELECT @@global.read_only") is not ("0" or "OFF")) return ServerStatus.ReadOnly;
+        if (await ReplicatesAsync(connection)) return ServerStatus.WritableReplica;
         var status = await ReadPairsAsync(connection, "SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync%'");
         var source = IsMariaDb ? "Rpl_semi_sync_master" : "Rpl_semi_sync_source";
-        return status.GetValueOrDefault($"{source}_status") == "ON" && status.GetValueOrDefault($"{source}_clients") == "0" ? ClusterVisibility.Waiting : ClusterVisibility.Primary;
+        return status.GetValueOrDefault($"{source}_status") == "ON" && status.GetValueOrDefault($"{source}_clients") == "0" ? ServerStatus.Waiting : ServerStatus.Primary;
     }
 
     protected override Task LaunchAsync(bool isWritable) => Server.RestartAsync(readOnly: !isWritable);

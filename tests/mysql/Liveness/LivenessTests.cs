@@ -46,6 +46,25 @@ public sealed class LivenessTests
         Assert.Equal((0, 10), (proxy.Connections, proxy.RoundTrips));
     }
 
+    [Theory]
+    [InlineData(Flavor.MariaDb)]
+    [InlineData(Flavor.MySql)]
+    public async Task A_kill_is_told_without_a_ping_and_answers_to_pings_are_not_taken_for_one(Flavor flavor)
+    {
+        await using var lab = await Lab.StartAsync(flavor, servers: 1, semiSync: false);
+        var key = Lab.Key(lab.Primary);
+        List<Task> told = [];
+        for (var i = 0; i < 200; i++)
+        {
+            Assert.True((await lab.Engine.PingAsync(key, Lab.Second * 10, Token)).IsAlive);
+            told.Add(lab.Engine.WhenDisconnected(key));
+        }
+
+        Assert.DoesNotContain(told, task => task.IsCompleted);
+        lab.Primary.Kill();
+        await told[^1].WaitAsync(Lab.Second * 30, Token);
+    }
+
     [Fact]
     public async Task A_hung_server_is_not_showered_with_connections()
     {

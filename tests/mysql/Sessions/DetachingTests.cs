@@ -81,7 +81,7 @@ public sealed class DetachingTests
         // As one whose applier stands at an error is left by a failover: both threads have stopped.
         await lab.Replica.ExecuteAsync("STOP SLAVE", Token);
 
-        await session.SetGtidPositioningAsync(enabled: false, Token);
+        await session.Binlog.SetGtidPositioningAsync(enabled: false, Token);
         await lab.Replica.ExecuteAsync("START SLAVE SQL_THREAD", Token);
 
         await Lab.EventuallyAsync("all is applied", async () => await lab.RowsAsync(lab.Replica) == 5);

@@ -62,8 +62,8 @@ public sealed class LogTests
         var end = (await session.ProbeAsync(Token)).BinlogPosition;
         await lab.Primary.ExecuteAsync("FLUSH LOCAL BINARY LOGS", Token);
 
-        Assert.DoesNotContain(await session.ReadLogEventsAsync(LogKind.Binary, end, 10, Token), e => e.Type is "Query" or "Xid");
-        await Assert.ThrowsAsync<InstanceOperationException>(() => session.ReadLogEventsAsync(LogKind.Binary, end with { Position = end.Position + 10_000 }, 10, Token));
+        Assert.DoesNotContain(await session.Binlog.ReadLogEventsAsync(LogKind.Binary, end, 10, Token), e => e.Type is "Query" or "Xid");
+        await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.ReadLogEventsAsync(LogKind.Binary, end with { Position = end.Position + 10_000 }, 10, Token));
     }
 
     [Theory]
@@ -77,11 +77,11 @@ public sealed class LogTests
         await lab.Primary.ExecuteAsync("SET GLOBAL read_only = ON", Token);
         var before = (await session.ProbeAsync(Token)).BinlogPosition;
 
-        Assert.False(await session.TryWritePseudoGtidAsync(Statement, Lab.Second, Token));
+        Assert.False(await session.Binlog.TryWritePseudoGtidAsync(Statement, Lab.Second, Token));
 
         Assert.Equal(before, (await session.ProbeAsync(Token)).BinlogPosition);
         await session.SetReadOnlyAsync(false, Token);
-        Assert.True(await session.TryWritePseudoGtidAsync(Statement, Lab.Second, Token));
+        Assert.True(await session.Binlog.TryWritePseudoGtidAsync(Statement, Lab.Second, Token));
         Assert.True((await session.ProbeAsync(Token)).BinlogPosition.CompareTo(before) > 0);
     }
 
@@ -95,7 +95,7 @@ public sealed class LogTests
         await using (var session = await lab.SessionAsync(lab.Primary))
         {
             Assert.True(await session.TryLockAsync("the cluster", TimeSpan.Zero, Token));
-            await Assert.ThrowsAsync<InstanceUnreachableException>(() => session.TryWritePseudoGtidAsync(Statement, Lab.Second, Token));
+            await Assert.ThrowsAsync<InstanceUnreachableException>(() => session.Binlog.TryWritePseudoGtidAsync(Statement, Lab.Second, Token));
         }
 
         await using var next = await lab.SessionAsync(lab.Primary);
@@ -110,11 +110,11 @@ public sealed class LogTests
         await using var lab = await Lab.StartAsync(flavor, servers: 1, semiSync: false, useGtid: false);
         await using var session = await lab.SessionAsync(lab.Primary);
 
-        Assert.Empty(await session.ListLogFilesAsync(LogKind.Relay, Token));
-        Assert.Equal(["binlog.000001"], await session.ListLogFilesAsync(LogKind.Binary, Token));
-        var missing = await Assert.ThrowsAsync<InstanceOperationException>(() => session.ReadLogEventsAsync(LogKind.Binary, new("binlog.000099", 0), 10, Token));
+        Assert.Empty(await session.Binlog.ListLogFilesAsync(LogKind.Relay, Token));
+        Assert.Equal(["binlog.000001"], await session.Binlog.ListLogFilesAsync(LogKind.Binary, Token));
+        var missing = await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.ReadLogEventsAsync(LogKind.Binary, new("binlog.000099", 0), 10, Token));
         Assert.Contains("binlog.000099", missing.Message);
-        await Assert.ThrowsAsync<InstanceOperationException>(() => session.ReadLogEventsAsync(LogKind.Binary, new("x'; DROP DATABASE ham4db_demo; --", 0), 10, Token));
+        await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.ReadLogEventsAsync(LogKind.Binary, new("x'; DROP DATABASE ham4db_demo; --", 0), 10, Token));
         Assert.Equal(0, await lab.RowsAsync(lab.Primary));
     }
 
@@ -123,7 +123,7 @@ public sealed class LogTests
         await lab.WriteAsync(lab.Primary);
         await lab.Primary.ExecuteAsync("FLUSH LOCAL BINARY LOGS", Token);
         var statement = PseudoGtidRules.Statement(DateTimeOffset.UtcNow, serverNumber: 1, (ulong)Random.Shared.NextInt64());
-        Assert.True(await primary.TryWritePseudoGtidAsync(statement, Lab.Second * 5, Token));
+        Assert.True(await primary.Binlog.TryWritePseudoGtidAsync(statement, Lab.Second * 5, Token));
         await lab.Primary.ExecuteAsync("BEGIN; INSERT INTO ham4db_demo.writes (id, token) VALUES (1, UUID_SHORT()), (2, UUID_SHORT()); UPDATE ham4db_demo.writes SET id = id + 10; COMMIT", Token);
         if (lab.Primary.Flavor == Flavor.MySql)
             await lab.Primary.ExecuteAsync("SET SESSION binlog_transaction_compression = ON; BEGIN; INSERT INTO ham4db_demo.writes (id, token) VALUES (3, UUID_SHORT()); INSERT INTO ham4db_demo.writes (id, token) VALUES (4, UUID_SHORT()); COMMIT", Token);

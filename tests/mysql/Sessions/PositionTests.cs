@@ -28,12 +28,12 @@ public sealed class PositionTests
         await lab.WriteAsync(lab.Primary);
         var middle = (await lab.ProbeAsync(lab.Primary)).BinlogPosition;
         await lab.WriteAsync(lab.Primary);
-        for (var i = 0; i < 2; i++) Assert.True(await session.ApplyUntilAsync(middle, TimeSpan.FromSeconds(30), Token));
+        for (var i = 0; i < 2; i++) Assert.True(await session.Binlog.ApplyUntilAsync(middle, TimeSpan.FromSeconds(30), Token));
         Assert.Equal(rows + 1, await lab.RowsAsync(lab.Replica));
         Assert.True(await ChannelAsync() is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped } channel && channel.Executed == middle);
 
         var end = (await lab.ProbeAsync(lab.Primary)).BinlogPosition;
-        Assert.False(await session.ApplyUntilAsync(end with { Position = end.Position + 1 }, TimeSpan.FromSeconds(1), Token));
+        Assert.False(await session.Binlog.ApplyUntilAsync(end with { Position = end.Position + 1 }, TimeSpan.FromSeconds(1), Token));
         Assert.Equal(rows + 2, await lab.RowsAsync(lab.Replica));
         Assert.True(await ChannelAsync() is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped });
         await Assert.ThrowsAsync<InstanceOperationException>(() => session.RepointAsync(Lab.Key(lab.Primary), new RepointOptions { Position = BinlogCoordinates.None }, Token));

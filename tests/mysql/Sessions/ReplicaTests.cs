@@ -18,7 +18,7 @@ public sealed class ReplicaTests
         await using var session = await lab.SessionAsync(lab.Replica);
         var isMariaDb = flavor == Flavor.MariaDb;
 
-        var statements = await session.GetRestartStatementsAsync("SELECT 1;", Token);
+        var statements = await session.Binlog.GetRestartStatementsAsync("SELECT 1;", Token);
         Assert.Equal(5, statements.Count);
         Assert.Equal(isMariaDb ? "STOP SLAVE IO_THREAD;" : "STOP REPLICA IO_THREAD FOR CHANNEL '';", statements[0]);
         Assert.Equal("SELECT 1;", statements[2]);
@@ -27,7 +27,7 @@ public sealed class ReplicaTests
 
         foreach (var byGtid in new[] { false, true })
         {
-            for (var i = 0; i < 2; i++) await session.SetGtidPositioningAsync(byGtid, Token);
+            for (var i = 0; i < 2; i++) await session.Binlog.SetGtidPositioningAsync(byGtid, Token);
             await session.StartReplicationAsync(Token);
             Assert.Equal(byGtid, (await session.ProbeAsync(Token)).Replication!.UsesGtid);
             await FollowsAsync(lab);
@@ -50,10 +50,10 @@ public sealed class ReplicaTests
     {
         await using var lab = await Lab.StartAsync(flavor, semiSync: false);
         await using var session = await lab.SessionAsync(lab.Replica);
-        Assert.Null(await session.FindFailedTransactionAsync(Token));
+        Assert.Null(await session.Binlog.FindFailedTransactionAsync(Token));
 
         await FailAsync(lab, session, 1);
-        var failed = await session.FindFailedTransactionAsync(Token);
+        var failed = await session.Binlog.FindFailedTransactionAsync(Token);
         Assert.Equal(await NewestAsync(lab), failed);
         if (flavor == Flavor.MariaDb)
         {
@@ -61,7 +61,7 @@ public sealed class ReplicaTests
         }
         else
         {
-            for (var i = 0; i < 2; i++) await session.InjectEmptyTransactionsAsync([failed!], Token);
+            for (var i = 0; i < 2; i++) await session.Binlog.InjectEmptyTransactionsAsync([failed!], Token);
         }
 
         await session.StartReplicationAsync(Token);
@@ -69,16 +69,16 @@ public sealed class ReplicaTests
         if (flavor == Flavor.MariaDb) return;
 
         // Without gtid_mode=ON events are counted, as everywhere before GTIDs.
-        await session.SetGtidPositioningAsync(enabled: false, Token);
+        await session.Binlog.SetGtidPositioningAsync(enabled: false, Token);
         await lab.Replica.ExecuteAsync("SET GLOBAL gtid_mode = ON_PERMISSIVE", Token);
         await session.StartReplicationAsync(Token);
         await FailAsync(lab, session, 2);
         var at = ChannelOf(await session.ProbeAsync(Token)).Executed;
-        Assert.False(await session.SkipEventGroupAsync(at with { Position = at.Position - 1 }, Token));
-        for (var i = 0; i < 2; i++) Assert.True(await session.SkipEventGroupAsync(at, Token));
+        Assert.False(await session.Binlog.SkipEventGroupAsync(at with { Position = at.Position - 1 }, Token));
+        for (var i = 0; i < 2; i++) Assert.True(await session.Binlog.SkipEventGroupAsync(at, Token));
         await session.StartReplicationAsync(Token);
         await FollowsAsync(lab);
-        Assert.False(await session.SkipEventGroupAsync(at, Token));
+        Assert.False(await session.Binlog.SkipEventGroupAsync(at, Token));
     }
 
     private static ReplicationStatus ChannelOf(InstanceSnapshot snapshot) => snapshot.Replication!;

@@ -66,8 +66,8 @@ public sealed class SourceSettingTests
         await using var session = await lab.SessionAsync(lab.Replica);
         await session.StopReplicationAsync(Token);
         await lab.WriteAsync(lab.Primary);
-        await primary.FlushBinaryLogsAsync(Token);
-        await primary.PurgeBinaryLogsAsync((await primary.ReadBinaryLogsAsync(Token))[^1].File, Token);
+        await primary.Binlog.FlushBinaryLogsAsync(Token);
+        await primary.Binlog.PurgeBinaryLogsAsync((await primary.Binlog.ReadBinaryLogsAsync(Token))[^1].File, Token);
 
         for (var i = 0; i < 10; i++)
         {

@@ -21,18 +21,18 @@ public sealed class TransactionTests
         await using var session = await lab.SessionAsync(lab.Primary);
         await lab.WriteAsync(lab.Primary);
 
-        var first = Assert.Single(await session.ReadBinaryLogsAsync(Token));
-        var events = await session.ReadLogEventsAsync(LogKind.Binary, new(first.File, 0), 1000, Token);
+        var first = Assert.Single(await session.Binlog.ReadBinaryLogsAsync(Token));
+        var events = await session.Binlog.ReadLogEventsAsync(LogKind.Binary, new(first.File, 0), 1000, Token);
         Assert.Equal("Format_desc", events[0].Type);
         Assert.Contains(events, e => e.Type.StartsWith("Write_rows", StringComparison.Ordinal));
-        Assert.Equal(events.Skip(2).Take(3), await session.ReadLogEventsAsync(LogKind.Binary, events[2].At, 3, Token));
+        Assert.Equal(events.Skip(2).Take(3), await session.Binlog.ReadLogEventsAsync(LogKind.Binary, events[2].At, 3, Token));
 
-        await session.FlushBinaryLogsAsync(Token);
-        var last = (await session.ReadBinaryLogsAsync(Token))[^1];
+        await session.Binlog.FlushBinaryLogsAsync(Token);
+        var last = (await session.Binlog.ReadBinaryLogsAsync(Token))[^1];
         Assert.NotEqual(first.File, last.File);
-        for (var i = 0; i < 2; i++) await session.PurgeBinaryLogsAsync(last.File, Token);
-        Assert.Equal(last.File, Assert.Single(await session.ReadBinaryLogsAsync(Token)).File);
-        await Assert.ThrowsAsync<InstanceOperationException>(() => session.PurgeBinaryLogsAsync(first.File, Token));
+        for (var i = 0; i < 2; i++) await session.Binlog.PurgeBinaryLogsAsync(last.File, Token);
+        Assert.Equal(last.File, Assert.Single(await session.Binlog.ReadBinaryLogsAsync(Token)).File);
+        await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.PurgeBinaryLogsAsync(first.File, Token));
     }
 
     [Theory]
@@ -49,7 +49,7 @@ public sealed class TransactionTests
         await WriteErrantAsync();
         var errant = await ErrantAsync();
         Assert.False(errant.IsEmpty);
-        for (var i = 0; i < 2; i++) await primary.InjectEmptyTransactionsAsync($"{errant}".Split(','), Token);
+        for (var i = 0; i < 2; i++) await primary.Binlog.InjectEmptyTransactionsAsync($"{errant}".Split(','), Token);
         await CatchUpAsync();
         Assert.True((await ErrantAsync()).IsEmpty);
         await lab.WriteAsync(lab.Primary);
@@ -61,9 +61,9 @@ public sealed class TransactionTests
         Assert.False(errant.IsEmpty);
         var executed = await lab.Replica.QueryAsync<string>(flavor == Flavor.MariaDb ? "SELECT @@global.gtid_slave_pos" : "SELECT @@global.gtid_executed", Token);
         var wanted = flavor == Flavor.MariaDb ? executed! : $"{GtidSet.Parse(GtidKind.Oracle, executed!).Subtract(errant)}";
-        await Assert.ThrowsAsync<InstanceOperationException>(() => replica.ReplaceGtidHistoryAsync(wanted, Token));
+        await Assert.ThrowsAsync<InstanceOperationException>(() => replica.Binlog.ReplaceGtidHistoryAsync(wanted, Token));
         await replica.StopReplicationAsync(Token);
-        for (var i = 0; i < 2; i++) await replica.ReplaceGtidHistoryAsync(wanted, Token);
+        for (var i = 0; i < 2; i++) await replica.Binlog.ReplaceGtidHistoryAsync(wanted, Token);
         await lab.WriteAsync(lab.Primary);
         await replica.StartReplicationAsync(Token);
         await CatchUpAsync();
@@ -93,13 +93,13 @@ public sealed class TransactionTests
         var before = await lab.ProbeAsync(lab.Primary);
         var wanted = $"{before.ServerId}:1:shop:1-3";
 
-        Assert.Contains("TRANSACTION_GTID_TAG", (await Assert.ThrowsAsync<InstanceOperationException>(() => session.ReplaceGtidHistoryAsync(wanted, Token))).Message);
-        await Assert.ThrowsAsync<InstanceOperationException>(() => session.ReplaceGtidHistoryAsync("rubbish", Token));
+        Assert.Contains("TRANSACTION_GTID_TAG", (await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.ReplaceGtidHistoryAsync(wanted, Token))).Message);
+        await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.ReplaceGtidHistoryAsync("rubbish", Token));
         Assert.Equal(before.ExecutedGtidSet, (await lab.ProbeAsync(lab.Primary)).ExecutedGtidSet);
 
         await lab.Primary.ExecuteAsync($"GRANT TRANSACTION_GTID_TAG ON *.* TO '{lab.Topology.ManagerUser}'@'%'", Token);
         await using var allowed = await lab.SessionAsync(lab.Primary);
-        await allowed.ReplaceGtidHistoryAsync(wanted, Token);
+        await allowed.Binlog.ReplaceGtidHistoryAsync(wanted, Token);
         Assert.Equal(wanted, (await lab.ProbeAsync(lab.Primary)).ExecutedGtidSet);
     }
 
@@ -124,23 +124,23 @@ public sealed class TransactionTests
         }
 
         Assert.False(await session.KillQueryAsync(999_999, Token));
-        Assert.False(await session.AreClientsShutOutAsync(Token));
+        Assert.False(await session.Binlog.AreClientsShutOutAsync(Token));
         if (flavor == Flavor.MariaDb)
         {
-            Assert.Contains("no offline mode", (await Assert.ThrowsAsync<InstanceOperationException>(() => session.SetClientsShutOutAsync(shutOut: true, Token))).Message, StringComparison.Ordinal);
-            Assert.Contains("MariaDB", await session.WhyNotCloneAsync(Token), StringComparison.Ordinal);
+            Assert.Contains("no offline mode", (await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.SetClientsShutOutAsync(shutOut: true, Token))).Message, StringComparison.Ordinal);
+            Assert.Contains("MariaDB", await session.Binlog.WhyNotCloneAsync(Token), StringComparison.Ordinal);
             return;
         }
 
-        for (var i = 0; i < 2; i++) await session.SetClientsShutOutAsync(shutOut: true, Token);
-        Assert.True(await session.AreClientsShutOutAsync(Token));
+        for (var i = 0; i < 2; i++) await session.Binlog.SetClientsShutOutAsync(shutOut: true, Token);
+        Assert.True(await session.Binlog.AreClientsShutOutAsync(Token));
         await using var write = new MySqlCommand("SELECT 1", client);
         await Assert.ThrowsAnyAsync<MySqlException>(() => write.ExecuteScalarAsync(Token));
         await Assert.ThrowsAnyAsync<MySqlException>(ConnectAsync);
-        for (var i = 0; i < 2; i++) await session.SetClientsShutOutAsync(shutOut: false, Token);
+        for (var i = 0; i < 2; i++) await session.Binlog.SetClientsShutOutAsync(shutOut: false, Token);
         await using var again = await ConnectAsync();
-        Assert.Contains("no clone plugin", await session.WhyNotCloneAsync(Token), StringComparison.Ordinal);
-        Assert.False(await session.IsCloningAsync(Token));
+        Assert.Contains("no clone plugin", await session.Binlog.WhyNotCloneAsync(Token), StringComparison.Ordinal);
+        Assert.False(await session.Binlog.IsCloningAsync(Token));
 
         async Task<MySqlConnection> ConnectAsync()
         {

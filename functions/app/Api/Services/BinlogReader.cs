@@ -38,7 +38,7 @@ internal sealed class BinlogReader(EngineRegistry engines)
             long position = 0;
             while (left > 0 && found.Count < MostTransactions)
             {
-                var events = await session.ReadLogEventsAsync(LogKind.Binary, new BinlogCoordinates(file, position), Math.Min(ChunkSize, left), cancellationToken);
+                var events = await session.Binlog.ReadLogEventsAsync(LogKind.Binary, new BinlogCoordinates(file, position), Math.Min(ChunkSize, left), cancellationToken);
                 left -= events.Count;
                 Take(events.Select(decoder.Add));
                 if (events.Count < ChunkSize || events[^1].EndPosition <= events[^1].At.Position) break;
@@ -61,9 +61,9 @@ internal sealed class BinlogReader(EngineRegistry engines)
     {
         List<string> files = [];
         string? end = null;
-        foreach (var log in (await session.ReadBinaryLogsAsync(cancellationToken)).Reverse())
+        foreach (var log in (await session.Binlog.ReadBinaryLogsAsync(cancellationToken)).Reverse())
         {
-            var start = BinlogDecoder.StartOf(await session.ReadLogEventsAsync(LogKind.Binary, new BinlogCoordinates(log.File, 0), HeadSize, cancellationToken)) ?? "";
+            var start = BinlogDecoder.StartOf(await session.Binlog.ReadLogEventsAsync(LogKind.Binary, new BinlogCoordinates(log.File, 0), HeadSize, cancellationToken)) ?? "";
             if (search.IsTouched(start, end)) files.Insert(0, log.File);
             end = start;
         }

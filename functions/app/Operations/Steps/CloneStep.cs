@@ -36,7 +36,7 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
             await store.Steps.SaveAsync(begun, cancellationToken);
             await CopyAsync(run, donor, cancellationToken);
         }
-        else if (!await run.Session.IsCloningAsync(cancellationToken) && !await IsCopyAsync(run, await run.Session.ProbeAsync(cancellationToken), begun, cancellationToken))
+        else if (!await run.Session.Binlog.IsCloningAsync(cancellationToken) && !await IsCopyAsync(run, await run.Session.ProbeAsync(cancellationToken), begun, cancellationToken))
         {
             await CopyAsync(run, donor, cancellationToken);
         }
@@ -50,7 +50,7 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
         try
         {
             await run.Session.StopReplicationAsync(cancellationToken);
-            await run.Session.CloneAsync(donor, LongestCopy, cancellationToken);
+            await run.Session.Binlog.CloneAsync(donor, LongestCopy, cancellationToken);
         }
         catch (InstanceOperationException) when (before.Replication is { IsRunning: true })
         {
@@ -96,7 +96,7 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
             try
             {
                 session = await run.Engines.For(run.Step.Target).OpenSessionAsync(run.Step.Target, ConnectTimeout, cancellationToken);
-                if (await session.IsCloningAsync(cancellationToken)) away.Restart();
+                if (await session.Binlog.IsCloningAsync(cancellationToken)) away.Restart();
                 else if ((await session.ProbeAsync(cancellationToken)).UptimeSeconds <= (time.GetUtcNow() - begun.StartedAt).TotalSeconds + 1) return session;
                 last = "It has not started again.";
             }

@@ -14,7 +14,7 @@ internal sealed class EnableGtidStep : IOperationStep
         await run.ProbeTargetAsync(cancellationToken);
         await session.StopReplicationAsync(cancellationToken);
         var before = (await run.ProbeTargetAsync(cancellationToken)).Replication!;
-        await session.SetGtidPositioningAsync(enabled: true, cancellationToken);
+        await session.Binlog.SetGtidPositioningAsync(enabled: true, cancellationToken);
         try
         {
             await session.StartReplicationAsync(cancellationToken);

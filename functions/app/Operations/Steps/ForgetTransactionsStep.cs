@@ -42,7 +42,7 @@ internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time
         {
             try
             {
-                if (attempt == 1) await run.Session.ReplaceGtidHistoryAsync(history, cancellationToken);
+                if (attempt == 1) await run.Session.Binlog.ReplaceGtidHistoryAsync(history, cancellationToken);
                 else await ReplaceAnewAsync(run, history, cancellationToken);
                 return;
             }
@@ -64,7 +64,7 @@ internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time
         if (!await session.TryLockAsync(run.Ticket.LockName, ConnectTimeout, cancellationToken))
             throw new RecoverySupersededException($"Another operator holds the lock '{run.Ticket.LockName}' on {run.Step.Target}. Nothing more was changed there.");
         await session.StopReplicationAsync(cancellationToken);
-        await session.ReplaceGtidHistoryAsync(history, cancellationToken);
+        await session.Binlog.ReplaceGtidHistoryAsync(history, cancellationToken);
     }
 
     private static bool IsMariaDb(string history) => GtidSet.TryParse(GtidKind.MariaDb, history, out _);

@@ -12,6 +12,6 @@ internal sealed class SkipEventsStep : IOperationStep
     {
         var colon = run.Step.Value.LastIndexOf(':');
         var at = new BinlogCoordinates(run.Step.Value[..colon], long.Parse(run.Step.Value.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture));
-        return run.Session.SkipEventGroupAsync(at, cancellationToken);
+        return run.Session.Binlog.SkipEventGroupAsync(at, cancellationToken);
     }
 }

@@ -6,6 +6,7 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Store;
 
@@ -28,15 +29,15 @@ public sealed class PrepareFailover(
         var failed = input.Request.Primary;
         var patience = Evidence.Patience(input.Request.SeenBy, ProbeTimeout);
         await using var claim = primaryLock.Begin(input.Ticket, doubtful: [failed], cancellationToken);
-        var (topology, answer) = await LookAsync(input, patience, cancellationToken);
-        if (WhyNot(topology, answer, input) is { } known) return known;
+        var (topology, answer, silent) = await LookAsync(input, patience, cancellationToken);
+        if (WhyNot(topology, answer, silent, input) is { } known) return known;
         try
         {
             if (await claim.TakenAsync())
             {
                 // What was seen is what was there before whoever had it began.
-                (topology, answer) = await LookAsync(input, patience, cancellationToken);
-                if (WhyNot(topology, answer, input) is { } changed) return changed;
+                (topology, answer, silent) = await LookAsync(input, patience, cancellationToken);
+                if (WhyNot(topology, answer, silent, input) is { } changed) return changed;
             }
         }
         catch (RecoverySupersededException exception)
@@ -84,21 +85,28 @@ public sealed class PrepareFailover(
         return new PreparedRecovery(plan, serverId, plan.IsExecutable ? "" : Explain(plan)) { WasLossless = WasLossless(topology, plan), Stranded = await FindStrandedAsync(topology, plan, input, cancellationToken) };
     }
 
-    private async Task<(ClusterTopology Topology, LivenessOutcome Answer)> LookAsync(RecoveryStepInput input, TimeSpan patience, CancellationToken cancellationToken)
+    private async Task<(ClusterTopology Topology, LivenessOutcome Answer, IReadOnlyList<InstanceKey> Silent)> LookAsync(RecoveryStepInput input, TimeSpan patience, CancellationToken cancellationToken)
     {
         var failed = input.Request.Primary;
         var ping = engines.For(failed).PingAsync(failed, Evidence.Patience(input.Request.SeenBy, PingTimeout), cancellationToken);
-        return (await reader.ProbeAsync(input.Ticket.ClusterId, patience, failed, cancellationToken), await ping);
+        var silent = FindStillSilentAsync(input.Request.SilentReplicas, cancellationToken);
+        return (await reader.ProbeAsync(input.Ticket.ClusterId, patience, failed, cancellationToken), await ping, await silent);
+    }
+
+    private async Task<IReadOnlyList<InstanceKey>> FindStillSilentAsync(IReadOnlyList<ReceiverProgress> before, CancellationToken cancellationToken)
+    {
+        await using var receivers = await ReceiverWatch.OpenAsync(engines, before.Select(p => p.Replica), cancellationToken);
+        return [.. before.Intersect(await receivers.ReadAsync(cancellationToken)).Select(p => p.Replica)];
     }
 
     /// <summary>What forbids to change anything, by what is seen; null when nothing does.</summary>
-    private PreparedRecovery? WhyNot(ClusterTopology topology, LivenessOutcome answer, RecoveryStepInput input)
+    private PreparedRecovery? WhyNot(ClusterTopology topology, LivenessOutcome answer, IReadOnlyList<InstanceKey> silent, RecoveryStepInput input)
     {
         var (plan, failed, replicas) = (Plan(topology, input), input.Request.Primary, input.Request.Replicas);
         PreparedRecovery Because(string problem) => new(plan, IdentityOf(topology, failed), problem);
         if (ForeignPromotion.Find(topology, plan.OldPrimary, replicas, replicas, input.FailedCandidates) is { } succession)
             return Because($"{succession.Reason} Nothing was changed.") with { SucceededBy = topology.Members.GetValueOrDefault(succession.Successor) is { IsLastCheckValid: true } ? succession.Successor : null };
-        if (!input.Request.ReplacesLiving && LivenessProblem(topology, answer, failed) is { Length: > 0 } alive) return Because(alive);
+        if (!input.Request.ReplacesLiving && LivenessProblem(topology, answer, silent, failed) is { Length: > 0 } alive) return Because(alive);
         return plan.IsExecutable ? null : Because(Explain(plan));
     }
 
@@ -126,7 +134,7 @@ public sealed class PrepareFailover(
         return RecoveryPlanner.PlanDeadPrimary(topology, input.Request.Primary, policy, input.Request.Designated);
     }
 
-    private static string LivenessProblem(ClusterTopology topology, LivenessOutcome ping, InstanceKey failed)
+    private static string LivenessProblem(ClusterTopology topology, LivenessOutcome ping, IReadOnlyList<InstanceKey> silent, InstanceKey failed)
     {
         if (ping.IsAlive)
         {
@@ -134,7 +142,7 @@ public sealed class PrepareFailover(
             return $"{failed} answers again{how}; nothing was changed.";
         }
 
-        var connected = topology.ReplicasOf(failed).Where(r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }).ToList();
+        var connected = topology.ReplicasOf(failed).Where(r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true } && !silent.Contains(r.Key)).ToList();
         return connected.Count == 0
             ? ""
             : $"{connected.Count} of its replicas are still connected to {failed} ({string.Join(", ", connected.Select(r => r.Key))}); nothing was changed.";

@@ -41,7 +41,7 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
 
     // Every start begins a new log. Has this one the same number, then the server came back from a copy older than the one that was known, and writes other things under the same names.
     private static async Task<bool> BeganAnotherLogAsync(IInstanceSession old, BinlogCoordinates known, CancellationToken cancellationToken) =>
-        await old.ListLogFilesAsync(LogKind.Binary, cancellationToken) is [.., var newest] && new BinlogCoordinates(newest, 0).FileNumber > known.FileNumber;
+        await old.Binlog.ListLogFilesAsync(LogKind.Binary, cancellationToken) is [.., var newest] && new BinlogCoordinates(newest, 0).FileNumber > known.FileNumber;
 
     /// <summary>How many changes follow a place in an instance's binary log; null when the log does not reach that far.</summary>
     private async Task<int?> CountOwnAsync(IInstanceSession old, BinlogCoordinates from, CancellationToken cancellationToken)

@@ -147,7 +147,7 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
     {
         var known = (await reader.ReadAsync(ticket.ClusterId, cancellationToken)).Members.GetValueOrDefault(old.Key)?.Snapshot.ServerNumber ?? 0;
         if (known == 0 || (await old.ProbeAsync(cancellationToken)).ServerNumber != InstanceSnapshot.StandInFor(known)) return false;
-        await old.TakeServerNumberBackAsync(known, cancellationToken);
+        await old.Binlog.TakeServerNumberBackAsync(known, cancellationToken);
         return true;
     }
 

@@ -66,7 +66,7 @@ public sealed class LostReplicaDetacher(TopologyReader reader, FencedSessionFact
             {
                 await session.StopReceiverAsync(cancellationToken);
                 if ((await session.ProbeAsync(cancellationToken)).Replication is { UsesMariaDbGtid: true, Applier: ReplicationThreadState.Stopped })
-                    await session.SetGtidPositioningAsync(enabled: false, cancellationToken);
+                    await session.Binlog.SetGtidPositioningAsync(enabled: false, cancellationToken);
             },
             cancellationToken);
         return $"{replica.Key} was left behind and not detached from {source}: it has received transactions that it has not applied, and its relay log may be the only place that still has them. "

@@ -13,6 +13,7 @@ namespace Ham4Db.Functions.Recovery.Takeover;
 public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLock, FencedSessionFactory guard, TopologyReader reader, RepointReplicas replicas, WriteFence fence, RecoveryTimeline timeline, BinlogPositionMap place, FleetStore store, Ham4DbOptions options)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(2);
 
     /// <summary>Runs the activity. Run twice, it goes on where it stopped.</summary>
     [Function(DurableNames.SwitchPrimary)]
@@ -52,22 +53,16 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
         }
 
         await claim.TakenAsync();
-        if (await FindOtherAsync(input, claim, wasBegun ? candidate.Key : null, cancellationToken) is { } succession) throw new RecoverySupersededException($"{succession.Reason} {candidate.Key} was not promoted.");
-
-        // Once its promotion has begun it has everything that the old primary has; that was in a run whose process died.
-        if (!wasBegun)
-        {
-            await using var old = await guard.OpenAsync(input.Ticket, input.Plan!.OldPrimary, cancellationToken);
-            await FenceOthersAsync(input, cancellationToken);
-            await claim.EnsureAsync(cancellationToken);
-            await fence.CloseAsync(input.Ticket, old, RecoveryTimeline.Demote, $"Stop writes on {old.Key}: read-only, client connections ended.", cancellationToken);
-            await WaitAsync(input, old, candidate, cancellationToken);
-        }
-
-        // The first commit waits for a replica that acknowledges it, so they move while the candidate is promoted: it has everything already.
-        var moving = replicas.RepointAsync(input.Ticket, input.Plan!, cancellationToken);
+        // The first commit waits for a replica that acknowledges it. So they are ready before writes stop, and move while the candidate is promoted: it has everything by then.
+        var go = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var moving = replicas.RepointAsync(input.Ticket, input.Plan!, cancellationToken, go.Task);
         try
         {
+            if (await FindOtherAsync(input, claim, wasBegun ? candidate.Key : null, cancellationToken) is { } succession)
+                throw new RecoverySupersededException($"{succession.Reason} {candidate.Key} was not promoted.");
+            // Once its promotion has begun it has everything that the old primary has; that was in a run whose process died.
+            if (!wasBegun) await DemoteAsync(input, candidate, claim, cancellationToken);
+            go.SetResult(true);
             await candidate.ChangeAsync(
                 RecoveryTimeline.Promote,
                 $"Promote {candidate.Key}: reset replication and make it writable.",
@@ -79,11 +74,28 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
         finally
         {
             // None may still be moving when this is undone.
+            go.TrySetResult(false);
             await moving;
         }
 
         return PromotionResult.Promoted with { Repointed = await moving };
     }
+
+    private async Task DemoteAsync(RecoveryStepInput input, FencedSession candidate, PrimaryClaim claim, CancellationToken cancellationToken)
+    {
+        await using var old = await guard.OpenAsync(input.Ticket, input.Plan!.OldPrimary, cancellationToken);
+        await FenceOthersAsync(input, cancellationToken);
+        // What the candidate catches up on now, clients need not wait for. A primary whose commits are stuck may not tell its position.
+        if ((await engines.For(old.Key).ProbeAsync(old.Key, AnswerTimeout, cancellationToken)).Snapshot is { } ahead)
+            await ReachesAsync(candidate.Session, ahead, input.Plan, HeadStart, cancellationToken);
+        await claim.EnsureAsync(cancellationToken);
+        await fence.CloseAsync(input.Ticket, old, RecoveryTimeline.Demote, $"Stop writes on {old.Key}: read-only, client connections ended.", cancellationToken);
+        await WaitAsync(input, old, candidate, cancellationToken);
+    }
+
+    private static Task<bool> ReachesAsync(IInstanceSession candidate, InstanceSnapshot old, RecoveryPlan plan, TimeSpan within, CancellationToken cancellationToken) => plan.UsesPositions
+        ? candidate.WaitForPositionAsync(old.BinlogPosition, within, cancellationToken)
+        : candidate.WaitForGtidSetAsync(old.ExecutedGtidSet, within, cancellationToken);
 
     // Since it was planned another manager may have had the locks.
     private async Task<ForeignPromotion?> FindOtherAsync(RecoveryStepInput input, PrimaryClaim claim, InstanceKey? begun, CancellationToken cancellationToken)
@@ -120,13 +132,7 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
             $"Wait until {candidate.Key} has executed everything that {old.Key} has.",
             async session =>
             {
-                var isReached = await ApplierWait.ForTakeoverAsync(
-                    session,
-                    within => usesPositions
-                        ? session.WaitForPositionAsync(snapshot.BinlogPosition, within, cancellationToken)
-                        : session.WaitForGtidSetAsync(snapshot.ExecutedGtidSet, within, cancellationToken),
-                    limit,
-                    cancellationToken);
+                var isReached = await ApplierWait.ForTakeoverAsync(session, within => ReachesAsync(session, snapshot, input.Plan, within, cancellationToken), limit, cancellationToken);
                 if (!isReached)
                     throw new InstanceOperationException($"{candidate.Key} did not execute everything that {old.Key} has within {limit.TotalSeconds:F0} s; the takeover was undone.");
                 if (usesPositions) await session.StopReplicationAsync(cancellationToken);

@@ -75,7 +75,7 @@ internal sealed class InstanceOperationCalls(OperationCalls calls, CallTargets t
     {
         var key = (await targets.InstanceAsync(call)).Key;
         await using var session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, call.Cancellation);
-        return LegacyAnswer.Ok($"Replication restart statements: {key}", await session.GetRestartStatementsAsync(call.Query("q"), call.Cancellation));
+        return LegacyAnswer.Ok($"Replication restart statements: {key}", await session.Binlog.GetRestartStatementsAsync(call.Query("q"), call.Cancellation));
     }
 
     private static Dictionary<string, string> Arguments(LegacyCall call, OperationForm form) => form.Arguments

@@ -3,78 +3,30 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
-using Ham4Db.Engines.PostgreSql.Tests.Support;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
-using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 
 namespace Ham4Db.Bench;
 
-/// <summary>One fault on a five-node topology with a writer, in a process of its own: as in life, the first failover of the process is the one that counts.</summary>
-internal static class FailoverRound
+/// <summary>One fault on three openGauss servers with a writer, in a process of its own: as in life, the first failover of the process is the one that counts.</summary>
+internal static class OpenGaussRound
 {
-    /// <summary>Phase: how long a hung primary accepted writes after it woke.</summary>
-    public const string WritableAfterWaking = "old primary writable after waking";
-
-    public static async Task<int> RunAsync(string flavor, string fault)
+    public static async Task<int> RunAsync(string fault)
     {
         RoundResult result;
         try
         {
-            result = flavor switch
-            {
-                "postgresql" => await MeasurePostgreSqlAsync(fault),
-                "opengauss" => await MeasureOpenGaussAsync(fault),
-                "mysql" => await MeasureAsync(ServerFlavor.MySql, flavor, fault),
-                _ => await MeasureAsync(ServerFlavor.MariaDb, flavor, fault),
-            };
+            result = await MeasureOpenGaussAsync(fault);
         }
         catch (Exception exception)
         {
-            result = new RoundResult(flavor, fault, [], -1, null, exception.Message);
+            result = new RoundResult("opengauss", fault, [], -1, null, exception.Message);
         }
 
         Console.WriteLine(JsonSerializer.Serialize(result));
         return result.Error.Length == 0 ? 0 : 1;
-    }
-
-    private static async Task<RoundResult> MeasureAsync(ServerFlavor flavor, string name, string fault)
-    {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor });
-        await using var checker = new WritableChecker(fleet.Topology.Servers);
-        await using var writer = new WriterProbe(fleet.FindPrimaryAsync);
-        await writer.WaitForAsync(w => w.Id > 200);
-
-        var (phases, recovery, faultAt) = await FailAsync(fleet, writer, Fault(fault, fleet.Topology.Primary.Kill, fleet.Topology.Primary.Hang), fleet.Key(0), fleet.Key(1));
-        if (fault == "hang") fleet.Topology.Primary.Resume();
-        await Task.Delay(TimeSpan.FromSeconds(2));
-        await writer.StopAsync();
-        await checker.StopAsync();
-        phases["write outage"] = writer.Outage!.Duration.TotalMilliseconds;
-        if (fault == "hang")
-        {
-            phases[WritableAfterWaking] = checker.Periods
-                .Where(p => p.Server == fleet.Topology.Primary && p.FirstAnswered > faultAt).Sum(p => p.Duration.TotalMilliseconds);
-        }
-
-        var lost = await writer.VerifyNoneLostAsync(fleet.Server(recovery.Successor!.Value));
-        return new RoundResult(name, fault, phases, lost.Count, checker.MaxSimultaneouslyWritable, "");
-    }
-
-    private static async Task<RoundResult> MeasurePostgreSqlAsync(string fault)
-    {
-        await using var fleet = await PostgreSqlFleet.StartAsync(new PostgreSqlTopologyOptions { Layout = new TopologyLayout([-1, 0, 0, 0, 1]), SynchronousStandbyNames = "ANY 1 (*)" });
-        await using var writer = fleet.StartWriter();
-        await writer.WaitForAsync(w => w.Id > 200);
-        var (phases, recovery, _) = await FailAsync(fleet, writer, Fault(fault, fleet.Topology.Primary.Kill, fleet.Topology.Primary.Hang), fleet.Key(0), fleet.Key(1));
-        if (fault == "hang") fleet.Topology.Primary.Resume();
-        await Task.Delay(TimeSpan.FromSeconds(2));
-        await writer.StopAsync();
-        phases["write outage"] = writer.Outage!.Duration.TotalMilliseconds;
-        var lost = await writer.VerifyNoneLostAsync(fleet.Node(recovery.Successor!.Value));
-        return new RoundResult("postgresql", fault, phases, lost.Count, null, "");
     }
 
     /// <summary>On real servers where HAM4DB_OPENGAUSS names an installation; on the stand-in the figures are those of its scripts.</summary>

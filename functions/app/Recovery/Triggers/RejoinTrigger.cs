@@ -7,28 +7,28 @@ using Ham4Db.Functions.Recovery.Rejoin;
 namespace Ham4Db.Functions.Recovery.Triggers;
 
 /// <summary>Brings back whom a change of the primary left behind: former primaries, and replicas that were away and still call for one.</summary>
-public sealed class Rejoins(string clusterId, WatchServices services)
+public sealed class RejoinTrigger(MonitoredCluster cluster, StartThrottle starts, EngineRegistry engines)
 {
     // One that cannot follow is asked again now and then: what stood in its way may have gone.
     private static readonly TimeSpan ReplicaAgain = TimeSpan.FromSeconds(20);
 
     /// <summary>Starts the rejoin of everybody who can.</summary>
-    public async Task StartAsync(ClusterTopology topology, ClusterState state, StartThrottle starts, DurableTaskClient client, CancellationToken cancellationToken)
+    public async Task StartAsync(ClusterTopology topology, ClusterState state, DurableTaskClient client, CancellationToken cancellationToken)
     {
         if (state.ActiveRecovery is not null || topology.Primary is not { IsLastCheckValid: true, IsDemoted: false } primary) return;
         foreach (var demoted in state.Demoted.Where(d => d.Key != primary.Key))
         {
             var member = topology.Members.Values.FirstOrDefault(m => demoted.Matches(m.Snapshot));
             if (member is null || !MayRejoin(demoted, member, primary)) continue;
-            var request = new RejoinRequest(new FencingToken(clusterId, demoted.RecoveryUid, state.Epoch), member.Key, primary.Key);
-            await starts.StartAsync(RejoinInstance.InstanceId(clusterId, member.Key), DurableNames.RejoinInstance, request, client, cancellationToken);
+            var request = new RejoinRequest(new FencingToken(cluster.Id, demoted.RecoveryUid, state.Epoch), member.Key, primary.Key);
+            await starts.StartAsync(RejoinInstance.InstanceId(cluster.Id, member.Key), DurableNames.RejoinInstance, request, client, cancellationToken);
         }
 
         if (state.LastRecovery is not { } last || primary.Snapshot.IsReadOnly) return;
         foreach (var replica in topology.Members.Values.Where(m => IsLeftBehind(m, topology, primary)))
         {
-            var request = new RejoinRequest(new FencingToken(clusterId, last.Uid, state.Epoch), replica.Key, primary.Key) { IsReplica = true };
-            await starts.StartAsync(RejoinInstance.InstanceId(clusterId, replica.Key), DurableNames.RejoinInstance, request, client, cancellationToken, ReplicaAgain);
+            var request = new RejoinRequest(new FencingToken(cluster.Id, last.Uid, state.Epoch), replica.Key, primary.Key) { IsReplica = true };
+            await starts.StartAsync(RejoinInstance.InstanceId(cluster.Id, replica.Key), DurableNames.RejoinInstance, request, client, cancellationToken, ReplicaAgain);
         }
     }
 
@@ -45,7 +45,7 @@ public sealed class Rejoins(string clusterId, WatchServices services)
     private bool MayRejoin(DemotedInstance demoted, ClusterMember member, ClusterMember primary)
     {
         // What it alone has does not stand in the way of one that is set back: that is counted there.
-        var setBack = services.Engines.For(member.Key).SetBack;
+        var setBack = engines.For(member.Key).SetBack;
         // A candidate that died while it was promoted was last seen as a replica, and may be a primary on its disk.
         var mayBePrimary = !member.Snapshot.IsReplica || !member.IsLastCheckValid;
         if (mayBePrimary && !demoted.AwaitsDecision && setBack is not null && setBack.WhyNot(member.Key) is null

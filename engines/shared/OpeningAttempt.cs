@@ -1,38 +1,52 @@
 using System.Diagnostics;
-using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.Engines.MySql.Connections;
 
-namespace Ham4Db.Engines.MySql.Liveness;
+namespace Ham4Db.Engines.Shared;
 
 /// <summary>
 /// One attempt to connect that several questions may wait for in turn; who is there first gets the connection. A hung server would otherwise
 /// find one broken connection for each question when it wakes, and servers block a host after max_connect_errors (100) of them.
 /// </summary>
-internal sealed class OpeningAttempt(InstanceKey key, ConnectionOpener opener, TimeSpan connectTimeout)
+/// <typeparam name="T">The engine's connection.</typeparam>
+/// <param name="open">Connects within a time.</param>
+/// <param name="timedOut">Says that a time was not enough.</param>
+/// <param name="connectTimeout">The least time that an attempt gets.</param>
+internal sealed class OpeningAttempt<T>(Func<TimeSpan, Task<T>> open, Func<TimeSpan, ProbeFailure> timedOut, TimeSpan connectTimeout)
 {
     private static readonly TimeSpan LongestAttempt = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(10);
+
+    // Who allows a server this long wants to see for itself.
+    private static readonly TimeSpan Patient = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private Task<ServerConnection>? _current;
+    private Task<T>? _current;
+    private long _begun;
     private int _timeouts;
+
+    /// <summary>What is left of a time-out. An attempt that has gone unanswered all along counts: each step of a failover need not wait for a hung server anew.</summary>
+    public TimeSpan Left(TimeSpan timeout)
+    {
+        if (timeout <= ShortestWait) return timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero;
+        lock (_lock) return timeout < Patient && _current is { IsCompleted: false } && Stopwatch.GetElapsedTime(_begun) > Patient ? ShortestWait : timeout;
+    }
 
     /// <summary>Waits for the attempt under way, or for a new one; the attempt outlives the wait.</summary>
     /// <exception cref="InstanceUnreachableException">The attempt failed or did not end in time.</exception>
-    public async Task<ServerConnection> WaitAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<T> WaitAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var started = Stopwatch.GetTimestamp();
         while (true)
         {
-            var left = timeout - Stopwatch.GetElapsedTime(started);
+            var left = Left(timeout - Stopwatch.GetElapsedTime(started));
             var attempt = Current(timeout);
             try
             {
-                await attempt.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken);
+                await attempt.WaitAsync(left, cancellationToken);
             }
             catch (TimeoutException exception)
             {
-                throw new InstanceUnreachableException(FailureClassifier.Timeout(key, timeout), exception);
+                throw new InstanceUnreachableException(timedOut(timeout), exception);
             }
             catch (InstanceUnreachableException)
             {
@@ -44,18 +58,19 @@ internal sealed class OpeningAttempt(InstanceKey key, ConnectionOpener opener, T
         }
     }
 
-    private Task<ServerConnection> Current(TimeSpan timeout)
+    private Task<T> Current(TimeSpan timeout)
     {
         lock (_lock)
         {
             // A failure that nobody waited for is old news.
             if (_current is { IsCompleted: true, IsCompletedSuccessfully: false }) Count(_current);
             else if (_current is not null) return _current;
-            return _current = opener.OpenAsync(key, Lifetime(timeout), CancellationToken.None);
+            _begun = Stopwatch.GetTimestamp();
+            return _current = open(Lifetime(timeout));
         }
     }
 
-    private bool Take(Task<ServerConnection> attempt)
+    private bool Take(Task<T> attempt)
     {
         lock (_lock)
         {
@@ -66,13 +81,14 @@ internal sealed class OpeningAttempt(InstanceKey key, ConnectionOpener opener, T
         }
     }
 
-    private void Count(Task<ServerConnection> attempt) =>
+    private void Count(Task<T> attempt) =>
         _timeouts = attempt.Exception?.InnerException is InstanceUnreachableException { Failure.Kind: ProbeFailureKind.Timeout } ? _timeouts + 1 : 0;
 
     private TimeSpan Lifetime(TimeSpan timeout)
     {
         var shortest = timeout > connectTimeout ? timeout : connectTimeout;
-        var grown = shortest * Math.Pow(2, Math.Clamp(_timeouts - 2, 0, 10));
+        // The first is to outlast a failover.
+        var grown = shortest * Math.Pow(2, _timeouts == 0 ? 1 : Math.Clamp(_timeouts - 2, 0, 10));
         return grown < LongestAttempt ? grown : LongestAttempt;
     }
 }

@@ -1,11 +1,10 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Core.Ports;
 using Ham4Db.Core.PseudoGtid;
 
-namespace Ham4Db.Engines.PostgreSql.Sessions;
+namespace Ham4Db.Core.Ports;
 
-/// <content>What belongs to binary logs and their transaction ids; PostgreSQL has no such thing, and says so.</content>
-internal sealed partial class PostgreSqlSession
+/// <summary>The answers of PostgreSQL and openGauss, which have no binary logs.</summary>
+internal sealed class NoBinlogSession(InstanceKey key) : IBinlogSession
 {
     /// <inheritdoc/>
     public Task SetClientsShutOutAsync(bool shutOut, CancellationToken cancellationToken) =>
@@ -16,7 +15,7 @@ internal sealed partial class PostgreSqlSession
 
     /// <inheritdoc/>
     public Task<string?> WhyNotCloneAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<string?>($"{key} is a PostgreSQL server: pg_basebackup on its host copies it anew, and SQL cannot.");
+        Task.FromResult<string?>($"{key} cannot be copied over SQL: its agent builds it anew.");
 
     /// <inheritdoc/>
     public Task<bool> IsCloningAsync(CancellationToken cancellationToken) => Task.FromResult(false);
@@ -63,5 +62,5 @@ internal sealed partial class PostgreSqlSession
     /// <inheritdoc/>
     public Task ReplaceGtidHistoryAsync(string gtidSet, CancellationToken cancellationToken) => throw NoSuchThing("GTIDs");
 
-    private InstanceOperationException NoSuchThing(string what) => new($"{key} is a PostgreSQL server, which has no such thing as {what}.");
+    private InstanceOperationException NoSuchThing(string what) => new($"{key} is {(key.Engine == DatabaseEngine.OpenGauss ? "an openGauss" : "a PostgreSQL")} server, which has no such thing as {what}.");
 }

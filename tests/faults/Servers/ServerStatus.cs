@@ -1,7 +1,7 @@
 namespace Ham4Db.Faults.Tests.Servers;
 
 /// <summary>What a server says of itself.</summary>
-internal enum ClusterVisibility
+internal enum ServerStatus
 {
     /// <summary>It takes no writes of an ordinary client.</summary>
     ReadOnly,

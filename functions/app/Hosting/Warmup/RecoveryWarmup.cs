@@ -1,0 +1,58 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Engines.MySql;
+using Ham4Db.Engines.PostgreSql;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Store;
+using Microsoft.DurableTask.Converters;
+using Microsoft.Extensions.Hosting;
+
+namespace Ham4Db.Functions.Hosting.Warmup;
+
+/// <summary>
+/// A failover runs code that has never run in this process, and would spend most of its time on compiling it: even packages, which are compiled ahead,
+/// lack what async methods and JSON need. That is done here, once, soon after the start. It calls no server.
+/// </summary>
+public sealed partial class RecoveryWarmup(TimeProvider time, ILogger<RecoveryWarmup> logger) : BackgroundService
+{
+    // Discovery, and a recovery that was interrupted, come first.
+    private static readonly TimeSpan Delay = TimeSpan.FromSeconds(2);
+
+    private static readonly Type[] OfAssemblies = [typeof(RecoverCluster), typeof(RecoveryPlanner), typeof(MySqlEngine), typeof(PostgreSqlEngine)];
+    private static readonly string[] Folders = ["Recovery", "Monitoring", "Clusters", "Planning", "Inventory", "Engines"];
+
+    private static readonly Type[] Messages =
+        [typeof(RecoveryStepInput), typeof(PreparedRecovery), typeof(BeginPromotion), typeof(PromotionResult), typeof(RecoveryOutcome), typeof(RejoinReport), typeof(List<Detection>)];
+
+    private static readonly Type[] Rows = [typeof(ClusterState), typeof(ClusterRecord), typeof(ClusterMember), typeof(RecoveryStepRecord)];
+
+    /// <summary>Does it now.</summary>
+    public static void Run(CancellationToken cancellationToken)
+    {
+        foreach (var type in Messages) JsonDataConverter.Default.Deserialize(JsonDataConverter.Default.Serialize(Samples.Of(type)), type);
+        foreach (var type in Rows) System.Text.Json.JsonSerializer.Deserialize(FleetJson.Write(Samples.Of(type)), type, FleetJson.Options);
+        foreach (var type in OfAssemblies.SelectMany(one => one.Assembly.GetTypes()).Where(type => type.Namespace?.Split('.').Any(Folders.Contains) == true))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Precompiler.Compile(type);
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            await Task.Delay(Delay, time, stoppingToken);
+            await Task.Factory.StartNew(() => Run(stoppingToken), stoppingToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            Failed(logger, exception);
+        }
+    }
+
+    [LoggerMessage(1013, LogLevel.Warning, "Recovery code could not be compiled in advance; the first failover takes some tenths of a second longer")]
+    private static partial void Failed(ILogger logger, Exception exception);
+}

@@ -1,0 +1,114 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>Analyses a cluster as it was last probed, and hands the findings to those who act on them and write them down.</summary>
+public sealed class ClusterEvaluation(
+    MonitoredCluster cluster,
+    FullProbes probes,
+    RecoveryTrigger trigger,
+    OrphanedWork orphans,
+    RejoinTrigger rejoins,
+    DetectionTrigger detections,
+    ClusterStateWriter writer,
+    StartThrottle starts,
+    TopologyReader reader,
+    DataDiskCheck disk,
+    Ham4DbOptions options,
+    TimeProvider time,
+    ILogger<ClusterEvaluation> logger) : IDisposable
+{
+    private static readonly TimeSpan TellEvery = TimeSpan.FromMinutes(1);
+
+    private readonly SemaphoreSlim _running = new(1, 1);
+    private (string? Recovery, string? Operation) _last;
+
+    /// <summary>Evaluates after regular probes.</summary>
+    public Task RunAsync(DurableTaskClient client, CancellationToken cancellationToken) => RunAsync(isUrgent: false, [], client, cancellationToken);
+
+    /// <summary>Evaluates after a source has failed; the <paramref name="silent"/> replicas count as disconnected from it.</summary>
+    public Task RunAfterFailureAsync(IReadOnlyList<ReceiverProgress> silent, DurableTaskClient client, CancellationToken cancellationToken) =>
+        RunAsync(isUrgent: true, silent, client, cancellationToken);
+
+    /// <summary>What would be found of an instance had its last probe failed.</summary>
+    public AnalysisCode? FindIfFailed(InstanceKey key) =>
+        Analyze(Compose(m => m.Key == key ? m with { IsLastCheckValid = false, IsLastCheckPartial = false } : m)).FirstOrDefault(f => f.Instance == key)?.Code;
+
+    /// <inheritdoc/>
+    public void Dispose() => _running.Dispose();
+
+    private async Task RunAsync(bool isUrgent, IReadOnlyList<ReceiverProgress> silent, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        await _running.WaitAsync(cancellationToken);
+        try
+        {
+            await RefreshAsync(await cluster.ReadStateAsync(isToAct: isUrgent, cancellationToken), cancellationToken);
+            var topology = silent.Count == 0 ? cluster.Compose() : Compose(m => silent.Any(p => p.Replica == m.Key) ? Disconnected(m) : m);
+            var findings = Analyze(topology);
+            if (!isUrgent && IsAnythingToDecide(findings) && await cluster.ReadStateAsync(isToAct: true, cancellationToken) is var state && !ReferenceEquals(state, cluster.State))
+            {
+                await RefreshAsync(state, cancellationToken);
+                topology = cluster.Compose();
+                findings = Analyze(topology);
+            }
+
+            foreach (var key in StaleFindingReprobe.Wanted(topology, findings)) cluster.Instances.GetValueOrDefault(key)?.LookAgain(time.GetSteadyNow());
+            await ActAsync(topology, findings, silent, client, cancellationToken);
+        }
+        finally
+        {
+            _running.Release();
+        }
+    }
+
+    private async Task ActAsync(ClusterTopology topology, IReadOnlyList<Finding> findings, IReadOnlyList<ReceiverProgress> silent, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        // What began now would go on when there is room, by what was seen long before.
+        if (disk.WhyNotLately() is { } reason)
+        {
+            if (findings.FirstOrDefault(f => f.Action != FindingAction.None) is { } finding && starts.May("disk", TellEvery)) Log.NotAnswered(logger, $"{finding.Code}", finding.Instance, reason);
+            return;
+        }
+
+        var record = await writer.DescribeAsync(topology, findings, cancellationToken);
+        await orphans.ResumeAsync(record, topology, client, cancellationToken);
+        await trigger.StartAsync(record, topology, silent, client, cancellationToken);
+        await writer.WriteAsync(record, topology, cancellationToken);
+        await detections.SignalAsync(record, topology, client, cancellationToken);
+        await rejoins.StartAsync(topology, cluster.State, client, cancellationToken);
+    }
+
+    private static ClusterMember Disconnected(ClusterMember replica) => replica.Snapshot.Replication is { } channel
+        ? replica with { Snapshot = replica.Snapshot with { Replication = channel with { Receiver = ReplicationThreadState.Other } } }
+        : replica;
+
+    private ClusterTopology Compose(Func<ClusterMember, ClusterMember> change) => reader.Compose(cluster.Id, [.. cluster.Members.Select(change)], cluster.State);
+
+    private IReadOnlyList<Finding> Analyze(ClusterTopology topology) => FailureAnalysis.Analyze(topology, Policies.ForAnalysis(options, topology), time.GetUtcNow());
+
+    private bool IsAnythingToDecide(IReadOnlyList<Finding> findings) =>
+        findings.Any(f => f.Action != FindingAction.None)
+        || cluster.State is not { ActiveRecovery: null, ActiveOperation: null, Demoted.Count: 0, Detections.Count: 0, Block: null };
+
+    // After a recovery or an operation everything that was seen before it is out of date, and so is a demoted primary after its rejoin.
+    private async Task RefreshAsync(ClusterState state, CancellationToken cancellationToken)
+    {
+        var demoted = cluster.State.Demoted;
+        cluster.State = state;
+        foreach (var rejoined in demoted.Where(before => cluster.State.Demoted.All(d => d.Key != before.Key)))
+        {
+            if (cluster.Instances.TryGetValue(rejoined.Key, out var instance)) instance.ProbeSoon();
+        }
+
+        var ended = (cluster.State.LastRecovery?.Uid, cluster.State.LastOperation?.Uid);
+        if (ended == _last) return;
+        _last = ended;
+        await probes.ProbeAsync(cluster.Instances.Values.Where(i => !cluster.State.Demoted.Any(d => d.Key == i.Key)), cancellationToken);
+    }
+}

@@ -1,0 +1,36 @@
+using Ham4Db.Functions.PseudoGtid;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Triggers;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>The services of which each monitored cluster has its own.</summary>
+public static class ClusterScope
+{
+    /// <summary>Registers them.</summary>
+    public static IServiceCollection AddClusterMonitoring(this IServiceCollection services) => services
+        .AddScoped<MonitoredCluster>()
+        .AddScoped<FullProbes>()
+        .AddScoped<LivenessChecks>()
+        .AddScoped<FailureConfirmation>()
+        .AddScoped<HangCheck>()
+        .AddScoped<ClusterEvaluation>()
+        .AddScoped<RecoveryTrigger>()
+        .AddScoped<OrphanedWork>()
+        .AddScoped<RejoinTrigger>()
+        .AddScoped<DetectionTrigger>()
+        .AddScoped<DemotedPrimaryFencer>()
+        .AddScoped<ClusterStateWriter>()
+        .AddScoped<FailoverForecast>()
+        .AddScoped<PseudoGtidInjector>()
+        .AddScoped<StartThrottle>();
+
+    /// <summary>Makes those of one cluster.</summary>
+    public static IServiceScope CreateClusterScope(this IServiceProvider services, string clusterId)
+    {
+        var scope = services.CreateScope();
+        scope.ServiceProvider.GetRequiredService<MonitoredCluster>().Id = clusterId;
+        return scope;
+    }
+}

@@ -1,0 +1,81 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>Writes down what has changed of a monitored cluster: its row, its members, their history, and the heartbeat that says that all this is current.</summary>
+public sealed class ClusterStateWriter(
+    MonitoredCluster cluster, FailoverForecast forecast, FleetStore store, ManagerHeartbeats managers, Ham4DbOptions options, TimeProvider time)
+{
+    private readonly AnalysisRecorder _analysis = new(cluster.Id, store, time);
+    private readonly TopologyRecorder _history = new(store, time);
+    private ClusterRecord? _written;
+    private string? _described;
+    private long? _heartbeatAt;
+
+    /// <summary>Makes the cluster's row.</summary>
+    public async Task<ClusterRecord> DescribeAsync(ClusterTopology topology, IReadOnlyList<Finding> findings, CancellationToken cancellationToken)
+    {
+        var primary = topology.Primary;
+        var names = ClusterNames.Of(options, topology, _written?.Name);
+        return new ClusterRecord
+        {
+            ClusterId = cluster.Id,
+            Name = names.Name,
+            Alias = names.Alias,
+            Domain = primary?.Snapshot.ClusterDomain ?? "",
+            Primary = primary?.Key,
+            Durability = topology.Durability,
+            Outlook = primary is { IsLastCheckValid: true } ? await forecast.MakeAsync(topology, primary, names, cluster.State, cancellationToken) : null,
+            Findings = findings,
+        };
+    }
+
+    /// <summary>Writes it.</summary>
+    public async Task WriteAsync(ClusterRecord record, ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        await _analysis.RecordAsync(record.Findings, cancellationToken);
+        var changed = topology.Members.Values.Select(m => (Member: m, Text: FleetJson.Write(Settled(m))))
+            .Where(m => cluster.Instances.TryGetValue(m.Member.Key, out var watch) && watch.Written != m.Text).ToList();
+        if (changed.Count > 0)
+        {
+            await store.Members.SaveAsync(cluster.Id, changed.Select(m => m.Member), cancellationToken);
+            foreach (var (member, text) in changed)
+                if (cluster.Instances.TryGetValue(member.Key, out var watch)) watch.Written = text;
+        }
+
+        // While a recovery runs it publishes the primary itself.
+        var described = FleetJson.Write(record);
+        if (cluster.State.ActiveRecovery is null && described != _described && (await store.States.GetAsync(cluster.Id, cancellationToken)).ActiveRecovery is null)
+        {
+            await store.Clusters.SaveAsync(record, cancellationToken);
+            (_written, _described) = (record, described);
+        }
+
+        await WriteHeartbeatAsync(cancellationToken);
+        await _history.RecordAsync(topology, cancellationToken);
+    }
+
+    // Where each write is paid for one in a while must do; a round earlier rather than later.
+    private async Task WriteHeartbeatAsync(CancellationToken cancellationToken)
+    {
+        var interval = store.HeartbeatInterval;
+        // By what no change of the clock moves.
+        if (_heartbeatAt is { } last && time.GetElapsedTime(last) < interval - TimeSpan.FromSeconds(options.InstancePollSeconds / 2.0)) return;
+        var now = time.GetTimestamp();
+        await store.Clusters.SaveHeartbeatAsync(cluster.Id, new Heartbeat(time.GetUtcNow(), managers.ProcessName, (int)interval.TotalSeconds), cancellationToken);
+        _heartbeatAt = now;
+    }
+
+    // What changes with every probe and means nothing.
+    private static ClusterMember Settled(ClusterMember member) => member with
+    {
+        LastChecked = default,
+        Snapshot = member.Snapshot with { SeenAt = default, UptimeSeconds = 0, ProbeDuration = default },
+    };
+}

@@ -1,0 +1,116 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>
+/// A source is silent towards us, and its replicas call themselves connected: it hangs, or only we are cut off. Whatever they still receive shows that it lives.
+/// That it hangs is shown by heartbeats that are overdue or, where those are rare, by replicas that cannot connect anew.
+/// </summary>
+public sealed class HangCheck(
+    MonitoredCluster cluster, FullProbes probes, EngineRegistry engines, Ham4DbOptions options, TimeProvider time, ILogger<HangCheck> logger)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan AgainAfterProgress = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AgainAfterReconnect = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LongestHeartbeatPeriod = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Overdue = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReconnectTime = TimeSpan.FromMilliseconds(1200);
+    private static readonly TimeSpan ConnectWindow = TimeSpan.FromMilliseconds(800);
+
+    // A semi-synchronous MariaDB replica that stops first tries to connect to its source, for a second.
+    private static readonly TimeSpan FarewellTime = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConnectWindowAfterFarewell = TimeSpan.FromMilliseconds(150);
+
+    /// <summary>Looks for the evidence, unless that was done a moment ago. Replicas that had to connect anew are probed afterwards.</summary>
+    /// <param name="source">The source.</param>
+    /// <param name="replicas">Its replicas, just probed.</param>
+    /// <param name="ping">A ping under way; its answer ends the check.</param>
+    /// <param name="silentSince">When the ping before that one was sent.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <returns>All connected replicas, where all miss their heartbeats; otherwise none.</returns>
+    public async Task<IReadOnlyList<ReceiverProgress>> RunAsync(
+        InstanceProbeState source, IReadOnlyList<InstanceProbeState> replicas, Task<LivenessOutcome> ping, DateTimeOffset silentSince, CancellationToken cancellationToken)
+    {
+        if (time.GetSteadyNow() < source.NextHangCheck) return [];
+        var tolerated = silentSince + TimeSpan.FromMilliseconds(options.HangToleranceMilliseconds);
+        var connected = replicas.Where(IsConnected).ToList();
+        await using (var receivers = await ReceiverWatch.OpenAsync(engines, connected.Select(r => r.Key), cancellationToken))
+        {
+            var first = await receivers.ReadAsync(cancellationToken);
+            // Only where it fell silent towards them and us together: while we are cut off for long, one large event would look the same.
+            var byHeartbeats = source.NextHangCheck is null && cluster.Topology.IsPrimary(source.Key) && first.Count == connected.Count && AreHeartbeatsQuicker(connected, first);
+            var end = byHeartbeats ? Later(tolerated, time.GetSteadyNow() + first.Max(p => p.HeartbeatPeriod!.Value) + Overdue) : tolerated - ReconnectTime;
+            var lives = await UntilAsync(
+                end, async () => ping is { IsCompletedSuccessfully: true, Result.IsAlive: true } || !first.SequenceEqual(await receivers.ReadAsync(cancellationToken)), cancellationToken);
+            source.NextHangCheck = time.GetSteadyNow() + AgainAfterProgress;
+            if (lives) return [];
+            if (byHeartbeats)
+            {
+                await cluster.AuditAsync("heartbeats-overdue", source.Key, $"{source.Key} did not answer, and none of its replicas has received an event or a heartbeat.", cancellationToken);
+                return first;
+            }
+        }
+
+        await ReconnectAsync(source, replicas, tolerated, cancellationToken);
+        return [];
+    }
+
+    /// <summary>Makes the replicas connect anew, and probes them until one has, or none can and <paramref name="tolerated"/> has passed.</summary>
+    public async Task ReconnectAsync(InstanceProbeState source, IReadOnlyList<InstanceProbeState> replicas, DateTimeOffset tolerated, CancellationToken cancellationToken)
+    {
+        Log.Reconnecting(logger, source.Key);
+        source.NextHangCheck = time.GetSteadyNow() + AgainAfterReconnect;
+        var windowEnds = await Task.WhenAll(replicas.Where(IsConnected).Select(replica => ReconnectAsync(replica.Member.Snapshot, cancellationToken)));
+        await UntilAsync(
+            windowEnds.Append(tolerated).Max(),
+            async () =>
+            {
+                await probes.ProbeAsync(replicas, cancellationToken);
+                return replicas.Any(IsConnected);
+            },
+            cancellationToken);
+        await cluster.AuditAsync("reconnect-replicas", source.Key, $"{source.Key} did not answer: its replicas were asked to connect anew.", cancellationToken);
+    }
+
+    private static bool IsConnected(InstanceProbeState replica) => replica.Member is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true };
+
+    private static bool SaysFarewell(InstanceSnapshot replica) => replica is { Flavor: ServerFlavor.MariaDb, SemiSync.ReplicaActive: true };
+
+    // A failover has to wait for the farewell anyway.
+    private static bool AreHeartbeatsQuicker(List<InstanceProbeState> connected, IReadOnlyList<ReceiverProgress> heard) =>
+        heard.Count > 0 && heard.All(p => p.HeartbeatPeriod <= LongestHeartbeatPeriod) && !connected.Exists(r => SaysFarewell(r.Member.Snapshot));
+
+    private static DateTimeOffset Later(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;
+
+    // The last look begins after the end: a stall of ours must not use up the time.
+    private async Task<bool> UntilAsync(DateTimeOffset end, Func<Task<bool>> holds, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(Pause, time, cancellationToken);
+            var isLast = time.GetSteadyNow() >= end;
+            if (await holds()) return true;
+            if (isLast) return false;
+        }
+    }
+
+    /// <returns>Until when it would have connected to a source that lives.</returns>
+    private async Task<DateTimeOffset> ReconnectAsync(InstanceSnapshot replica, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var session = await engines.For(replica.Key).OpenSessionAsync(replica.Key, ReceiverWatch.Timeout, cancellationToken);
+            var started = time.GetTimestamp();
+            await session.ReconnectReceiverAsync(cancellationToken);
+            // Any other time is a stall of the replica or of ours, and says nothing of the source.
+            if (SaysFarewell(replica) && time.GetElapsedTime(started) is var took && took >= FarewellTime && took < ReconnectTime) return time.GetSteadyNow() + ConnectWindowAfterFarewell;
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            Log.ProbeFailed(logger, replica.Key, exception.Message);
+        }
+
+        return time.GetSteadyNow() + ConnectWindow;
+    }
+}

@@ -1,0 +1,97 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Telemetry;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>Pings primaries, intermediates and demoted primaries: at each poll, and at once when one closes its connection.</summary>
+public sealed class LivenessChecks(
+    MonitoredCluster cluster,
+    FullProbes probes,
+    FailureConfirmation confirmation,
+    ClusterEvaluation evaluation,
+    DemotedPrimaryFencer fencer,
+    EngineRegistry engines,
+    ServiceMetrics metrics,
+    Ham4DbOptions options,
+    TimeProvider time)
+{
+    private static readonly TimeSpan RestPoll = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TickJitter = TimeSpan.FromMilliseconds(50);
+
+    private TimeSpan LivenessPoll => TimeSpan.FromMilliseconds(options.LivenessPollMilliseconds);
+
+    /// <summary>Pings them at least once, and on until <paramref name="end"/>.</summary>
+    public Task RunAsync(DurableTaskClient client, DateTimeOffset end, CancellationToken cancellationToken)
+    {
+        var topology = cluster.Topology;
+        var targets = cluster.Instances.Values.Where(i => IsPinged(topology, i)).ToList();
+        return Task.WhenAll(targets.Select(target => PingAsync(target, IsUrgent(topology, target) ? LivenessPoll : RestPoll, client, end, cancellationToken)));
+    }
+
+    /// <summary>Whether the primary closes its connection within a poll.</summary>
+    public async Task<bool> PrimaryDisconnectsAsync(CancellationToken cancellationToken) =>
+        cluster.Topology.Primary is { } primary && await DisconnectsAsync(primary.Key, LivenessPoll + TickJitter, cancellationToken);
+
+    private async Task<bool> DisconnectsAsync(InstanceKey key, TimeSpan within, CancellationToken cancellationToken)
+    {
+        var disconnected = engines.For(key).WhenDisconnected(key);
+        await await Task.WhenAny(Task.Delay(within, time, cancellationToken), disconnected);
+        return disconnected.IsCompleted;
+    }
+
+    // What was fenced is down for good, and its agent sees to that.
+    private bool IsPinged(ClusterTopology topology, InstanceProbeState instance) =>
+        instance.Member is not { IsLastCheckValid: true, Snapshot.Condition.State: ServerState.Fenced } && IsInCharge(topology, instance);
+
+    private bool IsInCharge(ClusterTopology topology, InstanceProbeState instance) =>
+        topology.ReplicasOf(instance.Key).Count > 0
+        || topology.IsPrimary(instance.Key)
+        || cluster.IsDemoted(instance.Member.Snapshot);
+
+    // Where an intermediate dies reads grow old, and where a primary does nobody can write; a demoted one may come back writable at any moment.
+    private bool IsUrgent(ClusterTopology topology, InstanceProbeState instance) =>
+        topology.IsPrimary(instance.Key) || instance.MissedAnswers > 0 || cluster.IsDemoted(instance.Member.Snapshot);
+
+    private async Task PingAsync(InstanceProbeState instance, TimeSpan poll, DurableTaskClient client, DateTimeOffset end, CancellationToken cancellationToken)
+    {
+        var engine = engines.For(instance.Key);
+        var wasWoken = false;
+        while (true)
+        {
+            var (asked, since) = (time.GetSteadyNow(), time.GetUtcNow());
+            var answer = await engine.PingAsync(instance.Key, FailureConfirmation.PingTimeout, cancellationToken);
+            var took = time.GetSteadyNow() - asked;
+            metrics.Asked(answer.IsAlive, took);
+            if (answer.Failure is { Kind: ProbeFailureKind.Timeout } && instance.IsLocalStall(took, FailureConfirmation.PingTimeout)) continue;
+            if (await fencer.FenceIfDemotedAsync(instance.Member.Snapshot, answer, cancellationToken)) instance.ProbeSoon();
+            if (answer.IsAlive && answer.Failure is null)
+            {
+                var isBack = instance.MissedAnswers > 0;
+                if (isBack || !instance.Member.IsLastCheckValid) instance.ProbeSoon();
+                instance.Answered(time.GetSteadyNow());
+                if (isBack) await LookAtReturnedAsync(instance, client, cancellationToken);
+            }
+            else if (instance.Miss(since, time.GetSteadyNow()))
+            {
+                await confirmation.RunAsync(instance, answer, client, cancellationToken);
+            }
+
+            var wait = poll - (time.GetSteadyNow() - asked);
+            if (time.GetSteadyNow() + (wait > TimeSpan.Zero ? wait : TimeSpan.Zero) >= end) return;
+            if (wait <= TimeSpan.Zero) continue;
+            // Not twice in a row: a proxy may close every connection at once.
+            if (wasWoken) await Task.Delay(wait, time, cancellationToken);
+            wasWoken = !wasWoken && await DisconnectsAsync(instance.Key, wait, cancellationToken);
+        }
+    }
+
+    // A primary may come back with an older state, and then each moment counts; others have time until the next tick.
+    private async Task LookAtReturnedAsync(InstanceProbeState instance, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        if (!cluster.Topology.IsPrimary(instance.Key)) return;
+        await probes.ProbeAsync([instance], cancellationToken);
+        await evaluation.RunAsync(client, cancellationToken);
+    }
+}
