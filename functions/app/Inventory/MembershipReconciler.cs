@@ -168,8 +168,8 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
         await Task.WhenAll(found.Where(n => !_retryAt.TryGetValue(n.Key, out var at) || at <= steady).Select(async neighbour =>
         {
             if (await discovery.DiscoverNeighbourAsync(clusterId, neighbour, directory, cancellationToken)) return;
-            // A server that streams may have an agent that is still starting.
-            var isSoon = neighbour.Key.Engine == DatabaseEngine.OpenGauss && !_retryAt.ContainsKey(neighbour.Key);
+            // Its agent may still be starting, or we were too busy with a whole new fleet.
+            var isSoon = !_retryAt.ContainsKey(neighbour.Key);
             _retryAt[neighbour.Key] = time.GetSteadyNow() + (isSoon ? FirstRetryAfter : RetryAfter);
         }));
     }

@@ -26,6 +26,7 @@ public sealed class Prober(
     private Task _running = Task.CompletedTask;
     private DateTimeOffset _seedAgain;
     private DateTimeOffset? _ticked;
+    private int _seedsTried;
     private bool _begun;
 
     /// <summary>Whether there are servers to watch and not one of them answers.</summary>
@@ -92,8 +93,9 @@ public sealed class Prober(
     // Seeds that do not answer delay no round, and are tried again: the whole fleet may be down when this starts. Of very many some wait, so that those that are asked have their answer read in time.
     private async Task SeedAsync(CancellationToken cancellationToken)
     {
-        if (_seeds.Count == 0 || !_seeding.IsCompleted || time.GetSteadyNow() < _seedAgain) return;
-        _seedAgain = time.GetSteadyNow() + SeedAgain;
+        // Where some were found, the others may only have been too many at once.
+        if (_seeds.Count == 0 || !_seeding.IsCompleted || (time.GetSteadyNow() < _seedAgain && _seeds.Count == _seedsTried)) return;
+        (_seedAgain, _seedsTried) = (time.GetSteadyNow() + SeedAgain, _seeds.Count);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = SeedsAtOnce, CancellationToken = cancellationToken };
         _seeding = Parallel.ForEachAsync(_seeds.ToList(), parallel, async (seed, stop) => await SeedAsync(seed, stop));
         await Task.WhenAny(_seeding, Task.Delay(SeedPatience, time, cancellationToken));
