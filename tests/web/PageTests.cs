@@ -27,9 +27,9 @@ public sealed class PageTests(Chromium chromium)
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    // Every pair of colour, language and width.
-    [Theory]
-    [InlineData(ColorScheme.Light, "en-GB", 1280), InlineData(ColorScheme.Dark, "zh-CN", 1280), InlineData(ColorScheme.Light, "zh-CN", 390), InlineData(ColorScheme.Dark, "en-GB", 390)]
+    public static MatrixTheoryData<ColorScheme, string, int> Looks { get; } = new([ColorScheme.Light, ColorScheme.Dark], ["en-GB", "zh-CN"], [1280, 390]);
+
+    [Theory, MemberData(nameof(Looks))]
     public async Task Each_page_can_be_used_by_everybody_and_breaks_no_rule(ColorScheme scheme, string language, int width)
     {
         await using var fleet = await FillAsync();
@@ -38,11 +38,12 @@ public sealed class PageTests(Chromium chromium)
         foreach (var page in Pages)
         {
             await OpenAsync(visit, page);
-            await visit.PictureAsync($"{Name(page)}-{scheme}-{width}".ToLowerInvariant());
+            await visit.PictureAsync($"{Name(page)}-{scheme}-{language}-{width}".ToLowerInvariant());
             wrong.AddRange((await Accessibility.CheckAsync(visit.Page)).Select(finding => $"{page}: {finding}"));
         }
 
         Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+        await ReachAServerByKeyboardAsync(visit);
         Assert.Equal([], visit.Problems);
         Assert.All(visit.Requests, url => Assert.StartsWith(fleet.Address, url, StringComparison.Ordinal));
     }
@@ -174,6 +175,21 @@ public sealed class PageTests(Chromium chromium)
         Assert.EndsWith("/plan?takeover=shop-db1.example.com%3A3306", visit.Page.Url, StringComparison.Ordinal);
         Assert.Empty(await fleet.Store.Operations.ListAsync(Cancelled).ToListAsync(Cancelled));
         Assert.Equal([], visit.Problems);
+    }
+
+    private static async Task ReachAServerByKeyboardAsync(Visit visit)
+    {
+        var (page, keys) = (visit.Page, visit.Page.Keyboard);
+        await OpenAsync(visit, "");
+        await keys.PressAsync("/");
+        await Assertions.Expect(page.Locator("[aria-controls=hits]")).ToBeFocusedAsync();
+        await keys.TypeAsync("shop-db3");
+        await Assertions.Expect(page.Locator("#hit-0")).ToContainTextAsync("shop-db3");
+        await keys.PressAsync("Enter");
+        await Assertions.Expect(page.Locator("#hits")).ToHaveCountAsync(0);
+        await Assertions.Expect(page.Locator("[role=dialog]:focus-within")).ToContainTextAsync("shop-db3");
+        await keys.PressAsync("Escape");
+        await Assertions.Expect(page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
     }
 
     private static async Task<StillFleet> FillAsync(Func<Ham4DbOptions, Ham4DbOptions>? change = null)
