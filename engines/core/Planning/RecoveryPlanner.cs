@@ -65,9 +65,10 @@ public static partial class RecoveryPlanner
     }
 
     static CandidateVerdict Judge(
-        InstanceKey key, string? whyNot, CandidateAssessment? own, IReadOnlyList<CandidateAssessment> order, CandidateAssessment? chosen, InstanceKey? requested, RecoveryPolicy policy)
+        InstanceKey key, (ExclusionCause Cause, string Reason)? whyNot, CandidateAssessment? own,
+        IReadOnlyList<CandidateAssessment> order, CandidateAssessment? chosen, InstanceKey? requested, RecoveryPolicy policy)
     {
-        if (own is null) return new CandidateVerdict(key, false, false, whyNot!);
+        if (own is null) return new CandidateVerdict(key, false, false, whyNot!.Value.Reason) { Exclusion = whyNot.Value.Cause };
         if (own == chosen) return new CandidateVerdict(key, true, true, Praise(own, order, requested, policy));
         if (chosen is null) return new CandidateVerdict(key, false, true, $"It could be promoted, but {requested} was asked for.");
         return new CandidateVerdict(

@@ -18,60 +18,61 @@ public class DeadPrimaryPlanTests
         Assert.All(plan.Steps, s => Assert.NotEmpty(s.Description));
     }
 
-    /// <summary>Reasons that keep an instance out, told in words. Each would otherwise be promoted: it is preferred.</summary>
-    public static TheoryData<string, string> Ineligible => new()
+    /// <summary>Reasons that keep an instance out, with a fact that the sentence names. Each would otherwise be promoted: it is preferred.</summary>
+    public static TheoryData<ExclusionCause, string> Ineligible => new()
     {
-        { "invalid", "cannot be reached: timed out" },
-        { "maintenance", "maintenance" },
-        { "binlog-server", "binary log server" },
-        { "multi-source", "several sources" },
-        { "group", "member of the group g" },
-        { "demoted", "lost its role" },
-        { "must-not", "must_not" },
-        { "ignored", "PromotionIgnoreHostnameFilters" },
-        { "no-binlog", "log_bin" },
-        { "no-log-updates", "log_slave_updates" },
-        { "delayed", "delay of 21 s" },
-        { "broken", "stopped with error 1062: Duplicate entry" },
-        { "unreadable", "cannot be read" },
-        { "errant", "source never had: 00000000-0000-0000-0000-000000000004:1" },
+        { ExclusionCause.Unreachable, "timed out" },
+        { ExclusionCause.Maintenance, "maintenance" },
+        { ExclusionCause.BinlogServer, "binary log server" },
+        { ExclusionCause.MultiSource, "several sources" },
+        { ExclusionCause.GroupMember, "group g" },
+        { ExclusionCause.Demoted, "failover" },
+        { ExclusionCause.MustNot, "must_not" },
+        { ExclusionCause.HostFilter, "PromotionIgnoreHostnameFilters" },
+        { ExclusionCause.NoBinaryLog, "log_bin" },
+        { ExclusionCause.NoReplicaUpdates, "log_slave_updates" },
+        { ExclusionCause.Delayed, "21 s" },
+        { ExclusionCause.ApplierError, "1062: Duplicate entry" },
+        { ExclusionCause.UnreadableGtidSet, "GTID" },
+        { ExclusionCause.ErrantTransactions, "00000000-0000-0000-0000-000000000004:1" },
     };
 
     [Theory]
     [MemberData(nameof(Ineligible))]
-    public void Says_why_an_instance_cannot_be_promoted(string what, string reason)
+    public void Says_why_an_instance_cannot_be_promoted(ExclusionCause what, string fact)
     {
         var fleet = TestFleet.Oracle().Dead(1).Rule(PromotionRule.Prefer, 4);
         var policy = new RecoveryPolicy();
         Assert.Equal("4", PlanText.Candidate(Plan(fleet)));
         switch (what)
         {
-            case "invalid": fleet.Invalid(4); break;
-            case "maintenance": fleet.Member([4], m => m with { InMaintenance = true }); break;
-            case "binlog-server": fleet.Snapshot([4], s => s with { Flavor = ServerFlavor.MaxScale }); break;
-            case "multi-source": fleet.Snapshot([4], s => s with { OtherChannels = [s.Replication! with { Channel = "c" }] }); break;
-            case "group": fleet.Snapshot([4], s => s with { GroupName = "g" }); break;
-            case "demoted": fleet.Member([4], m => m with { IsDemoted = true }); break;
-            case "must-not": fleet.Rule(PromotionRule.MustNot, 4); break;
-            case "ignored": policy = policy with { IgnoredForPromotion = new HashSet<InstanceKey> { TestFleet.Key(4) } }; break;
-            case "no-binlog": fleet.Snapshot([4], s => s with { LogBin = false }); break;
-            case "no-log-updates": fleet.Snapshot([4], s => s with { LogReplicaUpdates = false }); break;
-            case "delayed": fleet.Delay(21, 4); break;
-            case "broken": fleet.NoApplier(4).Replication([4], r => r with { ApplierErrorNumber = 1062, ApplierError = "Duplicate entry." }); break;
-            case "unreadable": fleet.Snapshot([4], s => s with { ExecutedGtidSet = "?" }); break;
-            case "errant": fleet.Has("1:1-100,4:1", 4).Received("1:1-100", 4); break;
+            case ExclusionCause.Unreachable: fleet.Invalid(4); break;
+            case ExclusionCause.Maintenance: fleet.Member([4], m => m with { InMaintenance = true }); break;
+            case ExclusionCause.BinlogServer: fleet.Snapshot([4], s => s with { Flavor = ServerFlavor.MaxScale }); break;
+            case ExclusionCause.MultiSource: fleet.Snapshot([4], s => s with { OtherChannels = [s.Replication! with { Channel = "c" }] }); break;
+            case ExclusionCause.GroupMember: fleet.Snapshot([4], s => s with { GroupName = "g" }); break;
+            case ExclusionCause.Demoted: fleet.Member([4], m => m with { IsDemoted = true }); break;
+            case ExclusionCause.MustNot: fleet.Rule(PromotionRule.MustNot, 4); break;
+            case ExclusionCause.HostFilter: policy = policy with { IgnoredForPromotion = new HashSet<InstanceKey> { TestFleet.Key(4) } }; break;
+            case ExclusionCause.NoBinaryLog: fleet.Snapshot([4], s => s with { LogBin = false }); break;
+            case ExclusionCause.NoReplicaUpdates: fleet.Snapshot([4], s => s with { LogReplicaUpdates = false }); break;
+            case ExclusionCause.Delayed: fleet.Delay(21, 4); break;
+            case ExclusionCause.ApplierError: fleet.NoApplier(4).Replication([4], r => r with { ApplierErrorNumber = 1062, ApplierError = "Duplicate entry." }); break;
+            case ExclusionCause.UnreadableGtidSet: fleet.Snapshot([4], s => s with { ExecutedGtidSet = "?" }); break;
+            case ExclusionCause.ErrantTransactions: fleet.Has("1:1-100,4:1", 4).Received("1:1-100", 4); break;
             default: throw new ArgumentOutOfRangeException(nameof(what), what, "No such case.");
         }
 
         var plan = Plan(fleet, policy);
         Assert.Equal("2", PlanText.Candidate(plan));
         var verdict = PlanText.Verdict(plan, 4);
-        Assert.Contains(reason, verdict.Reason);
+        Assert.Equal(what, verdict.Exclusion);
+        Assert.Contains(fact, verdict.Reason);
         Assert.False(verdict.IsEligible || verdict.IsChosen);
 
         var asked = Plan(fleet, policy, 4);
         Assert.Equal(("nobody", BlockerCode.RequestedNotEligible), (PlanText.Candidate(asked), PlanText.Blockers(asked)));
-        Assert.Contains(reason, asked.Blockers[0].Reason);
+        Assert.Contains(fact, asked.Blockers[0].Reason);
         Assert.Empty(asked.Steps);
     }
 

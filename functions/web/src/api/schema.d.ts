@@ -255,6 +255,8 @@ export interface components {
             isEligible: boolean;
             /** @description In words: why it was chosen, why it may not be, or why another is better. */
             reason: string;
+            /** @description Why it cannot become the primary; null where it can, where no primary is chosen, and in records of earlier releases. */
+            exclusion?: components["schemas"]["ExclusionCause"] | null;
         };
         /** @description A promotion rule that somebody registered. */
         CandidateView: {
@@ -661,6 +663,11 @@ export interface components {
             /** @description What can be done about them, each as a dry run. */
             waysOut: components["schemas"]["OperationPlan"][];
         };
+        /**
+         * @description Why an instance cannot be promoted.
+         * @enum {string}
+         */
+        ExclusionCause: "duplicateAddress" | "notAReplica" | "notDirect" | "unreachable" | "maintenance" | "serverState" | "logOverwritten" | "binlogServer" | "multiSource" | "groupMember" | "demoted" | "mustNot" | "hostFilter" | "noBinaryLog" | "noReplicaUpdates" | "delayed" | "applierError" | "notReplicating" | "unreadableGtidSet" | "errantTransactions" | "otherWritable";
         /** @description What would happen if the primary died now, so that a cluster that could not fail over is known before it has to. */
         FailoverOutlook: {
             /** @description Who would take over; null when nobody may. */
