@@ -35,7 +35,9 @@ public sealed class PageTests(Chromium chromium)
         await using var fleet = await FillAsync();
         await using var visit = await chromium.VisitAsync(fleet.Address, o => (o.ColorScheme, o.Locale, o.ViewportSize) = (scheme, language, new ViewportSize { Width = width, Height = 800 }));
         var wrong = new List<string>();
-        foreach (var page in Pages)
+        // Four looks have every pair of colour, language and width, and see all pages. The other four see those of an outage: axe is slow.
+        var seesAll = (scheme == ColorScheme.Light) ^ (language == "en-GB") ^ (width == 1280);
+        foreach (var page in seesAll ? Pages : ["", "clusters/broken", "clusters/shop/plan"])
         {
             await OpenAsync(visit, page);
             await visit.PictureAsync($"{Name(page)}-{scheme}-{language}-{width}".ToLowerInvariant());
