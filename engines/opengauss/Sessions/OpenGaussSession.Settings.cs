@@ -47,7 +47,7 @@ internal sealed partial class OpenGaussSession
     public Task<EndedClients> KillClientConnectionsAsync(CancellationToken cancellationToken) => Task.FromResult(EndedClients.None);
 
     /// <inheritdoc/>
-    public Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken) => throw NoSuchThing("a way for its agent to end a statement");
+    public Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken) => throw Unsupported("killing a query");
 
     /// <inheritdoc/>
     /// <remarks>Whom commits wait for is carried over where it is set. Where it is not, or the instance itself is in the list, any standby counts.</remarks>

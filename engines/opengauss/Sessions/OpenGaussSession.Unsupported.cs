@@ -6,13 +6,13 @@ namespace Ham4Db.Engines.OpenGauss.Sessions;
 internal sealed partial class OpenGaussSession
 {
     /// <inheritdoc/>
-    public Task DetachAsync(CancellationToken cancellationToken) => throw NoSuchThing("a standby that is put aside");
+    public Task DetachAsync(CancellationToken cancellationToken) => throw Unsupported("detaching a standby");
 
     /// <inheritdoc/>
-    public Task ReattachAsync(CancellationToken cancellationToken) => throw NoSuchThing("a standby that is put aside");
+    public Task ReattachAsync(CancellationToken cancellationToken) => throw Unsupported("reattaching a standby");
 
     /// <inheritdoc/>
-    public Task SetDelayAsync(long seconds, CancellationToken cancellationToken) => throw NoSuchThing("a delay that its agent could set");
+    public Task SetDelayAsync(long seconds, CancellationToken cancellationToken) => throw Unsupported("setting a replication delay");
 
-    private InstanceOperationException NoSuchThing(string what) => new($"{key} is an openGauss server behind an agent, which has no such thing as {what}.");
+    private InstanceOperationException Unsupported(string what) => new($"{key} is an openGauss server: its agent does not support {what}.");
 }
