@@ -11,7 +11,8 @@ cd "$(dirname "$0")/.."
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 functions/web/build.sh
-dotnet publish functions/azure -c Release -p:DurableTaskScheduler=true -o "$folder" -v quiet --disable-build-servers
+# PathMap keeps the paths of this machine out of the package.
+dotnet publish functions/azure -c Release -p:DurableTaskScheduler=true -p:PathMap="$(pwd -P)/=/_/" -o "$folder" -v quiet --disable-build-servers
 mkdir -p "$(dirname "$package")"
 rm -f "$package"
 # The dot takes the hidden folder of the extensions with it.

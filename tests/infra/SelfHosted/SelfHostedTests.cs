@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using System.Text;
 
 namespace Ham4Db.Infra.Tests.SelfHosted;
 
@@ -16,7 +17,18 @@ public sealed class SelfHostedTests(Published published) : IClassFixture<Publish
 
     [Fact]
     public void It_is_one_file_and_what_is_installed_beside_it() =>
-        Assert.Equal(["LICENSE", "backup.sh", "ham4db", "ham4db.conf.sample.json", "ham4db.service"], Directory.GetFileSystemEntries(published.Folder).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal));
+        Assert.Equal(["Ham4Db.Demo.dll", "Ham4Db.Topologies.dll", "LICENSE", "backup.sh", "ham4db", "ham4db.conf.sample.json", "ham4db.service"], Directory.GetFileSystemEntries(published.Folder).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void It_holds_neither_the_sandbox_nor_a_path_of_the_build()
+    {
+        var program = File.ReadAllBytes(published.Program);
+        string[] unwanted = ["Ham4Db.Topologies", .. ((string[])["engines", "functions", "tools", ".build"]).Select(part => Repository.Path(part) + "/")];
+        Assert.True(Holds("Ham4Db.Functions"));
+        Assert.DoesNotContain(unwanted, Holds);
+
+        bool Holds(string text) => program.AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0 || program.AsSpan().IndexOf(Encoding.Unicode.GetBytes(text)) >= 0;
+    }
 
     [Fact]
     public async Task It_runs_without_rights_and_starts_again_from_a_backup_that_was_made_while_it_ran()
