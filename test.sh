@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what the tests need, builds everything, runs every suite: ./test.sh [suite ...]
+# Installs what the tests need, builds, and runs every suite or those that are named: ./test.sh [suite ...]
 # The last line is "N passed, N failed", with ", N skipped" behind it when something was; the exit code is 0 only if nothing failed.
 set -uo pipefail
 cd "$(dirname "$0")"
@@ -7,10 +7,14 @@ all=(format core runtime storage scaleout managers mysql agent opengauss postgre
 results=artifacts/tests
 limit=1800 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
-lanes=2    # suites at a time: those with servers wait most of their time
-# The three that start many database servers are not run beside each other: those would not answer in time.
-# Nor is packages beside endtoend: its mount namespaces would keep alive a disk that endtoend unmounts.
-order=(endtoend app mysql agent opengauss postgresql managers web cli packages storage scaleout faults format runtime core infra durability)
+# The lanes of a stage run side by side, the suites of a lane one after the other. Lanes are about equally long.
+first_stage=(
+  'endtoend opengauss postgresql'           # many database servers at once: beside each other they would not answer in time
+  'managers faults agent storage mysql cli' # few servers, and mostly waiting
+  'infra format core app runtime web'       # mostly computing
+)
+# durability starts the most servers of all. The mount namespaces of packages would keep alive a disk that endtoend unmounts.
+second_stage=(durability 'scaleout packages')
 passed=0 failed=0 skipped=0
 
 main() {
@@ -23,12 +27,8 @@ main() {
   rm -rf "$results"
   mkdir -p "$results"
   if prepare && build; then
-    for suite in "${order[@]}"; do
-      [[ " ${suites[*]} " == *" $suite "* ]] || continue
-      [ "$(jobs -rp | wc -l)" -lt "$lanes" ] || wait -n
-      run "$suite" &
-    done
-    wait
+    run_stage "${first_stage[@]}"
+    run_stage "${second_stage[@]}"
     for suite in "${suites[@]}"; do run_again "$suite"; done
     for suite in "${suites[@]}"; do sum "$suite"; done
   fi
@@ -55,6 +55,11 @@ prepare() {
   export DOTNET_ROOT DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
   # A suite does not run long enough to get back what it costs to watch for what is hot.
   export DOTNET_TieredPGO=0
+  # Hundreds of short-lived processes spend most of their time in the JIT compiler, which W^X slows down.
+  export DOTNET_EnableWriteXorExecute=0
+  # One compiler server for the build and the packages: started anew for each project it would spend half of its time warming up.
+  export SharedCompilationId=ham4db-test-$$
+  trap '"$DOTNET_ROOT/sdk/$(dotnet --version)/Roslyn/bincore/VBCSCompiler" -shutdown "-pipename:$SharedCompilationId" >/dev/null' EXIT
 }
 
 build() {
@@ -70,16 +75,32 @@ build() {
   return 1
 }
 
-# One compiler for all projects: started anew for each it would spend half of its time on getting warm. It does not outlive the build.
+# Styles are checked by the build, so format builds everything; other suites only what they refer to.
 compile() {
-  local code pipe=ham4db-test-$$
-  dotnet build Ham4Db.Functions.sln -c Release -v quiet -nodeReuse:false -p:UseSharedCompilation=true -p:SharedCompilationId=$pipe
-  code=$?
-  "$DOTNET_ROOT/sdk/$(dotnet --version)/Roslyn/bincore/VBCSCompiler" -shutdown -pipename:$pipe
-  return $code
+  local solution=Ham4Db.Functions.sln suite projects=()
+  if ! chosen format; then
+    for suite in "${suites[@]}"; do projects+=("tests/$suite/"*.csproj); done
+    jq -n --arg path "$PWD/$solution" '{solution: {$path, projects: $ARGS.positional}}' --args "${projects[@]}" >"$results/suites.slnf"
+    solution=$results/suites.slnf
+  fi
+  dotnet build "$solution" -c Release -v quiet -nodeReuse:false -p:UseSharedCompilation=true
 }
 
-# run SUITE: in a process of its own; what it counts goes to a file, what it says is said at once when it ends
+chosen() { [[ " ${suites[*]} " == *" $1 "* ]]; }
+
+# run_stage LANE ...
+run_stage() {
+  local lane suite
+  for lane in "$@"; do
+    for suite in $lane; do
+      # After Ctrl-C no further suite starts.
+      if chosen "$suite" && [ -d /proc/$$ ]; then run "$suite"; fi
+    done &
+  done
+  wait
+}
+
+# run SUITE: in its lane's process; what it counts goes to a file, what it says is said at once when it ends
 run() {
   passed=0 failed=0 skipped=0
   case $1 in
@@ -124,7 +145,7 @@ count() {
 
 # Styles and analyzers are the build's, where every warning is an error: what it does not see are white space, ends of lines, encodings and the order of usings.
 run_format() {
-  if dotnet format whitespace Ham4Db.Functions.sln --verify-no-changes --no-restore >"$results/format.log" 2>&1; then
+  if dotnet format whitespace --folder --verify-no-changes --exclude .build '**/obj/' '**/node_modules/' >"$results/format.log" 2>&1; then
     count format 1 0 0
   else
     grep -E 'error|warning' "$results/format.log" | sort -u | head -n 20
@@ -134,12 +155,15 @@ run_format() {
 
 run_suite() {
   local suite=$1 code start=$SECONDS xml=$results/$1.xml log=$results/$1.log p=0 f=0 s=0 remark
-  timeout --foreground --kill-after=10 "$limit" "$(program "$suite")" -noColor -noLogo -result-xml "$xml" >"$log" 2>&1
+  local options=() user system TIMEFORMAT='%0U %0S'
+  [ "$suite" != opengauss ] || [ -n "${HAM4DB_OPENGAUSS:-}" ] || options=(-parallelMode collections -maxThreads 2)
+  { time timeout --foreground --kill-after=10 "$limit" "$(program "$suite")" -noColor -noLogo "${options[@]}" -result-xml "$xml" >"$log" 2>&1; } 2>"$results/$suite.cpu"
   code=$?
   if [ -f "$xml" ]; then
     p=$(total passed "$xml") f=$(($(total failed "$xml") + $(total errors "$xml"))) s=$(total skipped "$xml")
   fi
-  remark="$((SECONDS - start)) s"
+  read -r user system < <(tail -n 1 "$results/$suite.cpu")
+  remark="$((SECONDS - start)) s, $((user + system)) s of CPU"
   # A suite that cannot tell how it went has failed, whatever else it says.
   if [ $code -eq 124 ] || [ $code -eq 137 ]; then
     f=$((f + 1)) remark="stopped after $limit s"

@@ -13,8 +13,11 @@ need dotnet 'the .NET 10 SDK'
 
 # compile build|publish|pack PROJECT FORM [OPTION ...]: Packaged.props has the forms. Apart from other builds of this clone, which may run at the same time.
 compile() {
+  local servers=(--disable-build-servers)
+  # A caller that names a compiler server also stops it.
+  [ -z "${SharedCompilationId:-}" ] || servers=(-nodeReuse:false -p:UseSharedCompilation=true)
   mkdir -p .build
-  flock .build/packaging.lock dotnet "$1" "$2" -c Release -v quiet --disable-build-servers --artifacts-path "$PWD/.build/packaging" -p:Packaged="$3" "${@:4}" >&2
+  flock --close .build/packaging.lock dotnet "$1" "$2" -c Release -v quiet "${servers[@]}" --artifacts-path "$PWD/.build/packaging" -p:Packaged="$3" "${@:4}" >&2
 }
 
 # add_demo FORM FOLDER: puts the demo beside the program, which loads it only for "ham4db demo" and runs without it

@@ -1,5 +1,5 @@
 using Xunit.Sdk;
 using Xunit.v3;
 
-// Clusters of real servers and agents: two at once would disturb each other.
+// Two clusters of real openGauss would disturb each other. The stand-in is lighter: test.sh runs two of those at once.
 [assembly: Parallelization(Mode = ParallelMode.None)]
