@@ -8,8 +8,6 @@ namespace Ham4Db.Functions.Operations;
 /// <summary>Runs one operation on a cluster's topology. Its instance id is that of the cluster, so that it runs once at a time.</summary>
 public static class OperateCluster
 {
-    private static readonly RetryPolicy Retry = new(maxNumberOfAttempts: 3, firstRetryInterval: TimeSpan.FromSeconds(1), backoffCoefficient: 2);
-
     /// <summary>Instance id of the operation of a cluster.</summary>
     public static string InstanceId(string clusterId) => "operate:" + clusterId;
 
@@ -32,34 +30,20 @@ public static class OperateCluster
     private static async Task<OperationOutcome> OperateAsync(TaskOrchestrationContext context, OperationStepInput input, bool asksFirst)
     {
         var outcome = new OperationOutcome { Uid = input.Ticket.Uid };
-        var (plan, problem) = await TryAsync<OperationPlan>(context, DurableNames.PrepareOperation, input);
+        var (plan, problem) = await context.TryActivityAsync<OperationPlan>(DurableNames.PrepareOperation, input);
         if (plan is null) return outcome with { Status = OperationStatus.Failed, Errors = [problem!] };
         outcome = outcome with { Plan = plan };
         if (!plan.IsExecutable) return outcome with { Errors = plan.Refusals };
 
         if (asksFirst)
         {
-            var (answer, trouble) = await TryAsync<ApprovalResult>(context, DurableNames.AskBeforeOperation, input with { Plan = plan });
+            var (answer, trouble) = await context.TryActivityAsync<ApprovalResult>(DurableNames.AskBeforeOperation, input with { Plan = plan });
             if ((answer is null ? trouble : answer.Refusal) is { } refusal) return outcome with { Errors = [refusal] };
         }
 
-        var (result, failure) = await TryAsync<ExecutionResult>(context, DurableNames.ExecuteOperation, input with { Plan = plan });
+        var (result, failure) = await context.TryActivityAsync<ExecutionResult>(DurableNames.ExecuteOperation, input with { Plan = plan });
         return result is null
             ? outcome with { Status = OperationStatus.Failed, Errors = [failure!] }
             : outcome with { Status = result.Status, Done = result.Done, Errors = result.Errors };
-    }
-
-    // Activities say what they expect as a result; what they throw is trouble of the moment, such as a store that cannot be reached.
-    private static async Task<(T? Result, string? Problem)> TryAsync<T>(TaskOrchestrationContext context, string activity, OperationStepInput input)
-        where T : class
-    {
-        try
-        {
-            return (await context.CallActivityAsync<T>(activity, input, TaskOptions.FromRetryPolicy(Retry)), null);
-        }
-        catch (TaskFailedException exception)
-        {
-            return (null, exception.FailureDetails.ErrorMessage);
-        }
     }
 }

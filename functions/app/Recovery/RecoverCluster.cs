@@ -14,8 +14,6 @@ public static class RecoverCluster
     // Each further attempt plans anew, without the candidate that failed.
     private const int MaxAttempts = 3;
 
-    private static readonly RetryPolicy Retry = new(maxNumberOfAttempts: 3, firstRetryInterval: TimeSpan.FromSeconds(1), backoffCoefficient: 2);
-
     /// <summary>Instance id of the recovery of a cluster.</summary>
     public static string InstanceId(string clusterId) => "recover:" + clusterId;
 
@@ -55,7 +53,7 @@ public static class RecoverCluster
             var step = input with { Plan = soFar?.Plan };
             if (attempt > 1 || soFar is null)
             {
-                (prepared, var problem) = await TryAsync<PreparedRecovery>(context, DurableNames.PrepareFailover, input);
+                (prepared, var problem) = await context.TryActivityAsync<PreparedRecovery>(DurableNames.PrepareFailover, input);
                 outcome = outcome with { Plan = prepared?.Plan ?? outcome.Plan };
                 problem ??= prepared!.Problem;
                 if (problem.Length == 0 && !await BeginPromotionAsync(cluster, input, prepared!)) problem = Superseded(input);
@@ -65,7 +63,7 @@ public static class RecoverCluster
                 step = input with { Plan = prepared!.Plan, PreparedBy = prepared.SeenBy };
             }
 
-            var (promoted, failure) = await TryAsync<PromotionResult>(context, DurableNames.PromoteCandidate, step);
+            var (promoted, failure) = await context.TryActivityAsync<PromotionResult>(DurableNames.PromoteCandidate, step);
             failure ??= promoted!.Error;
             if (failure.Length == 0) return await RepointAsync(context, step, outcome, promoted!.Repointed);
 
@@ -81,7 +79,7 @@ public static class RecoverCluster
         var step = input with { Plan = opened.SoFar?.Plan };
         if (step.Plan is null)
         {
-            var (prepared, problem) = await TryAsync<PreparedRecovery>(context, DurableNames.PrepareTakeover, input);
+            var (prepared, problem) = await context.TryActivityAsync<PreparedRecovery>(DurableNames.PrepareTakeover, input);
             outcome = outcome with { Plan = prepared?.Plan };
             problem ??= prepared!.Problem;
             if (problem.Length == 0 && opened.AsksFirst) problem = await AskAsync(context, input with { Plan = prepared!.Plan }) ?? "";
@@ -91,13 +89,13 @@ public static class RecoverCluster
         }
 
         outcome = outcome with { Plan = step.Plan };
-        var (switched, failure) = await TryAsync<PromotionResult>(context, DurableNames.SwitchPrimary, step);
+        var (switched, failure) = await context.TryActivityAsync<PromotionResult>(DurableNames.SwitchPrimary, step);
         failure ??= switched!.Error;
         if (failure.Length > 0) return outcome.With(failure) with { StaysDemoted = switched?.MayBeWritable ?? true };
 
         outcome = await RepointAsync(context, step, outcome, switched!.Repointed);
         if (step.Plan!.Steps.All(s => s.Kind != PlanStepKind.RejoinOldPrimary)) return outcome;
-        var (rejoined, trouble) = await TryAsync<RejoinReport>(context, DurableNames.RejoinOldPrimary, step);
+        var (rejoined, trouble) = await context.TryActivityAsync<RejoinReport>(DurableNames.RejoinOldPrimary, step);
         rejoined ??= new RejoinReport(step.Plan.OldPrimary, trouble!, ErrantGtidSet: null);
         await cluster.CallAsync(ClusterOperations.ReportRejoin, rejoined);
         return rejoined.Problem.Length == 0 ? outcome : outcome.With(rejoined.Problem);
@@ -108,7 +106,7 @@ public static class RecoverCluster
         var step = input with { Plan = soFar?.Plan };
         if (step.Plan is null)
         {
-            var (prepared, problem) = await TryAsync<PreparedRecovery>(context, DurableNames.PrepareRepair, input);
+            var (prepared, problem) = await context.TryActivityAsync<PreparedRecovery>(DurableNames.PrepareRepair, input);
             outcome = outcome with { Plan = prepared?.Plan };
             problem ??= prepared!.Problem;
             // One of two primaries that is stopped has lost its role, and rejoins like any other that has.
@@ -118,7 +116,7 @@ public static class RecoverCluster
         }
 
         outcome = outcome with { Plan = step.Plan };
-        var (repaired, failure) = await TryAsync<RepairResult>(context, DurableNames.ExecuteRepair, step);
+        var (repaired, failure) = await context.TryActivityAsync<RepairResult>(DurableNames.ExecuteRepair, step);
         if (failure is not null) return outcome.With(failure) with { StaysDemoted = input.Request.Kind == RecoveryKind.DuplicatePrimary };
         return outcome with
         {
@@ -135,7 +133,7 @@ public static class RecoverCluster
     {
         var plan = step.Plan!;
         string? problem = null;
-        if (repointed is null) (repointed, problem) = await TryAsync<RepointResult>(context, DurableNames.RepointReplicas, step);
+        if (repointed is null) (repointed, problem) = await context.TryActivityAsync<RepointResult>(DurableNames.RepointReplicas, step);
         repointed ??= new RepointResult([.. plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).Select(s => s.Target)], [problem!]);
         return outcome with
         {
@@ -149,7 +147,7 @@ public static class RecoverCluster
         TaskOrchestrationContext context, ClusterCalls cluster, RecoveryStepInput step, RecoveryOutcome outcome, PreparedRecovery? prepared)
     {
         await cluster.CallAsync(ClusterOperations.BeginUndo, step.Ticket.Uid);
-        var (undone, problem) = await TryAsync<UndoResult>(context, DurableNames.UndoFailover, step);
+        var (undone, problem) = await context.TryActivityAsync<UndoResult>(DurableNames.UndoFailover, step);
         undone ??= new UndoResult(MayHaveSuccessor: true, [problem!]);
         // They rejoin like any other that has lost the role.
         if (undone.Stranded.Count > 0 && step.Plan is { } plan) await BeginPromotionAsync(cluster, step, (prepared ?? new PreparedRecovery(plan, OldPrimaryServerId: "", Problem: "")) with { Stranded = undone.Stranded });
@@ -159,22 +157,8 @@ public static class RecoverCluster
     // Nothing has been changed yet, so that nothing is to be undone.
     private static async Task<string?> AskAsync(TaskOrchestrationContext context, RecoveryStepInput input)
     {
-        var (answer, problem) = await TryAsync<ApprovalResult>(context, DurableNames.AskBeforeRecovery, input);
+        var (answer, problem) = await context.TryActivityAsync<ApprovalResult>(DurableNames.AskBeforeRecovery, input);
         return answer is null ? problem : answer.Refusal;
-    }
-
-    // Activities say what they expect as a result; what they throw is trouble of the moment, such as a store that cannot be reached.
-    private static async Task<(T? Result, string? Problem)> TryAsync<T>(TaskOrchestrationContext context, string activity, RecoveryStepInput input)
-        where T : class
-    {
-        try
-        {
-            return (await context.CallActivityAsync<T>(activity, input, TaskOptions.FromRetryPolicy(Retry)), null);
-        }
-        catch (TaskFailedException exception)
-        {
-            return (null, exception.FailureDetails.ErrorMessage);
-        }
     }
 
     private static Task<bool> BeginPromotionAsync(ClusterCalls cluster, RecoveryStepInput input, PreparedRecovery prepared) =>

@@ -85,9 +85,9 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
     {
         await using var old = await guard.OpenAsync(input.Ticket, input.Plan!.OldPrimary, cancellationToken);
         await FenceOthersAsync(input, cancellationToken);
-        // What the candidate catches up on now, clients need not wait for. A primary whose commits are stuck may not tell its position.
-        if ((await engines.For(old.Key).ProbeAsync(old.Key, AnswerTimeout, cancellationToken)).Snapshot is { } ahead)
-            await ReachesAsync(candidate.Session, ahead, input.Plan, HeadStart, cancellationToken);
+        // Clients need not wait for what the candidate catches up on now, nor for a session's first probe. Where commits are stuck that probe would be too.
+        if ((await engines.For(old.Key).ProbeAsync(old.Key, AnswerTimeout, cancellationToken)).Succeeded)
+            await ReachesAsync(candidate.Session, await old.Session.ProbeAsync(cancellationToken), input.Plan, HeadStart, cancellationToken);
         await claim.EnsureAsync(cancellationToken);
         await fence.CloseAsync(input.Ticket, old, RecoveryTimeline.Demote, $"Stop writes on {old.Key}: read-only, client connections ended.", cancellationToken);
         await WaitAsync(input, old, candidate, cancellationToken);
