@@ -80,14 +80,7 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
         Failures = succeeded ? 0 : Failures + 1;
         IsJudged = succeeded && Unjudged is null;
         if (succeeded) TroubleSince = null;
-        if (succeeded)
-        {
-            NextProbe = Regular(now, poll);
-            return;
-        }
-
-        var backOff = poll * Math.Pow(2, Math.Min(Math.Max(Failures - 3, 0), 10));
-        NextProbe = now + (backOff < maxBackOff || backOff == poll ? backOff : maxBackOff);
+        NextProbe = succeeded ? Regular(now, poll) : now + (Failures <= 3 ? poll : BackOff.After(Failures - 2, poll, maxBackOff));
     }
 
     /// <summary>

@@ -25,7 +25,7 @@ public sealed class ClusterCalls(TaskOrchestrationContext context, string cluste
 
     private async Task<T> RepeatAsync<T>(Func<Task<T>> call)
     {
-        for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+        for (var failures = 1; ; failures++)
         {
             try
             {
@@ -33,7 +33,7 @@ public sealed class ClusterCalls(TaskOrchestrationContext context, string cluste
             }
             catch (EntityOperationFailedException)
             {
-                await context.CreateTimer(context.CurrentUtcDateTime + pause, CancellationToken.None);
+                await context.CreateTimer(context.CurrentUtcDateTime + BackOff.After(failures, FirstPause, LongestPause), CancellationToken.None);
             }
         }
     }
