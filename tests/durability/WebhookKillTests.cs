@@ -1,7 +1,7 @@
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Durability.Tests.Support;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Tests.Alerts.Fixtures;
+using Ham4Db.Functions.Tests.Webhooks.Fixtures;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 
 namespace Ham4Db.Durability.Tests;

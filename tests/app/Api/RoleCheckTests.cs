@@ -1,8 +1,8 @@
 using System.Net;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Tests.Alerts;
 using Ham4Db.Functions.Tests.Api.Access;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Ham4Db.Functions.Tests.Webhooks;
 
 namespace Ham4Db.Functions.Tests.Api;
 

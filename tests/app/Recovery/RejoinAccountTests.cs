@@ -2,7 +2,7 @@ using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.Tests.Api.Fixtures;
-using Ham4Db.Functions.Tests.Probing;
+using Ham4Db.Functions.Tests.Monitoring;
 
 namespace Ham4Db.Functions.Tests.Recovery;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Tests.Api.Fixtures;
-using Ham4Db.Functions.Tests.Probing;
+using Ham4Db.Functions.Tests.Monitoring;
 
 namespace Ham4Db.Functions.Tests.Api.Access;
 
