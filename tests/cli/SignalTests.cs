@@ -29,6 +29,8 @@ public sealed class SignalTests : IDisposable
             var line = (await shell.StandardOutput.ReadLineAsync(cancellation).AsTask().WaitAsync(Patience, cancellation))!;
             var address = new Uri(line.Split(' ').Single(word => word.StartsWith("http", StringComparison.Ordinal)));
 
+            // It takes a signal: no folder is watched.
+            Assert.DoesNotContain(new DirectoryInfo($"/proc/{id}/fd").GetFileSystemInfos(), open => open.LinkTarget == "anon_inode:inotify");
             await SendAsync("-INT", id);
             await File.WriteAllTextAsync(file, """{ "InstancePollSeconds": 7 }""", cancellation);
             await SendAsync("-HUP", id);

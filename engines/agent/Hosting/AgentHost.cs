@@ -24,7 +24,8 @@ internal static class AgentHost
 
     public static WebApplication Build(AgentOptions options)
     {
-        var builder = WebApplication.CreateSlimBuilder();
+        // It would watch the working folder, and every folder below it, for a file of settings.
+        var builder = WebApplication.CreateSlimBuilder(["--hostBuilder:reloadConfigOnChange=false"]);
         builder.Configuration.Sources.Clear();
         builder.Logging.ClearProviders().AddSimpleConsole(console => console.SingleLine = true).SetMinimumLevel(LogLevel.Information)
             .AddFilter("Microsoft", LogLevel.Warning).AddFilter("Grpc", LogLevel.Error).AddFilter("System.Net.Http", LogLevel.Warning);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Text;
 
@@ -6,6 +7,11 @@ namespace Ham4Db.Engines.MySql.Connections;
 /// <summary>One result of a batch as text, by column names that are compared without case.</summary>
 internal sealed class ResultTable
 {
+    private const int Wide = 40;
+    private const int MostLayouts = 100;
+
+    private static readonly ConcurrentDictionary<(string ServerVersion, int Count, string First, string Last), Dictionary<string, int>> Layouts = new();
+
     private readonly Dictionary<string, int> _columns;
     private readonly List<string?[]> _rows;
 
@@ -22,10 +28,9 @@ internal sealed class ResultTable
     public int Count => _rows.Count;
 
     /// <summary>Reads the current result of <paramref name="reader"/>.</summary>
-    public static async Task<ResultTable> ReadAsync(DbDataReader reader)
+    public static async Task<ResultTable> ReadAsync(DbDataReader reader, string serverVersion)
     {
-        var columns = new Dictionary<string, int>(reader.FieldCount, StringComparer.OrdinalIgnoreCase);
-        for (var i = 0; i < reader.FieldCount; i++) columns.TryAdd(reader.GetName(i), i);
+        var columns = reader.FieldCount < Wide ? ReadColumns(reader) : FindColumns(reader, serverVersion);
         List<string?[]> rows = [];
         while (await reader.ReadAsync())
         {
@@ -45,6 +50,21 @@ internal sealed class ResultTable
 
     /// <summary>A cell by name; null for SQL NULL and for a column that the server does not have.</summary>
     public string? Find(int row, string column) => _columns.TryGetValue(column, out var index) ? _rows[row][index] : null;
+
+    // Only the status of a replica is that wide, and the same on all servers of a version. The driver would make and keep five texts for each name.
+    private static Dictionary<string, int> FindColumns(DbDataReader reader, string serverVersion)
+    {
+        var layout = (serverVersion, reader.FieldCount, reader.GetName(0), reader.GetName(reader.FieldCount - 1));
+        if (Layouts.TryGetValue(layout, out var known)) return known;
+        return Layouts.Count < MostLayouts ? Layouts[layout] = ReadColumns(reader) : ReadColumns(reader);
+    }
+
+    private static Dictionary<string, int> ReadColumns(DbDataReader reader)
+    {
+        var columns = new Dictionary<string, int>(reader.FieldCount, StringComparer.OrdinalIgnoreCase);
+        for (var i = 0; i < reader.FieldCount; i++) columns.TryAdd(reader.GetName(i), i);
+        return columns;
+    }
 
     private static string? Text(object value) => value switch
     {

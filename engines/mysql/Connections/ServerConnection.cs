@@ -97,7 +97,7 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
             await using var reader = await command.ExecuteReaderAsync();
             do
             {
-                if (reader.FieldCount > 0) tables.Add(await ResultTable.ReadAsync(reader));
+                if (reader.FieldCount > 0) tables.Add(await ResultTable.ReadAsync(reader, connection.ServerVersion));
             }
             while (await reader.NextResultAsync());
             return new(tables, null);

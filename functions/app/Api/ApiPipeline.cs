@@ -19,7 +19,8 @@ public sealed class ApiPipeline
     internal ApiPipeline(LegacyEndpoints legacy, V2Endpoints v2, HealthEndpoints health, MetricsEndpoint metrics, WebEndpoints web, ApiErrors errors, AccessControl access, Ham4DbOptions options)
     {
         // This application is never started: it only routes. What is worth a log entry goes to the host's log.
-        var builder = WebApplication.CreateSlimBuilder();
+        // It would watch the working folder, and every folder below it, for a file of settings.
+        var builder = WebApplication.CreateSlimBuilder(["--hostBuilder:reloadConfigOnChange=false"]);
         builder.Logging.ClearProviders();
         builder.Services.AddRateLimiter(limiter => RateLimits.Configure(limiter, options));
         var app = builder.Build();

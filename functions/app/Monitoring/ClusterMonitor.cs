@@ -16,7 +16,8 @@ public sealed class ClusterMonitor(
     TimeProvider time,
     ILogger<ClusterMonitor> logger) : IDisposable
 {
-    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(10);
+    // Waking a thread costs more than a ping: clusters share their moments.
+    private static readonly TimeSpan Slot = TimeSpan.FromMilliseconds(125);
 
     private Task _reconciling = Task.CompletedTask;
     private int _busy;
@@ -44,9 +45,8 @@ public sealed class ClusterMonitor(
     {
         var end = time.GetSteadyNow() + asking;
         // A tick's work ends a second after its moment, and so after the next tick has begun: whether it has is asked at the moment.
-        var moment = spread * TickPhase;
-        if (moment > ShortestWait) await Task.Delay(moment, time, cancellationToken);
-        else moment = TimeSpan.Zero;
+        var moment = Slot * Math.Floor(spread * TickPhase / Slot);
+        await Task.Delay(moment, time, cancellationToken);
         if (await TryRunAloneAsync(() => RunAsync(directory, client, end + moment, cancellationToken))) _ = WatchUntilNextTickAsync(client, cancellationToken);
     }
 
