@@ -34,6 +34,11 @@ internal static class Precompiler
         if (builder.GetNestedType("AsyncStateMachineBox`1", Declared) is { } box) Compile(box.MakeGenericType(result, machine));
     }
 
-    private static void Compile(MethodBase method) => RuntimeHelpers.PrepareMethod(
-        method.MethodHandle, [.. method.DeclaringType!.GenericTypeArguments.Concat(method.IsGenericMethod ? method.GetGenericArguments() : []).Select(t => t.TypeHandle)]);
+    private static void Compile(MethodBase method)
+    {
+        // A virtual method is passed over until somebody has asked for its address.
+        if (method.IsVirtual) _ = method.MethodHandle.GetFunctionPointer();
+        RuntimeHelpers.PrepareMethod(
+            method.MethodHandle, [.. method.DeclaringType!.GenericTypeArguments.Concat(method.IsGenericMethod ? method.GetGenericArguments() : []).Select(t => t.TypeHandle)]);
+    }
 }

@@ -20,7 +20,7 @@ public sealed partial class RecoveryWarmup(TimeProvider time, ILogger<RecoveryWa
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(2);
 
     private static readonly Type[] OfAssemblies = [typeof(RecoverCluster), typeof(RecoveryPlanner), typeof(MySqlEngine), typeof(PostgreSqlEngine)];
-    private static readonly string[] Folders = ["Recovery", "Monitoring", "Clusters", "Planning", "Inventory", "Engines"];
+    private static readonly string[] Folders = ["Recovery", "Monitoring", "Clusters", "Planning", "Inventory", "Engines", "Store"];
 
     private static readonly Type[] Messages =
         [typeof(RecoveryStepInput), typeof(PreparedRecovery), typeof(BeginPromotion), typeof(PromotionResult), typeof(RecoveryOutcome), typeof(RejoinReport), typeof(List<Detection>)];
