@@ -12,12 +12,12 @@ namespace Ham4Db.Functions.Inventory;
 /// <summary>Keeps what is known of a cluster's instances right between probes: who belongs to it, who is new, who has moved, who is gone for good.</summary>
 public sealed class MembershipReconciler(Discovery discovery, FleetStore store, Ham4DbOptions options, TimeProvider time, ILogger<MembershipReconciler> logger)
 {
-    private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LongestRetryAfter = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan FirstRetryAfter = TimeSpan.FromSeconds(5);
 
     private static readonly IReadOnlyDictionary<string, string> NoNames = new Dictionary<string, string>();
 
-    private readonly ConcurrentDictionary<InstanceKey, DateTimeOffset> _retryAt = new();
+    private readonly ConcurrentDictionary<InstanceKey, (int Failures, DateTimeOffset At)> _retries = new();
 
     /// <summary>Does what there is to do.</summary>
     public async Task RunAsync(string clusterId, IReadOnlyCollection<ClusterMember> members, DurableTaskClient client, CancellationToken cancellationToken)
@@ -165,12 +165,17 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
             else await store.Forgotten.RemoveAsync(forgotten.Key, cancellationToken);
         }
 
-        await Task.WhenAll(found.Where(n => !_retryAt.TryGetValue(n.Key, out var at) || at <= steady).Select(async neighbour =>
+        await Task.WhenAll(found.Where(n => _retries.GetValueOrDefault(n.Key).At <= steady).Select(async neighbour =>
         {
-            if (await discovery.DiscoverNeighbourAsync(clusterId, neighbour, directory, cancellationToken)) return;
-            // Its agent may still be starting, or we were too busy with a whole new fleet.
-            var isSoon = !_retryAt.ContainsKey(neighbour.Key);
-            _retryAt[neighbour.Key] = time.GetSteadyNow() + (isSoon ? FirstRetryAfter : RetryAfter);
+            if (await discovery.DiscoverNeighbourAsync(clusterId, neighbour, directory, cancellationToken))
+            {
+                _retries.TryRemove(neighbour.Key, out _);
+                return;
+            }
+
+            // Soon at first: its agent may still be starting, or we were too busy with a whole new fleet.
+            var failures = _retries.GetValueOrDefault(neighbour.Key).Failures + 1;
+            _retries[neighbour.Key] = (failures, time.GetSteadyNow() + BackOff.After(failures, FirstRetryAfter, LongestRetryAfter));
         }));
     }
 

@@ -8,6 +8,7 @@ using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Ham4Db.Functions.Tests.Monitoring;
 
@@ -191,6 +192,29 @@ public sealed class DiscoveryTests
         await host.TendAsync();
         Assert.Equal(host.Fleet[keys[1]].ServerId, (await host.Store.Directory.FindAsync(keys[1], ApiHost.Cancellation))!.ServerId);
         Assert.Contains("\"server-replaced\"", (await host.GetAsync("/api/audit")).Text);
+    }
+
+    [Fact]
+    public async Task A_neighbour_that_was_silent_twice_is_tried_again_after_ten_seconds()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using var host = await ApiHost.StartAsync(time: time);
+        var keys = host.Fleet.AddCluster("db", replicas: 1);
+        (host.Fleet[keys[0]].Subscribers, host.Fleet[keys[1]].IsAlive) = ([keys[1]], false);
+        _ = await DiscoverAsync(host, keys[0]);
+        await KnownAfterAsync(seconds: 0);
+        await KnownAfterAsync(seconds: 5);
+
+        host.Fleet[keys[1]].IsAlive = true;
+        Assert.Equal(["db1:3306"], await KnownAfterAsync(seconds: 9));
+        Assert.Equal(["db1:3306", "db2:3306"], await KnownAfterAsync(seconds: 1));
+
+        async Task<string[]> KnownAfterAsync(int seconds)
+        {
+            time.Advance(TimeSpan.FromSeconds(seconds));
+            await host.TendAsync();
+            return await host.KnownAsync();
+        }
     }
 
     [Fact]
