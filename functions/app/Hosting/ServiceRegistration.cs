@@ -89,6 +89,7 @@ public static class ServiceRegistration
         services.AddSingleton<ProbeRequests>();
         services.AddSingleton<ServerComparison>();
         services.AddSingleton<Discovery>();
+        services.AddSingleton<DiscoveryLimit>();
         services.AddSingleton<MembershipReconciler>();
         services.AddSingleton<GlobalSwitchCache>();
         services.AddClusterMonitoring();

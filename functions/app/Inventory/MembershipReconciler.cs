@@ -10,7 +10,7 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Inventory;
 
 /// <summary>Keeps what is known of a cluster's instances right between probes: who belongs to it, who is new, who has moved, who is gone for good.</summary>
-public sealed class MembershipReconciler(Discovery discovery, FleetStore store, Ham4DbOptions options, TimeProvider time, ILogger<MembershipReconciler> logger)
+public sealed class MembershipReconciler(Discovery discovery, DiscoveryLimit limit, FleetStore store, Ham4DbOptions options, TimeProvider time, ILogger<MembershipReconciler> logger)
 {
     private static readonly TimeSpan LongestRetryAfter = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan FirstRetryAfter = TimeSpan.FromSeconds(5);
@@ -30,7 +30,10 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
         await FollowMovedServersAsync(clusterId, own, known, client, cancellationToken);
         await ForgetAsync(clusterId, own, known, cancellationToken);
         await JoinSourcesAsync(clusterId, own, directory, cancellationToken);
-        await DiscoverNeighboursAsync(clusterId, own, directory, cancellationToken);
+        if (DueNeighbours(clusterId, own, directory).Count == 0) return;
+        // While it waits for its turn, instances may be found or forgotten.
+        await limit.RunAsync(
+            async hasWaited => await DiscoverNeighboursAsync(clusterId, own, hasWaited ? await store.Directory.GetAsync(cancellationToken) : directory, cancellationToken), cancellationToken);
     }
 
     // Next to always there is nothing, and to know that must cost next to nothing.
@@ -149,14 +152,18 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
         Log.Joined(logger, member.Key, to);
     }
 
+    private List<Neighbour> DueNeighbours(string clusterId, IReadOnlyList<ClusterMember> members, FleetDirectory directory) =>
+    [
+        .. members.Where(m => m.IsLastCheckValid && directory.Find(m.Key)?.ClusterId == clusterId)
+            .SelectMany(m => Neighbours(m.Snapshot).Select(key => new Neighbour(key, m.Snapshot)))
+            .Where(n => !directory.Contains(n.Key) && _retries.GetValueOrDefault(n.Key).At <= time.GetSteadyNow())
+            // Several may name the same: whose source it is tells most.
+            .GroupBy(n => n.Key).Select(g => g.OrderBy(n => n.IsListedAsReplica).First()),
+    ];
+
     private async Task DiscoverNeighboursAsync(string clusterId, IReadOnlyList<ClusterMember> members, FleetDirectory directory, CancellationToken cancellationToken)
     {
-        var found = members.Where(m => m.IsLastCheckValid).SelectMany(m => Neighbours(m.Snapshot).Select(key => new Neighbour(key, m.Snapshot)))
-            .Where(n => !directory.Contains(n.Key))
-            // Several may name the same: whose source it is tells most.
-            .GroupBy(n => n.Key).Select(g => g.OrderBy(n => n.IsListedAsReplica).First()).ToList();
-        if (found.Count == 0) return;
-        var (now, steady) = (time.GetUtcNow(), time.GetSteadyNow());
+        var (found, now) = (DueNeighbours(clusterId, members, directory), time.GetUtcNow());
         var names = await ReadNamesAsync(cancellationToken);
         found.RemoveAll(n => names.TryGetValue(n.Key.Host, out var name) && directory.Contains(n.Key with { Host = name }));
         foreach (var forgotten in await store.Forgotten.ListAsync(cancellationToken))
@@ -165,7 +172,7 @@ public sealed class MembershipReconciler(Discovery discovery, FleetStore store, 
             else await store.Forgotten.RemoveAsync(forgotten.Key, cancellationToken);
         }
 
-        await Task.WhenAll(found.Where(n => _retries.GetValueOrDefault(n.Key).At <= steady).Select(async neighbour =>
+        await Task.WhenAll(found.Select(async neighbour =>
         {
             if (await discovery.DiscoverNeighbourAsync(clusterId, neighbour, directory, cancellationToken))
             {
