@@ -157,7 +157,7 @@ run_suite() {
   local suite=$1 code start=$SECONDS xml=$results/$1.xml log=$results/$1.log p=0 f=0 s=0 remark
   local options=() user system TIMEFORMAT='%0U %0S'
   [ "$suite" != opengauss ] || [ -n "${HAM4DB_OPENGAUSS:-}" ] || options=(-parallelMode collections -maxThreads 2)
-  # Its tests wait for leases and servers about half of the time.
+  # Its tests often wait for leases and servers.
   [ "$suite" != durability ] || options=(-maxThreads 3)
   { time timeout --foreground --kill-after=10 "$limit" "$(program "$suite")" -noColor -noLogo "${options[@]}" -result-xml "$xml" >"$log" 2>&1; } 2>"$results/$suite.cpu"
   code=$?

@@ -1,6 +1,6 @@
 namespace Ham4Db.Functions.Inventory;
 
-/// <summary>Lets a new fleet be found a few clusters at a time. Thousands of logins at once would all run out of time, and the probes of known instances with them.</summary>
+/// <summary>Lets a new fleet be found a few clusters at a time. Thousands of logins at once would compete with each other and with the probes of known instances.</summary>
 public sealed class DiscoveryLimit(TimeProvider time) : IDisposable
 {
     /// <summary>How many searches have their turn at once.</summary>
