@@ -17,6 +17,9 @@ internal sealed class InstanceLink(InstanceKey key, ConnectionOpener opener, Pos
     /// <summary>Liveness questions.</summary>
     public HeartbeatConnections Liveness { get; } = new(key, opener, options, logger);
 
+    /// <summary>Connections for changes.</summary>
+    public SessionConnections Sessions { get; } = new(key, opener);
+
     /// <summary>What was learnt.</summary>
     public InstanceMemory Memory { get; } = new();
 

@@ -103,7 +103,7 @@ public sealed class PostgreSqlEngine(PostgreSqlEngineOptions options, TimeProvid
     }
 
     private async Task<PostgreSqlSession> OpenAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
-        new(key, await _opener.OpenAsync(key, timeout, cancellationToken), _opener, options, _probe, Link(key).Memory, new StandbyLookup(other => Link(other).Memory, _opener), _cleaner);
+        new(key, await Link(key).Sessions.TakeAsync(timeout, cancellationToken), Link(key).Sessions, _opener, options, _probe, Link(key).Memory, new StandbyLookup(other => Link(other).Memory, _opener), _cleaner);
 
     private async Task AdmitAsync(InstanceKey source, string standby, CancellationToken cancellationToken)
     {

@@ -5,7 +5,7 @@ namespace Ham4Db.Engines.PostgreSql.Probing;
 /// <summary>The questions of a probe. All answers are text; the columns' order is that of <see cref="ServerFacts"/>.</summary>
 internal static class ProbeStatements
 {
-    /// <summary>Everything about the server itself. A standby's own position and a primary's are read by functions that fail on the other.</summary>
+    /// <summary>Everything about the server itself. A standby's own position and a primary's are read by functions that fail on the other. pg_settings would list all settings for each.</summary>
     public const string Server = """
         SELECT current_setting('server_version'), version(), (SELECT system_identifier::text FROM pg_control_system()),
           pg_is_in_recovery()::text, current_setting('default_transaction_read_only'),
@@ -18,9 +18,9 @@ internal static class ProbeStatements
           CASE WHEN pg_is_in_recovery() THEN floor(extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()))::bigint::text END,
           CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused()::text END,
           current_setting('primary_conninfo'), current_setting('primary_slot_name'),
-          (SELECT setting FROM pg_settings WHERE name = 'recovery_min_apply_delay'),
+          (extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) * 1000)::bigint::text,
           current_setting('synchronous_standby_names'), current_setting('synchronous_commit'),
-          current_setting('cluster_name'), (SELECT setting FROM pg_settings WHERE name = 'wal_segment_size'),
+          current_setting('cluster_name'), pg_size_bytes(current_setting('wal_segment_size'))::text,
           current_setting('restore_command'),
           CASE WHEN pg_is_in_recovery() THEN pg_snapshot_xmax(pg_current_snapshot())::text END,
           CASE WHEN pg_is_in_recovery() THEN to_char(pg_last_xact_replay_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') END,

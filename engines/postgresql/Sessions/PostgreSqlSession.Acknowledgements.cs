@@ -61,6 +61,6 @@ internal sealed partial class PostgreSqlSession
         var own = (await AskAsync(ProbeStatements.Slots, cancellationToken)).Select(SlotFacts.Of).Where(slot => slot is { IsPhysical: true, IsActive: true }).Select(slot => slot.Name);
         var coming = (await standbys.FindAsync(_expected, cancellationToken)).Select(standby => standby.Slot).Where(slot => slot.Length > 0);
         string[] slots = [.. own.Union(coming)];
-        await SynchronizedSlots.ChangeAsync(connection, set => SynchronizedSlots.After(set, slots), options.OperationTimeout, cleaner.Logger, cancellationToken);
+        await SynchronizedSlots.ChangeAsync(Connection, set => SynchronizedSlots.After(set, slots), options.OperationTimeout, cleaner.Logger, cancellationToken);
     }
 }

@@ -32,7 +32,7 @@ internal sealed partial class PostgreSqlSession
     /// <inheritdoc/>
     /// <remarks>Since PostgreSQL 14.</remarks>
     public Task LimitSilenceAsync(TimeSpan silence, CancellationToken cancellationToken) => AskAsync(
-        string.Create(CultureInfo.InvariantCulture, $"SELECT set_config(name, '{silence.TotalMilliseconds:F0}', false) FROM pg_settings WHERE name = 'idle_session_timeout'"), cancellationToken);
+        string.Create(CultureInfo.InvariantCulture, $"SELECT set_config('idle_session_timeout', '{silence.TotalMilliseconds:F0}', false) WHERE current_setting('idle_session_timeout', true) IS NOT NULL"), cancellationToken);
 
     /// <inheritdoc/>
     public Task<string> DescribeLockHolderAsync(string name, CancellationToken cancellationToken) => ScalarAsync(

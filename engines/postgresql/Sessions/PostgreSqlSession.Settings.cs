@@ -33,7 +33,7 @@ internal sealed partial class PostgreSqlSession
     {
         try
         {
-            var clients = await ClientConnections.EndAsync(connection, options.OperationTimeout, cancellationToken);
+            var clients = await ClientConnections.EndAsync(Connection, options.OperationTimeout, cancellationToken);
             // What they committed last, without waiting for the disk, was acknowledged all the same.
             if (clients.Ended > 0 && await ScalarAsync("SELECT pg_is_in_recovery()::text", cancellationToken) is "false" or "f") await FlushAsync(cancellationToken);
             return clients;

@@ -9,22 +9,34 @@ namespace Ham4Db.Engines.PostgreSql.Sessions;
 
 /// <summary>A connection to one server on which changes are made.</summary>
 internal sealed partial class PostgreSqlSession(
-    InstanceKey key, ServerConnection connection, ConnectionOpener opener, PostgreSqlEngineOptions options, InstanceProbe probe, InstanceMemory memory, StandbyLookup standbys, SlotCleaner cleaner)
-    : IInstanceSession
+    InstanceKey key,
+    ServerConnection taken,
+    SessionConnections connections,
+    ConnectionOpener opener,
+    PostgreSqlEngineOptions options,
+    InstanceProbe probe,
+    InstanceMemory memory,
+    StandbyLookup standbys,
+    SlotCleaner cleaner) : IInstanceSession
 {
     /// <summary>How often a state is looked at that a server reaches by itself.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
+    private ServerConnection? _connection = taken;
+
     /// <inheritdoc/>
     public InstanceKey Key => key;
 
+    // Afterwards the connection may be another session's.
+    private ServerConnection Connection => _connection ?? throw new InstanceUnreachableException(new(ProbeFailureKind.Disconnected, $"{key}: the session has ended"));
+
     /// <inheritdoc/>
-    public Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken) => probe.RunAsync(connection, key, memory, options.OperationTimeout, cancellationToken);
+    public Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken) => probe.RunAsync(Connection, key, memory, options.OperationTimeout, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
-        connection.Dispose();
+        if (Interlocked.Exchange(ref _connection, null) is { } left) connections.Give(left);
         return ValueTask.CompletedTask;
     }
 
@@ -32,7 +44,7 @@ internal sealed partial class PostgreSqlSession(
     {
         try
         {
-            return await connection.AskAsync(statement, options.OperationTimeout, cancellationToken);
+            return await Connection.AskAsync(statement, options.OperationTimeout, cancellationToken);
         }
         catch (PostgresException exception)
         {

@@ -14,6 +14,31 @@ public sealed class LockTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task The_next_session_gets_the_connection_of_one_that_has_ended_and_nothing_else_of_it()
+    {
+        const string Processes = "SELECT string_agg(pid::text, ',') FROM pg_stat_activity WHERE application_name = 'ham4db'";
+        await using var lab = await EngineLab.StartAsync(new() { Layout = new([-1]) });
+        var server = lab.Topology.Nodes[0];
+        var ended = await lab.OpenAsync(0);
+        var process = await server.QueryAsync<string>(Processes, Token);
+        Assert.True(await ended.TryLockAsync(Name, TimeSpan.Zero, Token));
+        await ended.LimitSilenceAsync(Second * 2, Token);
+        await ended.DisposeAsync();
+        await Task.Delay(Second, Token);
+
+        var next = await lab.OpenAsync(0);
+        await Assert.ThrowsAsync<InstanceUnreachableException>(() => ended.TryLockAsync(Name, TimeSpan.Zero, Token));
+        await Task.Delay(Second * 3, Token);
+        Assert.Equal((process, 0), (await server.QueryAsync<string>(Processes, Token), await server.QueryAsync<long>("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'", Token)));
+
+        // One that the server has ended meanwhile is not handed on.
+        await next.DisposeAsync();
+        await server.QueryAsync<bool>($"SELECT pg_terminate_backend({process}, 5000)", Token);
+        await using var last = await lab.OpenAsync(0);
+        Assert.True(await last.TryLockAsync(Name, TimeSpan.Zero, Token));
+    }
+
+    [Fact]
     public async Task A_lock_on_a_standby_is_taken_from_a_recovery_that_is_named_or_that_is_silent_and_from_nobody_else()
     {
         await using var lab = await EngineLab.StartAsync(new() { Layout = new([-1, 0]) });
