@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Text;
 
@@ -7,11 +6,6 @@ namespace Ham4Db.Engines.MySql.Connections;
 /// <summary>One result of a batch as text, by column names that are compared without case.</summary>
 internal sealed class ResultTable
 {
-    private const int Wide = 40;
-    private const int MostLayouts = 100;
-
-    private static readonly ConcurrentDictionary<(string ServerVersion, int Count, string First, string Last), Dictionary<string, int>> Layouts = new();
-
     private readonly Dictionary<string, int> _columns;
     private readonly List<string?[]> _rows;
 
@@ -27,10 +21,16 @@ internal sealed class ResultTable
     /// <summary>Number of rows.</summary>
     public int Count => _rows.Count;
 
-    /// <summary>Reads the current result of <paramref name="reader"/>.</summary>
-    public static async Task<ResultTable> ReadAsync(DbDataReader reader, string serverVersion)
+    /// <summary>Reads the current result of <paramref name="reader"/>, which is that of a statement of <paramref name="batch"/> where there is one.</summary>
+    public static async ValueTask<ResultTable> ReadAsync(DbDataReader reader, RepeatedBatch? batch, int statement)
     {
-        var columns = reader.FieldCount < Wide ? ReadColumns(reader) : FindColumns(reader, serverVersion);
+        var columns = batch?.Columns[statement];
+        if (columns?.Count != reader.FieldCount)
+        {
+            columns = ReadColumns(reader);
+            batch?.Columns[statement] = columns;
+        }
+
         List<string?[]> rows = [];
         while (await reader.ReadAsync())
         {
@@ -42,6 +42,9 @@ internal sealed class ResultTable
         return new(columns, rows);
     }
 
+    /// <summary>Whether there is a column of a name.</summary>
+    public bool Has(string column) => _columns.ContainsKey(column);
+
     /// <summary>A cell by position; null for SQL NULL.</summary>
     public string? At(int row, int column) => _rows[row][column];
 
@@ -50,14 +53,6 @@ internal sealed class ResultTable
 
     /// <summary>A cell by name; null for SQL NULL and for a column that the server does not have.</summary>
     public string? Find(int row, string column) => _columns.TryGetValue(column, out var index) ? _rows[row][index] : null;
-
-    // Only the status of a replica is that wide, and the same on all servers of a version. The driver would make and keep five texts for each name.
-    private static Dictionary<string, int> FindColumns(DbDataReader reader, string serverVersion)
-    {
-        var layout = (serverVersion, reader.FieldCount, reader.GetName(0), reader.GetName(reader.FieldCount - 1));
-        if (Layouts.TryGetValue(layout, out var known)) return known;
-        return Layouts.Count < MostLayouts ? Layouts[layout] = ReadColumns(reader) : ReadColumns(reader);
-    }
 
     private static Dictionary<string, int> ReadColumns(DbDataReader reader)
     {

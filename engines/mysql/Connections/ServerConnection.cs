@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Sockets;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
@@ -20,6 +21,9 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
     /// <summary>Words of this server.</summary>
     public MySqlDialect Dialect { get; } = dialect;
 
+    /// <summary>What the server called itself when it greeted.</summary>
+    public string Version { get; } = connection.ServerVersion;
+
     /// <summary>What was learned of this server and rarely changes; null until the first probe.</summary>
     public Probing.ServerFacts? Facts { get; set; }
 
@@ -37,26 +41,13 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
     /// <param name="timeout">Bound; the connection is lost when it is reached.</param>
     /// <param name="cancellationToken">Stops waiting; the connection is lost.</param>
     /// <exception cref="InstanceUnreachableException">The connection broke or the bound was reached.</exception>
-    public async Task<BatchResult> QueryAsync(string sql, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        timeout = TimeLeft.AtLeastSome(timeout);
-        var first = Interlocked.Exchange(ref _first, "");
-        var running = first.Length > 0 ? RunFirstAsync(first, sql, timeout) : RunAsync(sql, timeout);
-        try
-        {
-            return await running.WaitAsync(timeout, cancellationToken);
-        }
-        catch (Exception exception)
-        {
-            IsUsable = false;
-            if (running.IsCompleted) connection.Dispose();
-            else Abandon(running);
-            if (exception is OperationCanceledException && cancellationToken.IsCancellationRequested) throw;
-            throw FailureClassifier.Unreachable(key, exception, timeout);
-        }
-    }
+    public Task<BatchResult> QueryAsync(string sql, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(sql, batch: null, timeout, cancellationToken);
 
-    /// <summary>As <see cref="QueryAsync"/>, and a failing statement is an exception.</summary>
+    /// <summary>Runs a batch that is sent often, in one round trip.</summary>
+    /// <exception cref="InstanceUnreachableException">The connection broke or the bound was reached.</exception>
+    public Task<BatchResult> QueryAsync(RepeatedBatch batch, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(batch.Sql, batch, timeout, cancellationToken);
+
+    /// <summary>As <see cref="QueryAsync(string, TimeSpan, CancellationToken)"/>, and a failing statement is an exception.</summary>
     /// <exception cref="MySqlException">The server refused a statement.</exception>
     public async Task<BatchResult> ExecuteAsync(string sql, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -72,32 +63,51 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
         connection.Dispose();
     }
 
-    /// <summary>The driver closes the socket itself when its own, coarser bound is reached; only then may the object be touched again.</summary>
-    private void Abandon(Task running) =>
-        _ = running.ContinueWith(
-            task =>
-            {
-                _ = task.Exception;
-                connection.Dispose();
-            },
-            TaskScheduler.Default);
-
-    private async Task<BatchResult> RunFirstAsync(string first, string sql, TimeSpan timeout)
+    private async Task<BatchResult> QueryAsync(string sql, RepeatedBatch? batch, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var result = await RunAsync($"{first}; {sql}", timeout);
-        return result is { Tables.Count: 0, Error.Number: UnknownSystemVariable } ? await RunAsync(sql, timeout) : result;
+        timeout = TimeLeft.AtLeastSome(timeout);
+        var (first, started) = (Interlocked.Exchange(ref _first, ""), Stopwatch.GetTimestamp());
+        var running = first.Length > 0 ? RunFirstAsync(first, sql, batch, timeout) : RunAsync(sql, batch, timeout);
+        try
+        {
+            return await running.WaitAsync(timeout, cancellationToken);
+        }
+        catch (Exception exception)
+        {
+            IsUsable = false;
+            if (running.IsCompleted) connection.Dispose();
+            else _ = AbandonAsync(running, TimeSpan.FromSeconds(WholeSeconds(timeout)) - Stopwatch.GetElapsedTime(started));
+            if (exception is OperationCanceledException && cancellationToken.IsCancellationRequested) throw;
+            throw FailureClassifier.Unreachable(key, exception, timeout);
+        }
     }
 
-    private async Task<BatchResult> RunAsync(string sql, TimeSpan timeout)
+    /// <summary>Closes the socket unless the answer comes first; only then may the driver's object be touched again.</summary>
+    private async Task AbandonAsync(Task running, TimeSpan patience)
+    {
+        await running.WaitAsync(TimeLeft.AtLeastSome(patience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!running.IsCompleted) Socket?.Dispose();
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await connection.DisposeAsync();
+    }
+
+    private async Task<BatchResult> RunFirstAsync(string first, string sql, RepeatedBatch? batch, TimeSpan timeout)
+    {
+        var result = await RunAsync($"{first}; {sql}", batch, timeout);
+        return result is { Tables.Count: 0, Error.Number: UnknownSystemVariable } ? await RunAsync(sql, batch, timeout) : result;
+    }
+
+    private async Task<BatchResult> RunAsync(string sql, RepeatedBatch? batch, TimeSpan timeout)
     {
         List<ResultTable> tables = [];
         try
         {
-            await using var command = new MySqlCommand(sql, connection) { CommandTimeout = WholeSeconds(timeout) };
+            // The driver's own bound sets a timer for each read and write. It is needed only where we cannot close the socket.
+            await using var command = new MySqlCommand(sql, connection) { CommandTimeout = Socket is null ? WholeSeconds(timeout) : 0 };
             await using var reader = await command.ExecuteReaderAsync();
             do
             {
-                if (reader.FieldCount > 0) tables.Add(await ResultTable.ReadAsync(reader, connection.ServerVersion));
+                if (reader.FieldCount > 0) tables.Add(await ResultTable.ReadAsync(reader, batch, tables.Count));
             }
             while (await reader.NextResultAsync());
             return new(tables, null);

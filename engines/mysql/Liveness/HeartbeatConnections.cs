@@ -24,6 +24,10 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
 
     private static readonly TimeSpan HelperPause = TimeSpan.FromSeconds(1);
 
+    private static readonly RepeatedBatch Time = new("SELECT UNIX_TIMESTAMP()");
+    private static readonly RepeatedBatch ReadOnly = new("SELECT @@global.read_only");
+    private static readonly RepeatedBatch BothReadOnly = new("SELECT @@global.read_only, @@global.super_read_only");
+
     private readonly KeptConnections<ServerConnection> _kept = new(() => opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None));
     private readonly OpeningAttempt<ServerConnection> _opening =
         new(timeout => opener.OpenAsync(key, timeout, CancellationToken.None), timeout => FailureClassifier.Timeout(key, timeout), options.ConnectTimeout);
@@ -113,11 +117,11 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
     /// <summary>Closes idle connections; a request that waits for a hung server stays.</summary>
     public void Dispose() => _kept.Dispose();
 
-    private static string Question(MySqlDialect dialect) => dialect switch
+    private static RepeatedBatch Question(MySqlDialect dialect) => dialect switch
     {
-        { IsBinlogServer: true } => "SELECT UNIX_TIMESTAMP()",
-        { HasSuperReadOnly: true } => "SELECT @@global.read_only, @@global.super_read_only",
-        _ => "SELECT @@global.read_only",
+        { IsBinlogServer: true } => Time,
+        { HasSuperReadOnly: true } => BothReadOnly,
+        _ => ReadOnly,
     };
 
     private async Task<ServerConnection> OpenOrTakeAsync(Func<ServerConnection?> other, TimeSpan timeout, CancellationToken cancellationToken)

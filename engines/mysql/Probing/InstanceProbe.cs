@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
@@ -15,8 +16,10 @@ namespace Ham4Db.Engines.MySql.Probing;
 internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider timeProvider, ILogger logger)
 {
     private const int UnknownSystemVariable = 1193;
+    private const int MostBatches = 200;
 
     private readonly SnapshotBuilder _builder = new(options);
+    private readonly ConcurrentDictionary<(string Version, string Sql), RepeatedBatch> _batches = new();
 
     /// <summary>What is known of scheduled events on all servers.</summary>
     public ScheduledEvents Events { get; } = new();
@@ -46,34 +49,46 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
     /// <returns>Null when a variable that was learned is gone.</returns>
     private async Task<FirstRound?> AskFirstAsync(ServerConnection connection, InstanceKey key, bool isLearning, Func<TimeSpan> left, CancellationToken cancellationToken)
     {
-        var dialect = connection.Dialect;
         var facts = isLearning ? null : connection.Facts;
-        var hasStatus = facts is null or { HasSemiSync: true } or { HasGalera: true };
-        List<string> statements = [ProbeStatements.Variables(dialect, facts?.Variables ?? [])];
-        if (facts is null) statements.Add(ProbeStatements.Learn);
-        if (hasStatus) statements.Add(ProbeStatements.Status);
-        statements.Add(dialect.ChannelStatus);
-        // Both flavours lock the binary log while commits queue up behind one that waits for an acknowledgement: where that may be, the position is asked for apart.
-        var mayWait = facts is null or { IsSemiSyncSource: true };
-        if (!mayWait) statements.Add(dialect.BinlogStatus);
-        var needed = statements.Count;
-        // Last, because it is the one that accounts often may not run.
-        if (options.DiscoverByShowSlaveHosts) statements.Add(dialect.Replicas);
-
-        var batch = await connection.QueryAsync(string.Join("; ", statements), left(), cancellationToken);
+        var (hasStatus, mayWait) = (HasStatus(facts), MayWait(facts));
+        var asked = facts is null ? FirstBatch(connection, facts) : facts.FirstBatch ??= FirstBatch(connection, facts);
+        var needed = asked.Statements.Count - (options.DiscoverByShowSlaveHosts ? 1 : 0);
+        var batch = await connection.QueryAsync(asked, left(), cancellationToken);
         var tables = batch.Tables;
         if (tables.Count < needed)
         {
             if (facts is not null && batch.Error?.Number == UnknownSystemVariable) return null;
-            throw Refused(key, statements[tables.Count], batch.Error, isPartial: tables.Count > 0);
+            throw Refused(key, asked.Statements[tables.Count], batch.Error, isPartial: tables.Count > 0);
         }
 
         var values = new ServerValues();
-        values.AddRow(tables[0]);
+        values.SetRow(tables[0]);
         if (facts is null) values.AddPairs(tables[1]);
         if (hasStatus) values.AddPairs(tables[facts is null ? 2 : 1]);
         var first = new FirstRound(values, tables[mayWait ? needed - 1 : needed - 2], mayWait ? null : tables[needed - 1], tables.Count > needed ? tables[needed] : null, hasStatus);
         return first.Binlog is null && !first.IsBinlogLocked ? first with { Binlog = await AskPositionAsync(connection, key, left(), cancellationToken) } : first;
+    }
+
+    private static bool HasStatus(ServerFacts? facts) => facts is null or { HasSemiSync: true } or { HasGalera: true };
+
+    // Both flavours lock the binary log while commits queue up behind one that waits for an acknowledgement: where that may be, the position is asked for apart.
+    private static bool MayWait(ServerFacts? facts) => facts is null or { IsSemiSyncSource: true };
+
+    private RepeatedBatch FirstBatch(ServerConnection connection, ServerFacts? facts)
+    {
+        var dialect = connection.Dialect;
+        List<string> statements = [ProbeStatements.Variables(dialect, facts?.Variables ?? [])];
+        if (facts is null) statements.Add(ProbeStatements.Learn);
+        if (HasStatus(facts)) statements.Add(ProbeStatements.Status);
+        statements.Add(dialect.ChannelStatus);
+        if (!MayWait(facts)) statements.Add(dialect.BinlogStatus);
+        // Last, because it is the one that accounts often may not run.
+        if (options.DiscoverByShowSlaveHosts) statements.Add(dialect.Replicas);
+        var batch = new RepeatedBatch(statements);
+        // Servers of a version have the same columns. What they call themselves is theirs to choose, hence the limit.
+        return _batches.TryGetValue((connection.Version, batch.Sql), out var shared) ? shared
+            : _batches.Count < MostBatches ? _batches.GetOrAdd((connection.Version, batch.Sql), batch)
+            : batch;
     }
 
     private static async Task<ResultTable> AskPositionAsync(ServerConnection connection, InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)

@@ -38,4 +38,7 @@ internal sealed record ServerFacts
 
     /// <summary>Whether the server's own record of replication credentials can be read.</summary>
     public bool CanReadCredentials { get; init; }
+
+    /// <summary>The first round trip of probes, which follows from the above; null until one was made.</summary>
+    public Connections.RepeatedBatch? FirstBatch { get; set; }
 }

@@ -6,28 +6,26 @@ namespace Ham4Db.Engines.MySql.Probing;
 /// <summary>Variables and status values of a server by name, whichever statement told them.</summary>
 internal sealed class ServerValues
 {
-    private readonly Dictionary<string, string> _values = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, string> _pairs = new(StringComparer.OrdinalIgnoreCase);
+    private ResultTable? _row;
 
     /// <summary>Takes the one row of a SELECT, by column names.</summary>
-    public void AddRow(ResultTable table)
-    {
-        foreach (var column in table.Columns) _values[column] = table.Find(0, column) ?? "";
-    }
+    public void SetRow(ResultTable table) => _row = table;
 
     /// <summary>Takes the rows of SHOW VARIABLES or SHOW STATUS.</summary>
     public void AddPairs(ResultTable table)
     {
-        for (var row = 0; row < table.Count; row++) _values[table.At(row, 0) ?? ""] = table.At(row, 1) ?? "";
+        for (var row = 0; row < table.Count; row++) _pairs[table.At(row, 0) ?? ""] = table.At(row, 1) ?? "";
     }
 
     /// <summary>Whether the server has the value.</summary>
-    public bool Has(string name) => _values.ContainsKey(name);
+    public bool Has(string name) => Find(name) is not null;
 
     /// <summary>Value of the first name that the server has; empty for none.</summary>
     public string Text(params ReadOnlySpan<string> names)
     {
         foreach (var name in names)
-            if (_values.TryGetValue(name, out var value))
+            if (Find(name) is { } value)
                 return value;
         return "";
     }
@@ -44,4 +42,6 @@ internal sealed class ServerValues
         long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number) ? number
         : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && Math.Abs(real) < 1e15 ? (long)real
         : null;
+
+    private string? Find(string name) => _pairs.TryGetValue(name, out var value) ? value : _row?.Has(name) == true ? _row.Find(0, name) ?? "" : null;
 }

@@ -23,10 +23,10 @@ internal static class ClientConnections
     public static async Task<EndedClients> EndAsync(ServerConnection connection, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var listed = (await connection.ExecuteAsync(ListClients, timeout, cancellationToken)).Tables[0];
-        List<(ulong Id, string Account)> clients = [];
+        List<Client> clients = [];
         for (var row = 0; row < listed.Count; row++)
             if (ulong.TryParse(listed.At(row, 0), out var id))
-                clients.Add((id, $"{listed.At(row, 1)} from {listed.At(row, 2)}"));
+                clients.Add(new(id, $"{listed.At(row, 1)} from {listed.At(row, 2)}"));
 
         List<string> left = [];
         foreach (var chunk in clients.Chunk(BatchSize))
@@ -45,4 +45,7 @@ internal static class ClientConnections
     private static string Reason(MySqlException refused) => refused.ErrorCode == MySqlErrorCode.KillDenied
         ? "our account may not end it; on MySQL that takes CONNECTION_ADMIN, and SYSTEM_USER for accounts that have it, on MariaDB CONNECTION ADMIN"
         : $"error {refused.Number}: {FailureClassifier.Clean(refused.Message)}";
+
+    // A class, for which lists and their methods are compiled already: this runs while nobody can write.
+    private sealed record Client(ulong Id, string Account);
 }

@@ -60,7 +60,7 @@ internal sealed partial class MySqlSession
         try
         {
             var values = new ServerValues();
-            values.AddRow((await writer.ExecuteAsync("SELECT CONNECTION_ID() AS id, @@global.read_only AS read_only", timeout, cancellationToken)).Tables[0]);
+            values.SetRow((await writer.ExecuteAsync("SELECT CONNECTION_ID() AS id, @@global.read_only AS read_only", timeout, cancellationToken)).Tables[0]);
             if (values.Flag("read_only")) return false;
             await WriteAsync(writer, statement, values.Number(0, "id"), timeout, cancellationToken);
             return true;

@@ -8,8 +8,12 @@ namespace Ham4Db.Engines.MySql.Sessions;
 /// <content>Starting and stopping replication. Only the default channel is touched.</content>
 internal sealed partial class MySqlSession
 {
+    // A source nearby is connected to within a few milliseconds.
+    private const int QuickLooks = 5;
+
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RefusalTime = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan QuickPollInterval = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     /// <inheritdoc/>
@@ -35,7 +39,7 @@ internal sealed partial class MySqlSession
         var before = await RequireChannelAsync(cancellationToken);
         await RunAsync("starting replication", Dialect.Start, cancellationToken);
         var (started, runsSince) = (Stopwatch.GetTimestamp(), 0L);
-        while (true)
+        for (var looks = 1; ; looks++)
         {
             var channel = await RequireChannelAsync(cancellationToken);
             if (channel.ReceiverErrorNumber != 0 && !channel.IsRunning) throw NotStarted("receiver", channel.ReceiverErrorNumber, channel.ReceiverError);
@@ -46,7 +50,7 @@ internal sealed partial class MySqlSession
             else if (Stopwatch.GetElapsedTime(runsSince) > RefusalTime) return;
             if (Stopwatch.GetElapsedTime(started) > StartPatience)
                 throw new InstanceOperationException($"{Key}: replication did not start within {StartPatience.TotalSeconds:0} s (receiver {channel.Receiver}, applier {channel.Applier})");
-            await Task.Delay(PollInterval, cancellationToken);
+            await Task.Delay(looks <= QuickLooks ? QuickPollInterval : PollInterval, cancellationToken);
             // One that was halfway ends only now that it is sent a whole transaction.
             if (channel is { Applier: ReplicationThreadState.Stopped, Receiver: ReplicationThreadState.Running }) await RunAsync("starting the applier", Dialect.StartApplier, cancellationToken);
         }

@@ -37,13 +37,13 @@ public sealed class LivenessTests
         await Lab.EventuallyAsync("the spare connection is there", async () =>
             await lab.Primary.QueryAsync<int>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}' AND COMMAND = 'Sleep'", Token) == 2);
 
-        // The spare's login may still be counted; a question asked now has it behind it.
-        await lab.Engine.PingAsync(key, Lab.Second, Token);
-        await lab.Engine.PingAsync(key, Lab.Second, Token);
-        proxy.Reset();
-        for (var i = 0; i < 10; i++) Assert.True((await lab.Engine.PingAsync(key, Lab.Second, Token)).IsAlive);
-
-        Assert.Equal((0, 10), (proxy.Connections, proxy.RoundTrips));
+        // The end of the spare's login may be counted with the first of them.
+        await Lab.EventuallyAsync("ten questions take ten round trips and no new connection", async () =>
+        {
+            proxy.Reset();
+            for (var i = 0; i < 10; i++) Assert.True((await lab.Engine.PingAsync(key, Lab.Second, Token)).IsAlive);
+            return (proxy.Connections, proxy.RoundTrips) == (0, 10);
+        });
     }
 
     [Theory]

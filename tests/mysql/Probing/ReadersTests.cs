@@ -95,6 +95,6 @@ public sealed class ReadersTests
         foreach (var column in columns) table.Columns.Add(column);
         foreach (var row in rows) table.Rows.Add(row);
         await using var reader = table.CreateDataReader();
-        return await ResultTable.ReadAsync(reader, serverVersion: Guid.NewGuid().ToString());
+        return await ResultTable.ReadAsync(reader, batch: null, statement: 0);
     }
 }

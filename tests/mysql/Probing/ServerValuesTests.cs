@@ -37,7 +37,7 @@ public sealed class ServerValuesTests
         table.Rows.Add(name, value);
         await using var reader = table.CreateDataReader();
         var values = new ServerValues();
-        values.AddPairs(await ResultTable.ReadAsync(reader, serverVersion: Guid.NewGuid().ToString()));
+        values.AddPairs(await ResultTable.ReadAsync(reader, batch: null, statement: 0));
         return values;
     }
 }
