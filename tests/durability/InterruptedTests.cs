@@ -58,6 +58,18 @@ public sealed class InterruptedTests
         await AllFollowAsync(rig, primary);
     }
 
+    // The old primary was never read-only, but its commits have nobody left to acknowledge them.
+    [Theory, InlineData("server stop receiver"), InlineData("server repoint"), InlineData("server start replication")]
+    public async Task A_sibling_that_moved_ahead_comes_back_when_the_candidate_died_with_the_manager(string killedAfter)
+    {
+        await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);
+        var (candidate, request) = await DesignateAsync(rig);
+        await KillManagerAsync(rig, new Boundary(IsBefore: false, 1, killedAfter), r => r.Manager.Recover(request));
+        Assert.True((await ServerStatus.ReadAsync(rig.Topology.Primary)).IsWritable);
+        candidate.Kill();
+        await EndsWithoutAsync(rig, candidate);
+    }
+
     [Fact]
     public async Task A_takeover_whose_candidate_died_with_the_manager_leaves_the_old_primary_writable()
     {

@@ -24,6 +24,8 @@ public sealed class TakeoverTests
             var first = await writer.WaitForAsync(w => w.Port == fleet.Server(to).Port && w.SentAt > (writer.Acknowledged.LastOrDefault(l => l.Port == fleet.Server(from).Port)?.SentAt ?? default), Cancelled);
             var last = writer.Acknowledged.Last(w => w.Port == fleet.Server(from).Port);
             Output.Write($"server {from} to server {to}: {(first.AcknowledgedAt - last.AcknowledgedAt).TotalMilliseconds:F0} ms without a write");
+            var steps = await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled);
+            Assert.Contains(steps.TakeWhile(s => s.Step != RecoveryTimeline.Demote), s => s.Step == RecoveryTimeline.Repoint);
             await fleet.WaitUntilWellAsync(to);
         }
 
@@ -81,6 +83,9 @@ public sealed class TakeoverTests
             var outcome = await fleet.TakeOverAsync(1);
             Assert.Contains("did not execute everything", Assert.Single(outcome.Errors), StringComparison.Ordinal);
             await AssertStillPrimaryAsync(fleet, writer);
+            // The sibling was cut off to move ahead. It kept its relay log, since the candidate never had all of it, and receives again.
+            var steps = await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled);
+            Assert.Equal([RecoveryTimeline.StopReceiver, "restart-replication"], steps.Where(s => s.Target == fleet.Key(2)).Select(s => s.Step));
         }
 
         await fleet.WaitUntilWellAsync(0);
@@ -125,7 +130,7 @@ public sealed class TakeoverTests
     private static async Task AssertStillPrimaryAsync(Fleet fleet, WriterProbe writer)
     {
         var now = RunClock.Now;
-        await writer.WaitForAsync(w => w.SentAt > now && w.Port == fleet.Topology.Primary.Port, Cancelled);
+        await writer.WaitForAsync(w => w.SentAt > now && w.Port == fleet.Topology.Primary.Port, Cancelled).WaitAsync(TimeSpan.FromMinutes(1), Cancelled);
         Assert.Empty((await fleet.StateAsync()).Demoted);
     }
 

@@ -39,27 +39,42 @@ static class PlanSteps
     }
 
     /// <summary>
-    /// Writes stop first and the siblings move last: moving them before would either break the chain while clients still write, or make every write pass
-    /// through the candidate; so clients wait only for the candidate to catch up and be promoted.
+    /// Clients wait only for the candidate to catch up and be promoted. Siblings move last, unless its first commit would wait for them: those go ahead.
     /// </summary>
     public static IReadOnlyList<PlanStep> ForTakeover(CandidateAssessment candidate)
     {
         var (key, old) = (candidate.Key, candidate.Context.Old.Key);
+        var ahead = MovingAhead(candidate);
         List<PlanStep> steps =
         [
             .. Fences(candidate.Context),
-            new(1, PlanStepKind.DemoteOldPrimary, old, null, $"End the connections of clients to {old} and make it read-only."),
+            .. ahead.Select(m => new PlanStep(1, PlanStepKind.StopReceiver, m.Key, old, $"Stop {m.Key} receiving from {old}.")),
+            .. ahead.Select(m => Repoint(candidate, stage: 2, m)),
         ];
-        var stage = 2;
+        var stage = ahead.Count > 0 ? 3 : 1;
+        steps.Add(new(stage++, PlanStepKind.DemoteOldPrimary, old, null, $"End the connections of clients to {old} and make it read-only."));
         // In a circle the old primary may hold back what another has written: it has to pass that on first.
         if (candidate.Context.Topology.SourceOf(old) is { } upstream && upstream.Key != key)
             steps.Add(new(stage++, PlanStepKind.WaitForApply, old, upstream.IsLastCheckValid ? upstream.Key : null, $"Wait until {old} has applied everything that it receives from {upstream.Key}."));
         steps.Add(new(stage++, PlanStepKind.WaitForApply, key, old, $"Wait until {key} has applied everything that {old} has executed."));
         steps.Add(new(stage++, PlanStepKind.Promote, key, null, $"Promote {key}."));
-        steps.AddRange(Repoints(candidate, stage));
+        steps.AddRange(Repoints(candidate, stage).Where(step => !ahead.Exists(m => m.Key == step.Target)));
         if (ReplicationCompatibility.CanReplicateFrom(candidate.Context.Old, candidate.Member, candidate.Context.Policy).Can)
             steps.Add(new(Math.Max(stage, steps[^1].Stage), PlanStepKind.RejoinOldPrimary, old, key, Rejoin(old, key)) { Positioning = candidate.UsesPositions ? Positioning.SamePlace : Positioning.Gtid });
         return steps;
+    }
+
+    /// <summary>
+    /// The siblings that follow the candidate while the old primary still takes writes. It keeps as many as its commits wait for. Only by GTID, which finds its
+    /// place in a log that still grows, and not in a circle, where the candidate is a source already.
+    /// </summary>
+    static List<ClusterMember> MovingAhead(CandidateAssessment candidate)
+    {
+        var (context, old) = (candidate.Context, candidate.Context.Old);
+        if (old.Snapshot is not { Key.Engine: DatabaseEngine.MySql, SemiSync.SourceEnabled: true, IsReplica: false } || candidate.UsesPositions) return [];
+        var movable = candidate.Followers.Where(m => context.IsDirect(m) && m.Snapshot is { SemiSync.ReplicaActive: true, Replication: { IsRunning: true, UsesGtid: true, DelaySeconds: 0 } }).ToList();
+        var acknowledging = context.Topology.ReplicasOf(old.Key).Count(m => m is { IsLastCheckValid: true, Snapshot: { SemiSync.ReplicaActive: true, Replication.IsConnected: true } });
+        return [.. movable.OrderBy(m => m.Key).Take(acknowledging - Math.Max(1, old.Snapshot.SemiSync.WaitForReplicaCount))];
     }
 
     // A server that ran as a primary follows no other by what SQL can do.

@@ -17,6 +17,18 @@ public class TakeoverPlanTests
         Assert.StartsWith("Nothing", plan.Loss.Description, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1, new[] { 2, 3, 4 }, "1 Stop 2<1, 1 Stop 4<1, 2 Repoint 2<3, 2 Repoint 4<3, 3 Demote 1, 4 Wait 3<1, 5 Promote 3, 6 Rejoin 1<3")]
+    [InlineData(2, new[] { 2, 3, 4 }, "1 Stop 2<1, 2 Repoint 2<3, 3 Demote 1, 4 Wait 3<1, 5 Promote 3, 6 Repoint 4<3, 6 Rejoin 1<3")]
+    [InlineData(1, new[] { 2, 4 }, "1 Stop 2<1, 2 Repoint 2<3, 3 Demote 1, 4 Wait 3<1, 5 Promote 3, 6 Repoint 4<3, 6 Rejoin 1<3")]
+    [InlineData(1, new[] { 4 }, "1 Demote 1, 2 Wait 3<1, 3 Promote 3, 4 Repoint 2<3, 4 Repoint 4<3, 4 Rejoin 1<3")]
+    public void Acknowledging_siblings_move_ahead_as_far_as_the_old_primary_can_spare_them(int waitsFor, int[] acknowledging, string steps)
+    {
+        var fleet = TestFleet.Oracle().SemiSync(1, active: true, waitsFor, acknowledging.Length)
+            .Snapshot(acknowledging, s => s with { SemiSync = new SemiSyncStatus { IsAvailable = true, ReplicaEnabled = true, ReplicaActive = true } });
+        Assert.Equal(steps, PlanText.Steps(Plan(fleet, 3)));
+    }
+
     [Fact]
     public void The_only_replica_need_not_be_named_and_of_several_the_planner_chooses_when_it_may()
     {

@@ -18,16 +18,16 @@ public sealed class ReplicaMover(FencedSessionFactory guard, EngineRegistry engi
     /// <param name="mayMove">Whether a replica that was just probed may be moved: a sentence why not, or nothing.</param>
     /// <param name="mayComeLater">One that does not stop soon, because a report has locked its tables or it has much to apply, is left to <see cref="RejoinReplica"/>.</param>
     /// <param name="cancellationToken">Stops the move.</param>
-    /// <param name="go">Says, when the session is open, whether and when to move; null for at once.</param>
+    /// <param name="go">Gets the open session, and says whether and when to move; null for at once.</param>
     public async Task<MoveResult> MoveAsync(
-        FencingToken ticket, PlanStep step, Func<InstanceSnapshot, Task<string>>? mayMove, bool mayComeLater, CancellationToken cancellationToken, Task<bool>? go = null)
+        FencingToken ticket, PlanStep step, Func<InstanceSnapshot, Task<string>>? mayMove, bool mayComeLater, CancellationToken cancellationToken, Func<FencedSession, Task<bool>>? go = null)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         if (mayComeLater) patience.CancelAfter(Patience);
         try
         {
             await using var replica = await guard.OpenAsync(ticket, step.Target, cancellationToken);
-            if (go is not null && !await go) return new MoveResult($"{step.Target} was not moved.", IsLost: false);
+            if (go is not null && !await go(replica)) return new MoveResult($"{step.Target} was not moved.", IsLost: false);
             if (mayMove is not null && await mayMove(await replica.Session.ProbeAsync(cancellationToken)) is { Length: > 0 } reason) return new MoveResult(reason, IsLost: false);
             try
             {

@@ -15,7 +15,7 @@ public sealed class RepointReplicas(ReplicaMover mover, LostReplicaDetacher deta
     }
 
     /// <summary>Points the replicas of a plan at their new sources. With <paramref name="go"/> their sessions are opened now, and they move when it says so.</summary>
-    public async Task<RepointResult> RepointAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken, Task<bool>? go = null)
+    public async Task<RepointResult> RepointAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken, Func<FencedSession, Task<bool>>? go = null)
     {
         List<(InstanceKey Replica, MoveResult Result)> moved = [];
         foreach (var stage in plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).GroupBy(s => s.Stage).OrderBy(g => g.Key))

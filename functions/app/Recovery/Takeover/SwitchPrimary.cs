@@ -10,7 +10,19 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Recovery.Takeover;
 
 /// <summary>The moment of a planned takeover: stops writes on the old primary, waits for the candidate, opens it for writes. What fails leaves the old primary writable.</summary>
-public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLock, FencedSessionFactory guard, TopologyReader reader, RepointReplicas replicas, WriteFence fence, RecoveryTimeline timeline, BinlogPositionMap place, FleetStore store, Ham4DbOptions options)
+public sealed class SwitchPrimary(
+    EngineRegistry engines,
+    PrimaryLock primaryLock,
+    FencedSessionFactory guard,
+    TopologyReader reader,
+    RepointReplicas replicas,
+    ReplicationRestarter restarter,
+    WriteFence fence,
+    RecoveryTimeline timeline,
+    BinlogPositionMap place,
+    FleetStore store,
+    Ham4DbOptions options,
+    TimeProvider time)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(2);
@@ -30,11 +42,14 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
         catch (RecoverySupersededException exception)
         {
             var isDemoted = (await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Demote, CancellationToken.None)).Count > 0;
-            return new PromotionResult(exception.Message, MayTryAnother: false, MayBeWritable: isDemoted);
+            return new PromotionResult(string.Join(' ', [exception.Message, .. await RestartReceiversAsync(input)]), MayTryAnother: false, MayBeWritable: isDemoted);
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            return await UndoAsync(input, candidate, exception.Message);
+            // Not after the rest: where the candidate has died, commits wait for these.
+            var restarting = RestartReceiversAsync(input);
+            var undone = await UndoAsync(input, candidate, exception.Message);
+            return undone with { Error = string.Join(' ', [undone.Error, .. await restarting]) };
         }
         finally
         {
@@ -53,16 +68,15 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
         }
 
         await claim.TakenAsync();
-        // The first commit waits for a replica that acknowledges it. So they are ready before writes stop, and move while the candidate is promoted: it has everything by then.
-        var go = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var moving = replicas.RepointAsync(input.Ticket, input.Plan!, cancellationToken, go.Task);
+        var siblings = new SiblingMoves(replicas, input.Ticket, input.Plan!, time, cancellationToken);
+        RepointResult moved;
         try
         {
             if (await FindOtherAsync(input, claim, wasBegun ? candidate.Key : null, cancellationToken) is { } succession)
                 throw new RecoverySupersededException($"{succession.Reason} {candidate.Key} was not promoted.");
             // Once its promotion has begun it has everything that the old primary has; that was in a run whose process died.
-            if (!wasBegun) await DemoteAsync(input, candidate, claim, cancellationToken);
-            go.SetResult(true);
+            if (!wasBegun) await DemoteAsync(input, candidate, siblings, claim, cancellationToken);
+            siblings.MoveRest();
             await candidate.ChangeAsync(
                 RecoveryTimeline.Promote,
                 $"Promote {candidate.Key}: reset replication and make it writable.",
@@ -74,20 +88,19 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
         finally
         {
             // None may still be moving when this is undone.
-            go.TrySetResult(false);
-            await moving;
+            moved = await siblings.EndAsync();
         }
 
-        return PromotionResult.Promoted with { Repointed = await moving };
+        return PromotionResult.Promoted with { Repointed = moved };
     }
 
-    private async Task DemoteAsync(RecoveryStepInput input, FencedSession candidate, PrimaryClaim claim, CancellationToken cancellationToken)
+    private async Task DemoteAsync(RecoveryStepInput input, FencedSession candidate, SiblingMoves siblings, PrimaryClaim claim, CancellationToken cancellationToken)
     {
         await using var old = await guard.OpenAsync(input.Ticket, input.Plan!.OldPrimary, cancellationToken);
         await FenceOthersAsync(input, cancellationToken);
         // Clients need not wait for what the candidate catches up on now, nor for a session's first probe. Where commits are stuck that probe would be too.
         if ((await engines.For(old.Key).ProbeAsync(old.Key, AnswerTimeout, cancellationToken)).Succeeded)
-            await ReachesAsync(candidate.Session, await old.Session.ProbeAsync(cancellationToken), input.Plan, HeadStart, cancellationToken);
+            await siblings.MoveAheadAsync(async () => await ReachesAsync(candidate.Session, await old.Session.ProbeAsync(cancellationToken), input.Plan, HeadStart, cancellationToken));
         await claim.EnsureAsync(cancellationToken);
         await fence.CloseAsync(input.Ticket, old, RecoveryTimeline.Demote, $"Stop writes on {old.Key}: read-only, client connections ended.", cancellationToken);
         await WaitAsync(input, old, candidate, cancellationToken);
@@ -146,7 +159,7 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
     {
         var (key, oldKey) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
         var demoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Demote, CancellationToken.None);
-        if (!demoted.Contains(oldKey)) return new PromotionResult(cause, MayTryAnother: false);
+        if (!demoted.Contains(oldKey)) return new PromotionResult(await MoveBackAsync(input, cause), MayTryAnother: false);
         try
         {
             // If the candidate may have become writable, the old primary stays read-only: one writable primary too few is better than one too many.
@@ -159,15 +172,17 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
             if (await FindOtherAsync(input, claim, begun: null, CancellationToken.None) is { } succession)
                 return new PromotionResult($"{cause} {succession.Reason} {oldKey} stays read-only.", MayTryAnother: false, MayBeWritable: true);
             await using var old = await guard.OpenAsync(input.Ticket, oldKey, CancellationToken.None);
-            await old.ChangeAsync(
+            // Its commits may need their acknowledgements, whatever has become of the candidate.
+            var movingBack = MoveBackAsync(input, cause);
+            await Task.WhenAll(movingBack, old.ChangeAsync(
                 "undo-demotion",
                 $"The takeover failed: make {oldKey} writable again.",
                 session => session.SetReadOnlyAsync(readOnly: false, CancellationToken.None),
-                CancellationToken.None);
+                CancellationToken.None));
             await fence.ResumeEventsAsync(input.Ticket, old, CancellationToken.None);
             if (candidate is not null && (await candidate.Session.ProbeAsync(CancellationToken.None)).IsReplica)
                 await candidate.Session.StartReplicationAsync(CancellationToken.None);
-            return new PromotionResult(await MoveBackAsync(input, cause), MayTryAnother: false);
+            return new PromotionResult(await movingBack, MayTryAnother: false);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException)
         {
@@ -186,5 +201,13 @@ public sealed class SwitchPrimary(EngineRegistry engines, PrimaryLock primaryLoc
         };
         var result = await replicas.RepointAsync(input.Ticket, back, CancellationToken.None);
         return string.Join(' ', [cause, .. result.Errors]);
+    }
+
+    // Those that were cut off to move ahead, and have not moved.
+    private async Task<IReadOnlyList<string>> RestartReceiversAsync(RecoveryStepInput input)
+    {
+        var stopped = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.StopReceiver, CancellationToken.None);
+        var moved = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Repoint, CancellationToken.None);
+        return await restarter.RestartAsync(input.Ticket, stopped.Except(moved), CancellationToken.None);
     }
 }
