@@ -35,21 +35,19 @@ public sealed class Discovery(EngineRegistry engines, FleetStore store, HostName
         IsIgnored(key) ? Ignored(key) : await ProbeAsync(await names.ResolveAsync(key, cancellationToken), cancellationToken);
 
     /// <summary>Makes the neighbour of a cluster's member known there.</summary>
-    /// <returns>Whether it was not known before; false for one that does not answer, for another address of a known server, and for a stranger.</returns>
-    public async Task<bool> DiscoverNeighbourAsync(string clusterId, Neighbour neighbour, FleetDirectory directory, CancellationToken cancellationToken)
+    /// <returns>The new member; null for one that does not answer, for another address of a known server, and for a stranger.</returns>
+    public async Task<ClusterMember?> DiscoverNeighbourAsync(string clusterId, Neighbour neighbour, FleetDirectory directory, CancellationToken cancellationToken)
     {
         var outcome = await FindAsync(neighbour.Key, cancellationToken);
         if (outcome.Snapshot is not { } snapshot)
         {
-            if (!neighbour.IsLostSource || outcome.Failure is not { Kind: ProbeFailureKind.Refused or ProbeFailureKind.Timeout or ProbeFailureKind.Disconnected or ProbeFailureKind.UnknownHost }) return false;
-            await AddAsync(UnseenSource.Of(neighbour, options, time.GetUtcNow()), clusterId, directory, cancellationToken);
-            return true;
+            if (!neighbour.IsLostSource || outcome.Failure is not { Kind: ProbeFailureKind.Refused or ProbeFailureKind.Timeout or ProbeFailureKind.Disconnected or ProbeFailureKind.UnknownHost }) return null;
+            return await AddAsync(UnseenSource.Of(neighbour, options, time.GetUtcNow()), clusterId, directory, cancellationToken);
         }
 
-        if (directory.Contains(snapshot.Key) || (neighbour.IsListedAsReplica && !ReplicaIdentity.MayReplicateFrom(snapshot, neighbour.NamedBy))) return false;
-        if ((await FindElsewhereAsync(snapshot, directory, cancellationToken)).There is not null) return false;
-        await AddAsync(snapshot, clusterId, directory, cancellationToken);
-        return true;
+        if (directory.Contains(snapshot.Key) || (neighbour.IsListedAsReplica && !ReplicaIdentity.MayReplicateFrom(snapshot, neighbour.NamedBy))) return null;
+        if ((await FindElsewhereAsync(snapshot, directory, cancellationToken)).There is not null) return null;
+        return await AddAsync(snapshot, clusterId, directory, cancellationToken);
     }
 
     /// <summary>Whether an instance is never to be probed.</summary>
@@ -100,10 +98,10 @@ public sealed class Discovery(EngineRegistry engines, FleetStore store, HostName
     private Task<ProbeOutcome> ProbeAsync(InstanceKey key, CancellationToken cancellationToken) =>
         engines.For(key).ProbeAsync(key, Timeout, cancellationToken);
 
-    private Task AddAsync(InstanceSnapshot snapshot, string clusterId, FleetDirectory directory, CancellationToken cancellationToken) =>
+    private Task<ClusterMember> AddAsync(InstanceSnapshot snapshot, string clusterId, FleetDirectory directory, CancellationToken cancellationToken) =>
         AddAsync(new ClusterMember { Snapshot = snapshot, LastChecked = time.GetUtcNow(), LastReplicationTls = snapshot.Replication?.Tls }, clusterId, directory, cancellationToken);
 
-    private async Task AddAsync(ClusterMember member, string clusterId, FleetDirectory directory, CancellationToken cancellationToken)
+    private async Task<ClusterMember> AddAsync(ClusterMember member, string clusterId, FleetDirectory directory, CancellationToken cancellationToken)
     {
         var snapshot = member.Snapshot;
         await store.Members.SaveAsync(clusterId, [member], cancellationToken);
@@ -112,6 +110,8 @@ public sealed class Discovery(EngineRegistry engines, FleetStore store, HostName
             await store.Directory.SaveAsync(new DirectoryEntry(snapshot.Key, clusterId, DirectoryEntry.IdentityOf(snapshot), time.GetUtcNow()), cancellationToken);
             Log.Joined(logger, snapshot.Key, clusterId);
         }
+
+        return member;
     }
 
     // No cluster has instances of two engines, whatever servers call themselves.

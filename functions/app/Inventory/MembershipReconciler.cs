@@ -161,7 +161,14 @@ public sealed class MembershipReconciler(Discovery discovery, DiscoveryLimit lim
             .GroupBy(n => n.Key).Select(g => g.OrderBy(n => n.IsListedAsReplica).First()),
     ];
 
+    // Those that are found name the next: to wait for their first regular probe would cost a tick for each tier.
     private async Task DiscoverNeighboursAsync(string clusterId, IReadOnlyList<ClusterMember> members, FleetDirectory directory, CancellationToken cancellationToken)
+    {
+        while (await DiscoverTierAsync(clusterId, members, directory, cancellationToken) is { Count: > 0 } found && found.Exists(m => Neighbours(m.Snapshot).Any(key => !directory.Contains(key))))
+            (members, directory) = (found, await store.Directory.GetAsync(cancellationToken));
+    }
+
+    private async Task<List<ClusterMember>> DiscoverTierAsync(string clusterId, IReadOnlyList<ClusterMember> members, FleetDirectory directory, CancellationToken cancellationToken)
     {
         var (found, now) = (DueNeighbours(clusterId, members, directory), time.GetUtcNow());
         var names = await ReadNamesAsync(cancellationToken);
@@ -172,18 +179,20 @@ public sealed class MembershipReconciler(Discovery discovery, DiscoveryLimit lim
             else await store.Forgotten.RemoveAsync(forgotten.Key, cancellationToken);
         }
 
-        await Task.WhenAll(found.Select(async neighbour =>
+        var added = await Task.WhenAll(found.Select(async neighbour =>
         {
-            if (await discovery.DiscoverNeighbourAsync(clusterId, neighbour, directory, cancellationToken))
+            if (await discovery.DiscoverNeighbourAsync(clusterId, neighbour, directory, cancellationToken) is { } member)
             {
                 _retries.TryRemove(neighbour.Key, out _);
-                return;
+                return member;
             }
 
             // Soon at first: its agent may still be starting, or we were too busy with a whole new fleet.
             var failures = _retries.GetValueOrDefault(neighbour.Key).Failures + 1;
             _retries[neighbour.Key] = (failures, time.GetSteadyNow() + BackOff.After(failures, FirstRetryAfter, LongestRetryAfter));
+            return null;
         }));
+        return [.. added.OfType<ClusterMember>()];
     }
 
     private IEnumerable<InstanceKey> Neighbours(InstanceSnapshot snapshot)

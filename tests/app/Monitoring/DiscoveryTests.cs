@@ -36,6 +36,17 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
+    public async Task All_tiers_of_a_cluster_are_found_in_one_search()
+    {
+        await using var host = await ApiHost.StartAsync();
+        var keys = host.Fleet.AddCluster("db", replicas: 3);
+        (host.Fleet[keys[2]].Source, host.Fleet[keys[3]].Source) = (keys[1], keys[2]);
+        _ = await DiscoverAsync(host, keys[3]);
+        await host.TendAsync();
+        Assert.Equal(keys.Select(k => k.ToString()), await host.KnownAsync());
+    }
+
+    [Fact]
     public async Task A_name_that_leads_to_another_server_is_not_taken()
     {
         await using var host = await ApiHost.StartAsync();
