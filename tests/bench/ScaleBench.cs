@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Bench;
 
@@ -15,7 +16,7 @@ internal static class ScaleBench
     private const int WritesPerSecond = 10;
 
     private static readonly JsonSerializerOptions Format = new() { NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals };
-    private static readonly TimeSpan FoundWithin = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan FoundWithin = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan RecoveredWithin = TimeSpan.FromMinutes(1);
 
     public static async Task<int> RunAsync(string[] args)
@@ -39,11 +40,10 @@ internal static class ScaleBench
             ["RecoverMasterClusterFilters"] = new[] { "*" },
         });
         var watch = Stopwatch.StartNew();
-        while ((await service.ReadMetricsAsync()).Sum("ham4db_instances") < instances)
+        while (service.CountRows(FleetTables.Directory) is var known && known < instances)
         {
-            if (watch.Elapsed > FoundWithin) throw new InvalidOperationException($"Of {instances} instances {(await service.ReadMetricsAsync()).Sum("ham4db_instances")} were found within {FoundWithin.TotalMinutes} min.");
-            // To ask costs as well: everything is counted anew for it.
-            await Task.Delay(Math.Min(instances / 2, 2000));
+            if (watch.Elapsed > FoundWithin) throw new InvalidOperationException($"Of {instances} instances {known} were found within {FoundWithin.TotalMinutes} min.");
+            await Task.Delay(200);
         }
 
         var found = watch.Elapsed;
@@ -55,6 +55,7 @@ internal static class ScaleBench
         var (after, used, took) = (await service.ReadMetricsAsync(), service.ProcessorTime - cpu, watch.Elapsed);
         var probes = after.Sum("ham4db_probe_seconds_count") - before.Sum("ham4db_probe_seconds_count");
         var load = (await File.ReadAllTextAsync("/proc/loadavg")).Split(' ')[0];
+        var falseRecoveries = service.CountRows(FleetTables.Recoveries);
         List<double> promotions = [];
         foreach (var seed in fleet.Seeds.Take(kills)) promotions.Add((await fleet.KillPrimaryAsync(seed, ClusterSize, RecoveredWithin)).TotalMilliseconds);
         return new ScaleResult
@@ -67,6 +68,7 @@ internal static class ScaleBench
             CpuPercentOfOneCore = used / took * 100,
             TickLatenessP99Milliseconds = after.Quantile(before, "ham4db_tick_lateness_seconds", 0.99) * 1000,
             ResidentMegabytes = service.ResidentBytes / 1048576.0,
+            FalseRecoveries = falseRecoveries,
             Load = load,
             DeathToPromotionMilliseconds = promotions.Count == 0 ? null : Statistics.Of(promotions).Median,
             DeathsToPromotionMilliseconds = promotions,

@@ -13,7 +13,7 @@ internal sealed record ScaleResult
     /// <summary>Part of the probes that were not answered; all servers answer at once.</summary>
     public double UnansweredProbes { get; init; }
 
-    /// <summary>Processor time of the service by full probes; questions to primaries each half second, analysis and writing are in it.</summary>
+    /// <summary>Processor time of the service by full probes; pings, analysis and writing are in it.</summary>
     public double CpuMillisecondsPerProbe { get; init; }
 
     public double CpuPercentOfOneCore { get; init; }
@@ -25,6 +25,9 @@ internal sealed record ScaleResult
 
     /// <summary>Median, one primary after another while the whole fleet is watched: from the death until the successor is told to take writes.</summary>
     public double? DeathToPromotionMilliseconds { get; init; }
+
+    /// <summary>Recoveries before any server was killed.</summary>
+    public long FalseRecoveries { get; init; }
 
     /// <summary>Load of the machine, one minute, when the processor time was read.</summary>
     public string Load { get; init; } = "";

@@ -59,14 +59,10 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
     public async Task<MetricsPage> ReadMetricsAsync() => new(await _http.GetStringAsync("/metrics"));
 
     /// <summary>Turns of orchestrations and entities that it has kept.</summary>
-    public long CountDurableOperations()
-    {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(_folder, "data", "runtime.db")};Mode=ReadOnly;Pooling=False");
-        connection.Open();
-        using var command = connection.CreateCommand();
-        command.CommandText = "SELECT (SELECT count(*) FROM history) + (SELECT count(*) FROM entities)";
-        return (long)command.ExecuteScalar()!;
-    }
+    public long CountDurableOperations() => Count("runtime.db", "SELECT (SELECT count(*) FROM history) + (SELECT count(*) FROM entities)");
+
+    /// <summary>Rows of a table of its store. Its API would read the whole fleet for that, at the cost of what is measured.</summary>
+    public long CountRows(string table) => Count("fleet.db", $"SELECT count(*) FROM store_row WHERE table_name = lower('{table}')");
 
     public async ValueTask DisposeAsync()
     {
@@ -75,6 +71,15 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
         _process.Dispose();
         _http.Dispose();
         Directory.Delete(_folder, recursive: true);
+    }
+
+    private long Count(string file, string sql)
+    {
+        using var connection = new SqliteConnection($"Data Source={Path.Combine(_folder, "data", file)};Mode=ReadOnly;Pooling=False");
+        connection.Open();
+        using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        return (long)command.ExecuteScalar()!;
     }
 
     private void Read(string? line)

@@ -86,6 +86,8 @@ public static class ServiceRegistration
         services.AddSingleton<HostNames>();
         services.AddSingleton<ReplicationNames>();
         services.AddSingleton<ProbeLimit>();
+        services.AddSingleton<PingInterval>();
+        services.AddSingleton<RoundLimit>();
         services.AddSingleton<ProbeRequests>();
         services.AddSingleton<ServerComparison>();
         services.AddSingleton<Discovery>();

@@ -8,6 +8,7 @@ namespace Ham4Db.Functions.Monitoring;
 public sealed class ClusterMonitor(
     MonitoredCluster cluster,
     FullProbes probes,
+    RoundLimit rounds,
     LivenessChecks liveness,
     ClusterEvaluation evaluation,
     PseudoGtidInjector pseudoGtid,
@@ -16,17 +17,12 @@ public sealed class ClusterMonitor(
     TimeProvider time,
     ILogger<ClusterMonitor> logger) : IDisposable
 {
-    // Waking a thread costs more than a ping: clusters share their moments.
-    private static readonly TimeSpan Slot = TimeSpan.FromMilliseconds(125);
-
     private Task _reconciling = Task.CompletedTask;
     private int _busy;
+    private int _ticksWaited;
 
     /// <summary>Whether no instance has answered its latest probe.</summary>
     public bool SeesNothing => cluster.Instances.Values.All(instance => instance.Failures > 0);
-
-    // Clusters that are probed in the same second have moments all over it.
-    private double TickPhase => (uint)HashCode.Combine(cluster.Id) / (double)uint.MaxValue;
 
     /// <summary>A monitor that knows nothing yet.</summary>
     public static ClusterMonitor Create(IServiceProvider services, string id)
@@ -39,13 +35,12 @@ public sealed class ClusterMonitor(
     /// <param name="directory">The cluster's addresses.</param>
     /// <param name="client">Starts recoveries.</param>
     /// <param name="asking">For how long questions are asked.</param>
-    /// <param name="spread">Time over which the clusters' moments are spread; all of it is moved by this cluster's part of that.</param>
+    /// <param name="moment">By how much all of it is moved.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task TickAsync(IReadOnlyList<DirectoryEntry> directory, DurableTaskClient client, TimeSpan asking, TimeSpan spread, CancellationToken cancellationToken)
+    public async Task TickAsync(IReadOnlyList<DirectoryEntry> directory, DurableTaskClient client, TimeSpan asking, TimeSpan moment, CancellationToken cancellationToken)
     {
         var end = time.GetSteadyNow() + asking;
         // A tick's work ends a second after its moment, and so after the next tick has begun: whether it has is asked at the moment.
-        var moment = Slot * Math.Floor(spread * TickPhase / Slot);
         await Task.Delay(moment, time, cancellationToken);
         if (await TryRunAloneAsync(() => RunAsync(directory, client, end + moment, cancellationToken))) _ = WatchUntilNextTickAsync(client, cancellationToken);
     }
@@ -60,16 +55,20 @@ public sealed class ClusterMonitor(
     {
         await cluster.LoadAsync(directory, cancellationToken);
         await pseudoGtid.LoadAsync(cancellationToken);
-        if (await probes.ProbeDueAsync(cancellationToken))
-        {
-            await evaluation.RunAsync(client, cancellationToken);
-            pseudoGtid.WriteIfDue(cluster.Topology, cancellationToken);
-            if (_reconciling.IsCompleted) _reconciling = LogFailureAsync(() => membership.RunAsync(cluster.Id, [.. cluster.Members], client, cancellationToken));
-        }
+        if (probes.FindDue() is { Count: > 0 } due)
+            _ticksWaited = await rounds.TryRunAsync(_ticksWaited, () => RunRoundAsync(due, client, cancellationToken)) ? 0 : _ticksWaited + 1;
 
         var state = await cluster.ReadStateAsync(isToAct: false, cancellationToken);
         if (cluster.State.LastRecovery?.Uid != state.LastRecovery?.Uid || cluster.State.Demoted.Count != state.Demoted.Count) await evaluation.RunAsync(client, cancellationToken);
         await liveness.RunAsync(client, end, cancellationToken);
+    }
+
+    private async Task RunRoundAsync(IReadOnlyList<InstanceProbeState> due, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        await probes.ProbeAsync(due, cancellationToken);
+        await evaluation.RunAsync(client, cancellationToken);
+        pseudoGtid.WriteIfDue(cluster.Topology, cancellationToken);
+        if (_reconciling.IsCompleted) _reconciling = LogFailureAsync(() => membership.RunAsync(cluster.Id, [.. cluster.Members], client, cancellationToken));
     }
 
     // A tick ends with its last ping, up to a poll before the next begins.

@@ -40,13 +40,13 @@ public sealed class ClusterStateWriter(
     public async Task WriteAsync(ClusterRecord record, ClusterTopology topology, CancellationToken cancellationToken)
     {
         await _analysis.RecordAsync(record.Findings, cancellationToken);
-        var changed = topology.Members.Values.Select(m => (Member: m, Text: FleetJson.Write(Settled(m))))
-            .Where(m => cluster.Instances.TryGetValue(m.Member.Key, out var watch) && watch.Written != m.Text).ToList();
+        var changed = topology.Members.Values.Select(m => new StoredMember(m))
+            .Where(m => cluster.Instances.TryGetValue(m.Member.Key, out var instance) && !m.IsSameAs(instance.Written)).ToList();
         if (changed.Count > 0)
         {
             await store.Members.SaveAsync(cluster.Id, changed.Select(m => m.Member), cancellationToken);
-            foreach (var (member, text) in changed)
-                if (cluster.Instances.TryGetValue(member.Key, out var watch)) watch.Written = text;
+            foreach (var written in changed)
+                if (cluster.Instances.TryGetValue(written.Member.Key, out var instance)) instance.Written = written;
         }
 
         // While a recovery runs it publishes the primary itself.
@@ -71,11 +71,4 @@ public sealed class ClusterStateWriter(
         await store.Clusters.SaveHeartbeatAsync(cluster.Id, new Heartbeat(time.GetUtcNow(), managers.ProcessName, (int)interval.TotalSeconds), cancellationToken);
         _heartbeatAt = now;
     }
-
-    // What changes with every probe and means nothing.
-    private static ClusterMember Settled(ClusterMember member) => member with
-    {
-        LastChecked = default,
-        Snapshot = member.Snapshot with { SeenAt = default, UptimeSeconds = 0, ProbeDuration = default },
-    };
 }

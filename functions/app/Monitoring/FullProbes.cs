@@ -13,6 +13,7 @@ public sealed class FullProbes(
     PseudoGtidInjector pseudoGtid,
     EngineRegistry engines,
     ProbeLimit limit,
+    PingInterval pings,
     ProbeRequests requests,
     ProbeMeasurements measurements,
     ServiceMetrics metrics,
@@ -31,20 +32,15 @@ public sealed class FullProbes(
 
     private TimeSpan Poll => TimeSpan.FromSeconds(options.InstancePollSeconds);
 
-    private TimeSpan SinceAnswer => LivenessPoll * 2 < LongestSinceAnswer ? LivenessPoll * 2 : LongestSinceAnswer;
+    private TimeSpan SinceAnswer => pings.Current * 2 < LongestSinceAnswer ? pings.Current * 2 : LongestSinceAnswer;
 
-    private TimeSpan LivenessPoll => TimeSpan.FromMilliseconds(options.LivenessPollMilliseconds);
-
-    /// <summary>Probes those that are due, and says whether there were any.</summary>
-    public async Task<bool> ProbeDueAsync(CancellationToken cancellationToken)
+    /// <summary>Those whose probe is due.</summary>
+    public IReadOnlyList<InstanceProbeState> FindDue()
     {
         // Ticks come once a second: what is due before the middle to the next is due now.
         var now = time.GetSteadyNow() + HalfTick;
         foreach (var wanted in cluster.Instances.Values.Where(i => requests.Take(i.Key))) wanted.ProbeSoon();
-        var due = cluster.Instances.Values.Where(i => i.NextProbe <= now).ToList();
-        if (due.Count == 0) return false;
-        await ProbeAsync(due, cancellationToken);
-        return true;
+        return [.. cluster.Instances.Values.Where(i => i.NextProbe <= now)];
     }
 
     /// <summary>Probes instances, all at once.</summary>

@@ -88,7 +88,9 @@ public sealed class HangCheck(
     {
         while (true)
         {
-            await Task.Delay(Pause, time, cancellationToken);
+            var left = end - time.GetSteadyNow();
+            // Timers count whole milliseconds.
+            if (left > TimeSpan.Zero) await Task.Delay(left < Pause ? left + TimeSpan.FromMilliseconds(1) : Pause, time, cancellationToken);
             var isLast = time.GetSteadyNow() >= end;
             if (await holds()) return true;
             if (isLast) return false;

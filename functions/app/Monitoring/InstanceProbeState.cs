@@ -50,8 +50,8 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>It answered the last full probe, and it is known with what it started.</summary>
     public bool IsJudged { get; private set; }
 
-    /// <summary>What was last written of it to the store, as text; null before the first time.</summary>
-    public string? Written { get; set; }
+    /// <summary>What was last written of it to the store; null before the first time.</summary>
+    public StoredMember? Written { get; set; }
 
     /// <summary>Takes whether it could be told what was lost at its start. One that refuses the question for good is not asked for ever.</summary>
     /// <param name="before">How it was before it started.</param>

@@ -1,5 +1,4 @@
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Telemetry;
 
@@ -14,25 +13,23 @@ public sealed class LivenessChecks(
     DemotedPrimaryFencer fencer,
     EngineRegistry engines,
     ServiceMetrics metrics,
-    Ham4DbOptions options,
+    PingInterval interval,
+    RoundLimit rounds,
     TimeProvider time)
 {
-    private static readonly TimeSpan RestPoll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TickJitter = TimeSpan.FromMilliseconds(50);
-
-    private TimeSpan LivenessPoll => TimeSpan.FromMilliseconds(options.LivenessPollMilliseconds);
 
     /// <summary>Pings them at least once, and on until <paramref name="end"/>.</summary>
     public Task RunAsync(DurableTaskClient client, DateTimeOffset end, CancellationToken cancellationToken)
     {
         var topology = cluster.Topology;
         var targets = cluster.Instances.Values.Where(i => IsPinged(topology, i)).ToList();
-        return Task.WhenAll(targets.Select(target => PingAsync(target, IsUrgent(topology, target) ? LivenessPoll : RestPoll, client, end, cancellationToken)));
+        return Task.WhenAll(targets.Select(target => PingAsync(target, PollOf(topology, target), client, end, cancellationToken)));
     }
 
     /// <summary>Whether the primary closes its connection within a poll.</summary>
     public async Task<bool> PrimaryDisconnectsAsync(CancellationToken cancellationToken) =>
-        cluster.Topology.Primary is { } primary && await DisconnectsAsync(primary.Key, LivenessPoll + TickJitter, cancellationToken);
+        cluster.Topology.Primary is { } primary && await DisconnectsAsync(primary.Key, interval.Current + TickJitter, cancellationToken);
 
     private async Task<bool> DisconnectsAsync(InstanceKey key, TimeSpan within, CancellationToken cancellationToken)
     {
@@ -51,8 +48,10 @@ public sealed class LivenessChecks(
         || cluster.IsDemoted(instance.Member.Snapshot);
 
     // Where an intermediate dies reads grow old, and where a primary does nobody can write; a demoted one may come back writable at any moment.
-    private bool IsUrgent(ClusterTopology topology, InstanceProbeState instance) =>
-        topology.IsPrimary(instance.Key) || instance.MissedAnswers > 0 || cluster.IsDemoted(instance.Member.Snapshot);
+    private TimeSpan PollOf(ClusterTopology topology, InstanceProbeState instance) =>
+        instance.MissedAnswers > 0 || cluster.IsDemoted(instance.Member.Snapshot) ? interval.Configured
+        : topology.IsPrimary(instance.Key) ? interval.Current
+        : PingInterval.Longest;
 
     private async Task PingAsync(InstanceProbeState instance, TimeSpan poll, DurableTaskClient client, DateTimeOffset end, CancellationToken cancellationToken)
     {
@@ -75,6 +74,7 @@ public sealed class LivenessChecks(
             }
             else if (instance.Miss(since, time.GetSteadyNow()))
             {
+                if (instance.MissedAnswers == 1) rounds.GiveWay();
                 await confirmation.RunAsync(instance, answer, client, cancellationToken);
             }
 

@@ -10,13 +10,19 @@ namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>Probes the fleet, or a shard of it. Each tick lets every cluster's monitor do what is due; a cluster in trouble delays no other.</summary>
 public sealed class Prober(
-    IServiceProvider services, Discovery discovery, FleetStore store, Ham4DbOptions options, Shard shard, ServiceMetrics metrics, TimeProvider time, ILogger<Prober> logger)
+    IServiceProvider services,
+    Discovery discovery,
+    PingInterval pings,
+    FleetStore store,
+    Ham4DbOptions options,
+    Shard shard,
+    ServiceMetrics metrics,
+    TimeProvider time,
+    ILogger<Prober> logger)
 {
     private const int SeedsAtOnce = 200;
 
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SpreadPerCluster = TimeSpan.FromMilliseconds(2);
-    private static readonly TimeSpan LongestSpread = TimeSpan.FromMilliseconds(900);
     private static readonly TimeSpan SeedPatience = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SeedAgain = TimeSpan.FromMinutes(1);
 
@@ -43,17 +49,21 @@ public sealed class Prober(
         await SeedAsync(cancellationToken);
         var directory = await store.Directory.GetRecentAsync(cancellationToken);
         if (_monitors.Keys.Where(id => !directory.ByCluster.ContainsKey(id)).ToList() is { Count: > 0 } missed) await ForgetAsync(missed, cancellationToken);
-        var spread = Spread(directory.ByCluster.Count);
+        var moments = new TickMoments(directory.ByCluster.Count);
         var running = Task.WhenAll(directory.ByCluster.Where(cluster => shard.Has(cluster.Key)).Select(cluster =>
-            _monitors.GetOrAdd(cluster.Key, id => ClusterMonitor.Create(services, id)).TickAsync(cluster.Value, client, end - time.GetSteadyNow(), spread, cancellationToken)));
+            _monitors.GetOrAdd(cluster.Key, id => ClusterMonitor.Create(services, id)).TickAsync(cluster.Value, client, end - time.GetSteadyNow(), moments.Of(cluster.Key), cancellationToken)));
         _running = _running.IsCompleted ? running : Task.WhenAll(_running, running);
-        await Task.WhenAny(running, Task.Delay(end - time.GetSteadyNow() is { Ticks: > 0 } left ? left : TimeSpan.Zero, time, cancellationToken));
+        pings.Count(shard, _monitors.Count);
+        // Clusters with a later moment outlast the tick anyway, and a timer leaves out the next run if this one returns a moment too late.
+        var until = moments.Count > 1 ? now + (Tick / 4) : end;
+        await Task.WhenAny(running, Task.Delay(until - time.GetSteadyNow() is { Ticks: > 0 } left ? left : TimeSpan.Zero, time, cancellationToken));
     }
 
     /// <summary>Closes everything that is open towards the fleet, when all that was begun has ended: the ticks' token is cancelled before.</summary>
     public async Task StopAsync()
     {
         await Task.WhenAll(_running, _seeding).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        pings.Count(shard, clusters: 0);
         foreach (var id in _monitors.Keys)
         {
             if (!_monitors.TryRemove(id, out var monitor)) continue;
@@ -77,9 +87,6 @@ public sealed class Prober(
             await store.Clusters.RemoveAsync(gone, cancellationToken);
         }
     }
-
-    // All clusters at one instant are a queue for the processor, longer than the time that a server has to answer in: of a large fleet each has its own moment of the second.
-    private static TimeSpan Spread(int clusters) => clusters * SpreadPerCluster is var spread && spread < LongestSpread ? spread : LongestSpread;
 
     private async Task BeginAsync(DurableTaskClient client, CancellationToken cancellationToken)
     {

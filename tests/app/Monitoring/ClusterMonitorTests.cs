@@ -4,6 +4,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Monitoring.Measurements;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.DependencyInjection;
@@ -17,8 +18,7 @@ public sealed class ClusterMonitorTests : IDisposable
 {
     private const string Cluster = "c1";
 
-    // So long that this cluster's part of it is never next to nothing.
-    private static readonly TimeSpan Spread = TimeSpan.FromHours(10);
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly StoreFolder _folder = new();
@@ -44,7 +44,7 @@ public sealed class ClusterMonitorTests : IDisposable
 
         var first = await BeginAsync(watch, services);
         Assert.Equal(0, questions);
-        _time.Advance(Spread);
+        _time.Advance(Moment);
         await asked.Task.WaitAsync(Patience, Token);
         var second = await BeginAsync(watch, services);
         answer.SetResult();
@@ -52,16 +52,41 @@ public sealed class ClusterMonitorTests : IDisposable
         Assert.False(second.IsCompleted);
 
         var before = questions;
-        _time.Advance(Spread);
+        _time.Advance(Moment);
         await second.WaitAsync(Patience, Token);
         Assert.True(questions > before);
+    }
+
+    [Fact]
+    public async Task While_too_many_other_clusters_are_probed_it_is_pinged_and_probed_a_tick_later()
+    {
+        await using var services = await StartAsync();
+        using var watch = ClusterMonitor.Create(services, Cluster);
+        var (limit, measured, others, pings) = (services.GetRequiredService<RoundLimit>(), services.GetRequiredService<ProbeMeasurements>(), new TaskCompletionSource(), 0);
+        var running = Task.WhenAll(Enumerable.Range(0, RoundLimit.AtOnce).Select(_ => limit.TryRunAsync(ticksWaited: 0, () => others.Task)));
+        _fleet.Pinging = _ => Task.FromResult(Interlocked.Increment(ref pings));
+
+        await TickAsync(watch, services);
+        Assert.Equal((0, 1), (measured.Since(Patience).Count, pings));
+        await TickAsync(watch, services);
+        Assert.Equal(2, measured.Since(Patience).Count);
+
+        others.SetResult();
+        await running;
+    }
+
+    private async Task TickAsync(ClusterMonitor watch, ServiceProvider services)
+    {
+        var tick = await BeginAsync(watch, services);
+        _time.Advance(Moment);
+        await tick.WaitAsync(Patience, Token);
     }
 
     private async Task<Task> BeginAsync(ClusterMonitor watch, ServiceProvider services)
     {
         var directory = await services.GetRequiredService<FleetStore>().Directory.GetAsync(Token);
         // Nothing is found, and so no client is asked for anything.
-        return watch.TickAsync(directory.Of(Cluster), client: null!, TimeSpan.Zero, Spread, Token);
+        return watch.TickAsync(directory.Of(Cluster), client: null!, TimeSpan.Zero, Moment, Token);
     }
 
     private async Task<ServiceProvider> StartAsync()
