@@ -21,6 +21,9 @@ public sealed partial record Ham4DbOptions
     /// <summary>Folder of everything that is kept on this machine. Default <c>$XDG_STATE_HOME/ham4db</c>, else <c>~/.local/state/ham4db</c>; empty only until the options are loaded.</summary>
     public string DataFolder { get; init; } = "";
 
+    /// <summary>Compile the code of recoveries soon after the start. That takes some seconds of one core, and makes the first failover some tenths of a second shorter. Default true.</summary>
+    public bool PrecompileRecoveries { get; init; } = true;
+
     /// <summary>
     /// Where tables are kept: <c>sqlite</c> (the default: a file in <see cref="DataFolder"/>), a database that several managers share
     /// (<c>mysql://user:password@host1:3306,host2:3306/ham4db</c>, <c>mariadb://…</c>, <c>postgresql://…</c>), <c>UseDevelopmentStorage=true</c>,

@@ -10,6 +10,7 @@ internal static class StartKeys
         nameof(Ham4DbOptions.URLPrefix),
         nameof(Ham4DbOptions.StatusEndpoint),
         nameof(Ham4DbOptions.DataFolder),
+        nameof(Ham4DbOptions.PrecompileRecoveries),
         nameof(Ham4DbOptions.Storage),
         nameof(Ham4DbOptions.RaftEnabled),
         nameof(Ham4DbOptions.HTTPAdvertise),

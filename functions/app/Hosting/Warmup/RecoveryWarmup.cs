@@ -1,7 +1,12 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Engines.MySql;
 using Ham4Db.Engines.PostgreSql;
+using Ham4Db.Functions.Api.Legacy;
+using Ham4Db.Functions.Api.Legacy.Calls;
+using Ham4Db.Functions.Api.Legacy.Json;
+using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Store;
@@ -14,13 +19,14 @@ namespace Ham4Db.Functions.Hosting.Warmup;
 /// A failover runs code that has never run in this process, and would spend most of its time on compiling it: even packages, which are compiled ahead,
 /// lack what async methods and JSON need. That is done here, once, soon after the start. It calls no server.
 /// </summary>
-public sealed partial class RecoveryWarmup(TimeProvider time, ILogger<RecoveryWarmup> logger) : BackgroundService
+public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider time, ILogger<RecoveryWarmup> logger) : BackgroundService
 {
     // Discovery, and a recovery that was interrupted, come first.
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(2);
 
     private static readonly Type[] OfAssemblies = [typeof(RecoverCluster), typeof(RecoveryPlanner), typeof(MySqlEngine), typeof(PostgreSqlEngine)];
-    private static readonly string[] Folders = ["Recovery", "Monitoring", "Clusters", "Planning", "Inventory", "Engines", "Store"];
+    private static readonly string[] Folders = ["Recovery", "Monitoring", "Clusters", "Planning", "Inventory", "Engines", "Store", "Services"];
+    private static readonly Type[] Callers = [typeof(RecoveryCalls), typeof(CallTargets), typeof(FleetLookup), typeof(RecoveryMapper), typeof(AnalysisMapper)];
 
     private static readonly Type[] Messages =
         [typeof(RecoveryStepInput), typeof(PreparedRecovery), typeof(BeginPromotion), typeof(PromotionResult), typeof(RecoveryOutcome), typeof(RejoinReport), typeof(List<Detection>)];
@@ -32,7 +38,8 @@ public sealed partial class RecoveryWarmup(TimeProvider time, ILogger<RecoveryWa
     {
         foreach (var type in Messages) JsonDataConverter.Default.Deserialize(JsonDataConverter.Default.Serialize(Samples.Of(type)), type);
         foreach (var type in Rows) System.Text.Json.JsonSerializer.Deserialize(FleetJson.Write(Samples.Of(type)), type, FleetJson.Options);
-        foreach (var type in OfAssemblies.SelectMany(one => one.Assembly.GetTypes()).Where(type => type.Namespace?.Split('.').Any(Folders.Contains) == true))
+        System.Text.Json.JsonSerializer.Serialize(Samples.Of(typeof(LegacyRecovery)), LegacyJson.Options);
+        foreach (var type in OfAssemblies.SelectMany(one => one.Assembly.GetTypes()).Where(IsNeeded))
         {
             cancellationToken.ThrowIfCancellationRequested();
             Precompiler.Compile(type);
@@ -42,6 +49,7 @@ public sealed partial class RecoveryWarmup(TimeProvider time, ILogger<RecoveryWa
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        if (!options.PrecompileRecoveries) return;
         try
         {
             await Task.Delay(Delay, time, stoppingToken);
@@ -52,6 +60,8 @@ public sealed partial class RecoveryWarmup(TimeProvider time, ILogger<RecoveryWa
             Failed(logger, exception);
         }
     }
+
+    private static bool IsNeeded(Type type) => type.Namespace?.Split('.').Any(Folders.Contains) == true || Callers.Contains(type.DeclaringType ?? type);
 
     [LoggerMessage(1013, LogLevel.Warning, "Recovery code could not be compiled in advance; the first failover takes some tenths of a second longer")]
     private static partial void Failed(ILogger logger, Exception exception);
