@@ -40,7 +40,7 @@ main() {
 # Database servers are no matter of this: the tests fetch and unpack them themselves.
 prepare() {
   local missing=() need
-  for need in ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux npm:npm chromium:chromium sqlite3:sqlite3 rpmbuild:rpm jq:jq mmdebstrap:mmdebstrap; do
+  for need in ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux npm:npm chromium-headless-shell:chromium-headless-shell sqlite3:sqlite3 rpmbuild:rpm jq:jq mmdebstrap:mmdebstrap; do
     command -v "${need%:*}" >/dev/null || missing+=("${need#*:}")
   done
   if [ ${#missing[@]} -gt 0 ]; then
@@ -55,6 +55,8 @@ prepare() {
   export DOTNET_ROOT DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
   # A suite does not run long enough to get back what it costs to watch for what is hot.
   export DOTNET_TieredPGO=0
+  # Nor to compile a second time what is called a few dozen times. The number is hexadecimal.
+  export DOTNET_TC_CallCountThreshold=800
   # Hundreds of short-lived processes spend most of their time in the JIT compiler, which W^X slows down.
   export DOTNET_EnableWriteXorExecute=0
   # One compiler server for the build and the packages: started anew for each project it would spend half of its time warming up.
@@ -157,6 +159,8 @@ run_suite() {
   local suite=$1 code start=$SECONDS xml=$results/$1.xml log=$results/$1.log p=0 f=0 s=0 remark
   local options=() user system TIMEFORMAT='%0U %0S'
   [ "$suite" != opengauss ] || [ -n "${HAM4DB_OPENGAUSS:-}" ] || options=(-parallelMode collections -maxThreads 2)
+  # These start dozens of managers, most of which never recover anything.
+  [[ ! $suite =~ ^(managers|faults|cli)$ ]] || local -x Ham4Db__PrecompileRecoveries=false
   # Its tests often wait for leases and servers.
   [ "$suite" != durability ] || options=(-maxThreads 3)
   { time timeout --foreground --kill-after=10 "$limit" "$(program "$suite")" -noColor -noLogo "${options[@]}" -result-xml "$xml" >"$log" 2>&1; } 2>"$results/$suite.cpu"

@@ -34,6 +34,9 @@ internal static class ServerConfiguration
             "innodb-flush-log-at-trx-commit=2",
             "innodb-buffer-pool-dump-at-shutdown=OFF",
             "innodb-buffer-pool-load-at-startup=OFF",
+            "innodb-read-io-threads=2",
+            "innodb-write-io-threads=2",
+            "innodb-purge-threads=1",
             "key-buffer-size=1M",
             "table-open-cache=200",
             "max-connections=100",
@@ -94,6 +97,8 @@ internal static class ServerConfiguration
         "replica-net-timeout=4",
         "replica-parallel-workers=1",
         "innodb-redo-log-capacity=8M",
+        // Threads that spin for the log would take the processor from the other servers of this machine.
+        "loose-innodb-log-writer-threads=OFF",
         "plugin-load-add=semisync_source.so",
         "plugin-load-add=semisync_replica.so",
         $"loose-rpl-semi-sync-replica-enabled={(options.SemiSync ? "ON" : "OFF")}",

@@ -66,8 +66,8 @@ public sealed class ManagerProcess : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        // It lives for seconds: what is compiled ahead is not compiled a second time for being called often.
-        start.Environment["DOTNET_TC_CallCounting"] = "0";
+        // It lives for seconds: calls are never counted, so nothing is compiled a second time. Without counting at all, everything would be.
+        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "FFFFFF";
         return new ManagerProcess(Process.Start(start)!);
     }
 

@@ -5,7 +5,8 @@ namespace Ham4Db.Web.Tests.Support;
 /// <summary>The system's browser, one for all tests.</summary>
 public sealed class Chromium : IAsyncLifetime
 {
-    private const string Executable = "/usr/bin/chromium";
+    // The same engine as the whole browser, which would draw a window's tabs and menus for each test.
+    private const string Executable = "/usr/bin/chromium-headless-shell";
     private const int Patience = 90_000;
 
     private IPlaywright? _playwright;
