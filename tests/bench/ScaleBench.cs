@@ -25,7 +25,7 @@ internal static class ScaleBench
         var seconds = int.Parse(BenchArguments.Find(args, "--seconds") ?? "60", CultureInfo.InvariantCulture);
         var kills = int.Parse(BenchArguments.Find(args, "--kills") ?? "5", CultureInfo.InvariantCulture);
         foreach (var size in sizes) Console.WriteLine(JsonSerializer.Serialize(await MeasureAsync(size, TimeSpan.FromSeconds(seconds), kills), Format));
-        return 0;
+        return Environment.ExitCode;
     }
 
     private static async Task<ScaleResult> MeasureAsync(int instances, TimeSpan duration, int kills)
@@ -57,7 +57,17 @@ internal static class ScaleBench
         var load = (await File.ReadAllTextAsync("/proc/loadavg")).Split(' ')[0];
         var falseRecoveries = service.CountRows(FleetTables.Recoveries);
         List<double> promotions = [];
-        foreach (var seed in fleet.Seeds.Take(kills)) promotions.Add((await fleet.KillPrimaryAsync(seed, ClusterSize, RecoveredWithin)).TotalMilliseconds);
+        try
+        {
+            foreach (var seed in fleet.Seeds.Take(kills)) promotions.Add((await fleet.KillPrimaryAsync(seed, ClusterSize, RecoveredWithin)).TotalMilliseconds);
+        }
+        catch (TimeoutException)
+        {
+            // The other figures tell why.
+            promotions.Add(double.PositiveInfinity);
+            Environment.ExitCode = 1;
+        }
+
         return new ScaleResult
         {
             Instances = instances,

@@ -10,9 +10,11 @@ public sealed class RoundLimit(TimeProvider time)
     public static readonly int AtOnce = 16 * Environment.ProcessorCount;
 
     private const int AtOnceBesideFailover = 4;
-    private const int TicksBesideFailover = 2;
 
-    private static readonly TimeSpan FailoverTime = TimeSpan.FromSeconds(1);
+    // Enough to give those that have waited longest the next turn, and too little to make the queue long.
+    private const int MorePerTickWaited = 2;
+
+    private static readonly TimeSpan FailoverTime = TimeSpan.FromSeconds(2);
 
     private int _running;
     private long _failedAt;
@@ -27,7 +29,7 @@ public sealed class RoundLimit(TimeProvider time)
     public async Task<bool> TryRunAsync(int ticksWaited, Func<Task> round)
     {
         var isFailingOver = Volatile.Read(ref _failedAt) is not 0 and var at && time.GetElapsedTime(at) < FailoverTime;
-        var limit = isFailingOver && ticksWaited < TicksBesideFailover ? AtOnceBesideFailover : AtOnce * (1 + ticksWaited);
+        var limit = (isFailingOver ? AtOnceBesideFailover : AtOnce) + (ticksWaited * MorePerTickWaited);
         try
         {
             if (Interlocked.Increment(ref _running) > limit) return false;

@@ -25,7 +25,7 @@ public sealed class LargeFleetTests
     }
 
     [Fact]
-    public async Task Regular_probes_give_way_to_a_failover_for_a_second_and_for_two_ticks_at_most()
+    public async Task Regular_probes_give_way_to_a_failover_for_two_seconds_unless_they_have_waited_long()
     {
         var (time, others) = (new FakeTimeProvider(), new TaskCompletionSource());
         var limit = new RoundLimit(time);
@@ -34,8 +34,8 @@ public sealed class LargeFleetTests
         Assert.True(await RunsAsync(0));
 
         limit.GiveWay();
-        Assert.Equal((false, false, true), (await RunsAsync(0), await RunsAsync(1), await RunsAsync(2)));
-        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal((false, false, true), (await RunsAsync(0), await RunsAsync(2), await RunsAsync(3)));
+        time.Advance(TimeSpan.FromSeconds(2));
         Assert.True(await RunsAsync(0));
 
         others.SetResult();
