@@ -40,6 +40,8 @@ public sealed class SharedStoreTests
         await writer.StopAsync();
         await house.UntilAsync("every server has every row that was acknowledged", async () => (await Task.WhenAll(house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled)))).All(lost => lost.Count == 0));
         Assert.Equal(1, house.MostWritable);
+        // Webhooks are sent after the recovery, by whoever has their lease.
+        await house.UntilAsync("both failovers are told", () => Task.FromResult(house.Inbox.Types.Count(type => type == "io.ham4db.post-primary-failover") >= 2));
         // Whether a fault is noted before its recovery ends depends on who is quicker.
         Assert.InRange(house.Inbox.Types.Count(type => type == "io.ham4db.detection"), 1, 2);
         Assert.Equal(2, house.Inbox.Types.Count(type => type == "io.ham4db.post-primary-failover"));

@@ -58,12 +58,16 @@ public sealed class WriterProbe : IAsyncDisposable
     }
 
     /// <summary>Returns the first acknowledged write that fits, as soon as there is one.</summary>
+    /// <exception cref="TimeoutException">There was none for five minutes.</exception>
     public async Task<AcknowledgedWrite> WaitForAsync(Func<AcknowledgedWrite, bool> condition, CancellationToken cancellationToken = default)
     {
+        var deadline = RunClock.Now + TimeSpan.FromMinutes(5);
         while (true)
         {
             if (Acknowledged.FirstOrDefault(condition) is { } write)
                 return write;
+            if (RunClock.Now > deadline)
+                throw new TimeoutException($"No write that fits was acknowledged in five minutes; {Acknowledged.Count} others were.");
             await Task.Delay(5, cancellationToken);
         }
     }

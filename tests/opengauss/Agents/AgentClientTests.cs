@@ -73,7 +73,13 @@ public sealed class AgentClientTests : IDisposable
         var work = _client.ActAsync(agent.Address, new() { OperationId = "b", Action = Action.Build, Epoch = 1 }, TimeSpan.FromSeconds(180), null, Token);
         await Eventually.BecomesAsync("the build runs", () => Task.FromResult(_programs.Changes.Count == 1));
         agent.Kill();
-        var refused = await Assert.ThrowsAsync<InstanceUnreachableException>(() => _client.DescribeAsync(agent.Address, members: false, Generous, Token));
+        // Until the client has seen its connection end, a question still goes there.
+        InstanceUnreachableException refused = null!;
+        await Eventually.BecomesAsync("the old connection is given up", async () =>
+        {
+            refused = await Assert.ThrowsAsync<InstanceUnreachableException>(() => _client.DescribeAsync(agent.Address, members: false, Generous, Token));
+            return refused.Failure.Kind != ProbeFailureKind.Disconnected;
+        });
         Assert.Equal((ProbeFailureKind.Refused, $"The agent at {agent.Address} refused the connection: nothing listens there"), (refused.Failure.Kind, refused.Message));
         await File.WriteAllTextAsync(gate, "", Token);
         await agent.StartAsync();
