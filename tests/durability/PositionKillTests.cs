@@ -12,7 +12,6 @@ public sealed class PositionKillTests
         KillMatrix.RunAsync(
             flavor,
             kind,
-            rigs: 2,
-            all => all.Where(b => !b.IsBefore && b.Label is "server stop replication" or "server repoint" or "server start replication" or "server reset replication" or "server writable" or "write step fix-position ended"),
+            b => !b.IsBefore && b.Label is "server stop replication" or "server repoint" or "server start replication" or "server reset replication" or "server writable" or "write step fix-position ended",
             useGtid: false);
 }

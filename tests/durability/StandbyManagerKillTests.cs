@@ -11,12 +11,11 @@ public sealed class StandbyManagerKillTests
         KillMatrix.RunAsync(
             ServerFlavor.MariaDb,
             kind,
-            rigs: 2,
-            all => all.Where(b => b is { IsBefore: false, Occurrence: 1, Label: "decide promotion" or "server stop receiver" or "server end clients" or "server reset replication" or "server writable" or "server repoint" }),
+            b => b is { IsBefore: false, Occurrence: 1, Label: "decide promotion" or "server stop receiver" or "server end clients" or "server reset replication" or "server writable" or "server repoint" },
             hasStandby: true);
 
     // Each death costs the time of a lease, too much for every run: "-explicit only" runs it.
     [Theory(Explicit = true), InlineData(RecoveryKind.DeadPrimary), InlineData(RecoveryKind.PlannedTakeover)]
     public Task Another_manager_goes_on_after_every_change(RecoveryKind kind) =>
-        KillMatrix.RunAsync(ServerFlavor.MariaDb, kind, rigs: 2, all => all.Where(b => !b.IsBefore), hasStandby: true);
+        KillMatrix.RunAsync(ServerFlavor.MariaDb, kind, b => !b.IsBefore, hasStandby: true);
 }

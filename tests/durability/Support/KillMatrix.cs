@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using Ham4Db.Core.Planning;
 using Ham4Db.Durability.Tests.Manager;
@@ -11,22 +10,36 @@ public static class KillMatrix
 {
     /// <param name="flavor">Of the servers.</param>
     /// <param name="kind">Failover or takeover.</param>
-    /// <param name="rigs">How many topologies share the work.</param>
-    /// <param name="choose">Which of the boundaries are tried.</param>
+    /// <param name="isTried">Which of the boundaries are tried.</param>
     /// <param name="useGtid">Whether replication goes by GTID; otherwise by file and position.</param>
     /// <param name="hasStandby">Whether another manager goes on; otherwise the one that was killed is started again.</param>
-    public static async Task RunAsync(
-        ServerFlavor flavor, RecoveryKind kind, int rigs, Func<IReadOnlyList<Boundary>, IEnumerable<Boundary>> choose, bool useGtid = true, bool hasStandby = false)
+    public static async Task RunAsync(ServerFlavor flavor, RecoveryKind kind, Func<Boundary, bool> isTried, bool useGtid = true, bool hasStandby = false)
     {
+        // One topology at a time: each costs processor time for as long as it is up, and other tests run beside this one.
         Task<Rig> StartAsync() => Rig.StartAsync(flavor, useGtid: useGtid, shares: hasStandby);
-        await using var first = await StartAsync();
-        var changes = await new KillCase(first, boundary: null).RunAsync(kind);
-        TestContext.Current.TestOutputHelper?.WriteLine($"changes: {string.Join(", ", changes)}");
-        var boundaries = BoundariesOf(changes);
-        var waiting = new ConcurrentQueue<Boundary>(choose(boundaries));
-        var failures = new ConcurrentBag<string>();
-        await Task.WhenAll(Enumerable.Range(0, rigs).Select(i => Task.Run(() => WorkAsync(StartAsync, kind, i == 0 ? first : null, waiting, failures))));
-        Assert.True(failures.IsEmpty, string.Join("\n\n", failures));
+        var rig = await StartAsync();
+        List<string> failures = [];
+        try
+        {
+            var changes = await new KillCase(rig, boundary: null).RunAsync(kind);
+            TestContext.Current.TestOutputHelper?.WriteLine($"changes: {string.Join(", ", changes)}");
+            var boundaries = BoundariesOf(changes).Where(isTried).ToList();
+            Assert.NotEmpty(boundaries);
+            foreach (var boundary in boundaries)
+            {
+                rig ??= await StartAsync();
+                if (await FailureOfAsync(rig, boundary, kind) is not { } failure) continue;
+                failures.Add(failure);
+                await rig.DisposeAsync();
+                rig = null;
+            }
+        }
+        finally
+        {
+            if (rig is not null) await rig.DisposeAsync();
+        }
+
+        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
     }
 
     // Right before a change is the same as right after the one before it, unless something durable happens in between; within an activity nothing does.
@@ -50,33 +63,19 @@ public static class KillMatrix
     private static bool IsWithinActivity(string label) =>
         label.StartsWith("server ", StringComparison.Ordinal) || label.StartsWith("write step ", StringComparison.Ordinal);
 
-    private static async Task WorkAsync(Func<Task<Rig>> startAsync, RecoveryKind kind, Rig? rig, ConcurrentQueue<Boundary> waiting, ConcurrentBag<string> failures)
+    private static async Task<string?> FailureOfAsync(Rig rig, Boundary boundary, RecoveryKind kind)
     {
-        var own = rig is null;
+        var watch = Stopwatch.StartNew();
         try
         {
-            while (waiting.TryDequeue(out var boundary))
-            {
-                var watch = Stopwatch.StartNew();
-                try
-                {
-                    rig ??= await startAsync();
-                    await new KillCase(rig, boundary).RunAsync(kind);
-                    TestContext.Current.SendDiagnosticMessage($"{kind} {boundary}: {watch.ElapsedMilliseconds} ms");
-                }
-                // Whatever it was, the next boundary is tried on servers of its own.
-                catch (Exception exception)
-                {
-                    failures.Add($"=== killed {boundary}: {exception.Message}\n{(rig is null ? "" : await rig.DescribeAsync())}");
-                    TestContext.Current.SendDiagnosticMessage($"{kind} {boundary}: FAILED {exception.Message.ReplaceLineEndings(" ")[..Math.Min(exception.Message.Length, 300)]}");
-                    if (rig is not null && own) await rig.DisposeAsync();
-                    (rig, own) = (null, true);
-                }
-            }
+            await new KillCase(rig, boundary).RunAsync(kind);
+            TestContext.Current.SendDiagnosticMessage($"{kind} {boundary}: {watch.ElapsedMilliseconds} ms");
+            return null;
         }
-        finally
+        // Whatever it was, the next boundary is tried on servers of its own.
+        catch (Exception exception)
         {
-            if (rig is not null && own) await rig.DisposeAsync();
+            return $"=== killed {boundary}: {exception.Message}\n{await rig.DescribeAsync()}";
         }
     }
 }

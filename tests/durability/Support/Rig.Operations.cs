@@ -50,7 +50,7 @@ public sealed partial class Rig
     /// <summary>The operation has succeeded, and each of its steps has ended.</summary>
     public async Task AssertWholeAsync(OperationRecord operation, string what)
     {
-        Assert.True(operation is { Status: OperationStatus.Succeeded, Errors.Count: 0 }, $"{what}: {operation.Status} {string.Join(' ', operation.Errors)}\n{await DescribeAsync()}");
+        if (operation is not { Status: OperationStatus.Succeeded, Errors.Count: 0 }) Assert.Fail($"{what}: {operation.Status} {string.Join(' ', operation.Errors)}\n{await DescribeAsync()}");
         var steps = await Store.Steps.ListAsync(operation.Uid, CancellationToken.None);
         Assert.All(steps, s => Assert.True(s.EndedAt is not null && s.Error is "" or RecoveryStepRecord.Interrupted, $"{what}: {s.Step} {s.Error}"));
     }

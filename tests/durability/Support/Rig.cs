@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Durability.Tests.Manager;
@@ -178,7 +179,7 @@ public sealed partial class Rig : IAsyncDisposable
     public async Task<string> DescribeAsync()
     {
         List<string> lines = [];
-        foreach (var server in Topology.Servers) lines.Add(server.IsRunning ? $"{await ServerStatus.ReadAsync(server)}" : $"{server.Port} is down");
+        foreach (var server in Topology.Servers) lines.Add(await DescribeAsync(server));
         foreach (var cluster in await Store.Clusters.ListAsync(CancellationToken.None))
         {
             lines.Add($"cluster {cluster.ClusterId} primary {cluster.Primary} findings {string.Join(", ", cluster.Findings.Select(f => $"{f.Code}@{f.Instance}"))}");
@@ -203,6 +204,18 @@ public sealed partial class Rig : IAsyncDisposable
         if (_ownsTopology) await Topology.DisposeAsync();
         await _tables.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
+    }
+
+    private static async Task<string> DescribeAsync(DatabaseServer server)
+    {
+        try
+        {
+            return server.IsRunning ? $"{await ServerStatus.ReadAsync(server)}" : $"{server.Port} is down";
+        }
+        catch (DbException exception)
+        {
+            return $"{server.Port}: {exception.Message} {exception.InnerException?.Message}\n{string.Join('\n', (await File.ReadAllLinesAsync(server.ErrorLogPath)).TakeLast(15))}";
+        }
     }
 
     private async Task<bool> IsFoundAsync()
