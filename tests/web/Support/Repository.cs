@@ -8,9 +8,6 @@ internal static class Repository
     /// <summary>Sources of the page.</summary>
     public static string Page { get; } = Path.Combine(Root, "functions", "web");
 
-    /// <summary>A folder for what people look at afterwards.</summary>
-    public static string Pictures { get; } = Directory.CreateDirectory(Path.Combine(Root, "artifacts", "web")).FullName;
-
     private static string Find()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);

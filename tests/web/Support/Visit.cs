@@ -59,8 +59,12 @@ internal sealed class Visit : IAsyncDisposable
         }
     }
 
-    public async Task PictureAsync(string name) =>
-        await Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(Repository.Pictures, name + ".png") });
+    /// <summary>Saves a picture for people to look at, if HAM4DB_PICTURES names a folder for them.</summary>
+    public async Task PictureAsync(string name)
+    {
+        if (Environment.GetEnvironmentVariable("HAM4DB_PICTURES") is { Length: > 0 } folder)
+            await Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(folder, name + ".png") });
+    }
 
     public async ValueTask DisposeAsync() => await _context.DisposeAsync();
 }
