@@ -8,13 +8,14 @@ results=artifacts/tests
 limit=1800 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
 # The lanes of a stage run side by side, the suites of a lane one after the other. Lanes are about equally long.
+# More at once is slower: servers, managers and their watchers cost processor time for as long as they are up.
 first_stage=(
-  'endtoend opengauss postgresql'           # many database servers at once: beside each other they would not answer in time
-  'managers faults agent storage mysql cli' # few servers, and mostly waiting
-  'infra format core app runtime web'       # mostly computing
+  'endtoend opengauss postgresql'                # many database servers at once: beside each other they would not answer in time
+  'managers faults agent mysql storage'          # few servers, and mostly waiting
+  'infra format core app runtime build_packages' # computing
 )
-# durability starts the most servers of all. The mount namespaces of packages would keep alive a disk that endtoend unmounts.
-second_stage=(durability 'scaleout packages')
+# Not beside the first stage: the browser drops its requests when a network is made, and the mount namespaces of packages would keep alive a disk that endtoend unmounts.
+second_stage=(durability 'web cli packages scaleout')
 passed=0 failed=0 skipped=0
 
 main() {
@@ -26,7 +27,7 @@ main() {
   trap 'exit 130' INT TERM
   rm -rf "$results"
   mkdir -p "$results"
-  if prepare && build; then
+  if prepare && install_and_build; then
     run_stage "${first_stage[@]}"
     run_stage "${second_stage[@]}"
     for suite in "${suites[@]}"; do run_again "$suite"; done
@@ -39,16 +40,7 @@ main() {
 
 # Database servers are no matter of this: the tests fetch and unpack them themselves.
 prepare() {
-  local missing=() need
-  for need in ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux npm:npm chromium-headless-shell:chromium-headless-shell sqlite3:sqlite3 rpmbuild:rpm jq:jq mmdebstrap:mmdebstrap; do
-    command -v "${need%:*}" >/dev/null || missing+=("${need#*:}")
-  done
-  if [ ${#missing[@]} -gt 0 ]; then
-    [ "$(id -u)" -eq 0 ] || { count prepare 0 1 0 "Debian packages are missing and only root can install them: ${missing[*]}"; return 1; }
-    echo "Installing ${missing[*]} ..."
-    { apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -qy install --no-install-recommends "${missing[@]}"; } >"$results/prepare.log" 2>&1 ||
-      { tail -n 20 "$results/prepare.log"; count prepare 0 1 0 "apt-get failed"; return 1; }
-  fi
+  need npm:npm jq:jq || return 1
   command -v dotnet >/dev/null || { count prepare 0 1 0 "there is no 'dotnet' in PATH; the .NET 10 SDK is needed"; return 1; }
   # The tests' own executables look for the runtime there.
   DOTNET_ROOT=$(dirname "$(readlink -f "$(command -v dotnet)")")
@@ -59,9 +51,31 @@ prepare() {
   export DOTNET_TC_CallCountThreshold=800
   # Hundreds of short-lived processes spend most of their time in the JIT compiler, which W^X slows down.
   export DOTNET_EnableWriteXorExecute=0
+  # A process that is killed would leave its debugger's sockets in /tmp.
+  export DOTNET_EnableDiagnostics=0
+  export HAM4DB_PACKAGES=${HAM4DB_PACKAGES:-$PWD/$results/packages}
   # One compiler server for the build and the packages: started anew for each project it would spend half of its time warming up.
   export SharedCompilationId=ham4db-test-$$
   trap '"$DOTNET_ROOT/sdk/$(dotnet --version)/Roslyn/bincore/VBCSCompiler" -shutdown "-pipename:$SharedCompilationId" >/dev/null' EXIT
+}
+
+# need PROGRAM:PACKAGE ...
+need() {
+  local missing=() one
+  for one in "$@"; do command -v "${one%:*}" >/dev/null || missing+=("${one#*:}"); done
+  [ ${#missing[@]} -gt 0 ] || return 0
+  [ "$(id -u)" -eq 0 ] || { count prepare 0 1 0 "Debian packages are missing and only root can install them: ${missing[*]}"; return 1; }
+  echo "Installing ${missing[*]} ..."
+  { apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -qy install --no-install-recommends "${missing[@]}"; } >"$results/prepare.log" 2>&1 ||
+    { tail -n 20 "$results/prepare.log"; count prepare 0 1 0 "apt-get failed"; return 1; }
+}
+
+# The build needs none of these, and both wait for downloads.
+install_and_build() {
+  need ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux chromium-headless-shell:chromium-headless-shell sqlite3:sqlite3 rpmbuild:rpm mmdebstrap:mmdebstrap &
+  local installing=$! built=0
+  build || built=1
+  wait $installing && return $built
 }
 
 build() {
@@ -96,10 +110,19 @@ run_stage() {
   for lane in "$@"; do
     for suite in $lane; do
       # After Ctrl-C no further suite starts.
-      if chosen "$suite" && [ -d /proc/$$ ]; then run "$suite"; fi
+      [ -d /proc/$$ ] || break
+      if [ "$suite" = build_packages ]; then build_packages; elif chosen "$suite"; then run "$suite"; fi
     done &
   done
   wait
+}
+
+# Minutes of compiling, with the processor time that the other lanes leave. Where it fails, the suite builds them itself and says why.
+build_packages() {
+  chosen packages && [ ! -d "$HAM4DB_PACKAGES" ] || return 0
+  local architecture=x64
+  [ "$(uname -m)" != aarch64 ] || architecture=arm64
+  nice -n 19 packaging/build.sh "$HAM4DB_PACKAGES.new" "linux-$architecture" >"$results/packages-build.log" 2>&1 && mv "$HAM4DB_PACKAGES.new" "$HAM4DB_PACKAGES"
 }
 
 # run SUITE: in its lane's process; what it counts goes to a file, what it says is said at once when it ends
@@ -121,11 +144,14 @@ run_again() {
   mapfile -t tests < <(grep -o '<test [^>]*result="Fail"[^>]*' "$results/$suite.xml" | sed -E 's/.* type="([^"]*)".* method="([^"]*)".*/\1.\2/' | sort -u)
   [ "$f" -le $few ] && [ ${#tests[@]} -gt 0 ] || return 0
   for test in "${tests[@]}"; do again+=(-method "$test"); done
-  "$(program "$suite")" -noColor -noLogo "${again[@]}" -result-xml "$results/$suite.again.xml" >"$results/$suite.again.log" 2>&1 || return 0
+  timeout --foreground --kill-after=10 "$limit" "$(program "$suite")" -noColor -noLogo -parallelMode none "${again[@]}" -result-xml "$results/$suite.again.xml" >"$results/$suite.again.log" 2>&1 ||
+    { echo "$suite failed again:"; show_failures "$results/$suite.again.log"; return 0; }
   [ "$(total passed "$results/$suite.again.xml")" -ge "$f" ] || return 0
   echo "$((p + f)) 0 $s" >"$results/$suite.count"
   printf '%-10s unsteady, passed when run again: %s\n' "$suite" "${tests[*]}"
 }
+
+show_failures() { grep -A 25 -E '\[FAIL\]|\[ERROR\]|[Ee]xception' "$1" | head -n 150; }
 
 program() { echo "tests/$1/bin/Release/net10.0/$(basename "tests/$1/"*.csproj .csproj)"; }
 
@@ -178,7 +204,7 @@ run_suite() {
   elif [ $((p + f)) -eq 0 ]; then
     f=1 remark="it ran no test"
   fi
-  [ "$f" -eq 0 ] || grep -A 25 -E '\[FAIL\]|\[ERROR\]|[Ee]xception' "$log" | head -n 150
+  [ "$f" -eq 0 ] || show_failures "$log"
   count "$suite" "$p" "$f" "$s" "$remark"
 }
 
