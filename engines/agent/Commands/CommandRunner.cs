@@ -64,8 +64,9 @@ internal sealed class CommandRunner
         {
             // Not WaitForExitAsync, which waits for the end of the output too.
             var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            process.EnableRaisingEvents = true;
+            // In this order: an end that has come already is told at once, and only once.
             process.Exited += (_, _) => ended.TrySetResult();
+            process.EnableRaisingEvents = true;
             await ended.Task.WaitAsync(deadline.Token);
         }
         catch (OperationCanceledException)
