@@ -60,6 +60,13 @@ public sealed class DatabaseServer : IDatabaseServer
         _process.WaitForExit();
     }
 
+    /// <summary>What it logged when it crashed by itself, at any time; null if it never did.</summary>
+    internal string? ReadCrash()
+    {
+        var log = File.Exists(ErrorLogPath) ? File.ReadAllText(ErrorLogPath) : "";
+        return log.IndexOf(" got signal ", StringComparison.Ordinal) is >= 0 and var at ? log[at..Math.Min(log.Length, at + 4000)] : null;
+    }
+
     /// <summary>SIGSTOP: connections are still accepted by the kernel, and nothing ever answers.</summary>
     public void Hang()
     {

@@ -87,7 +87,13 @@ public sealed class Topology : IAsyncDisposable
         if (Interlocked.Exchange(ref _disposed, 1) != 0)
             return;
         foreach (var server in Servers)
+        {
             server.Kill();
+            // Its log goes with its folder, and a test that failed for it could not say why.
+            if (server.ReadCrash() is { } crash)
+                await Console.Error.WriteLineAsync($"[ERROR] The server at {server.Host}:{server.Port}{crash}");
+        }
+
         await _janitor.DisposeAsync();
     }
 
