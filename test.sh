@@ -10,12 +10,12 @@ few=3      # so many failed tests of a suite are run again
 # The lanes of a stage run side by side, the suites of a lane one after the other. Lanes are about equally long.
 # More at once is slower: servers, managers and their watchers cost processor time for as long as they are up.
 first_stage=(
-  'endtoend opengauss postgresql'                # many database servers at once: beside each other they would not answer in time
+  'endtoend opengauss'                           # many database servers at once: beside each other they would not answer in time
   'managers faults agent mysql storage'          # few servers, and mostly waiting
   'infra format core app runtime build_packages' # computing
 )
-# Not beside the first stage: the browser drops its requests when a network is made, and the mount namespaces of packages would keep alive a disk that endtoend unmounts.
-second_stage=(durability 'web cli packages scaleout')
+# Not in the first stage: the browser drops its requests when a network is made, and the mount namespaces of packages would keep alive a disk that endtoend unmounts.
+second_stage=(durability 'postgresql scaleout web cli packages')
 passed=0 failed=0 skipped=0
 
 main() {
@@ -187,8 +187,6 @@ run_suite() {
   [ "$suite" != opengauss ] || [ -n "${HAM4DB_OPENGAUSS:-}" ] || options=(-parallelMode collections -maxThreads 2)
   # These start dozens of managers, most of which never recover anything.
   [[ ! $suite =~ ^(managers|faults|cli)$ ]] || local -x Ham4Db__PrecompileRecoveries=false
-  # Its tests often wait for leases and servers.
-  [ "$suite" != durability ] || options=(-maxThreads 3)
   { time timeout --foreground --kill-after=10 "$limit" "$(program "$suite")" -noColor -noLogo "${options[@]}" -result-xml "$xml" >"$log" 2>&1; } 2>"$results/$suite.cpu"
   code=$?
   if [ -f "$xml" ]; then

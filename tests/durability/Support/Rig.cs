@@ -174,7 +174,7 @@ public sealed partial class Rig : IAsyncDisposable
             var primary = await PrimaryAsync();
             return (primary.Host, primary.Port);
         },
-        new WriterOptions { Pause = TimeSpan.FromMilliseconds(10) });
+        new WriterOptions { Pause = TimeSpan.FromMilliseconds(20) });
 
     public async Task<string> DescribeAsync()
     {
