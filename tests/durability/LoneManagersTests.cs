@@ -68,8 +68,11 @@ public sealed class LoneManagersTests
         await fleet.KillPrimaryAndHoldAsync(Deciding);
         var changes = second.Process.Changes.Count;
         first.Process.Go(Deciding);
-        await fleet.UntilAsync("the first has done", async () => await first.StateAsync() is { ActiveRecovery: null, LastRecovery.Status: RecoveryStatus.Succeeded } && (await first.RecoveriesAsync())[0].StartedAt > recoveries.Max(r => r.StartedAt));
+        // All from one read: the success of the round before and the start of this one would pass for its end.
+        var earlier = recoveries.Max(r => r.StartedAt);
+        await fleet.UntilAsync("the first has done", async () => await first.StateAsync() is { ActiveRecovery: null, LastRecovery: { Status: RecoveryStatus.Succeeded } last } && last.StartedAt > earlier);
         second.Process.Go(Deciding);
+        await fleet.UntilAsync("the second has ended", async () => await second.StateAsync() is { ActiveRecovery: null, LastRecovery: { } last } && last.StartedAt > earlier);
         await fleet.UntilBothSeeAnotherAsync();
         SaysThatSomebodyElseDidIt((await second.RecoveriesAsync())[0]);
         Assert.DoesNotContain(second.Process.Changes.Skip(changes), c => c.StartsWith("server ", StringComparison.Ordinal));
