@@ -2,6 +2,7 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Durability.Tests.Support;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Topologies;
@@ -14,13 +15,32 @@ namespace Ham4Db.Durability.Tests;
 public sealed class LoneManagersTests
 {
     private static readonly Boundary Deciding = new(IsBefore: true, 1, "decide open");
+    private static readonly Boundary Decided = new(IsBefore: false, 1, "decide open");
+    private static readonly Boundary Planned = new(IsBefore: false, 1, "decide promotion");
     private static readonly Boundary Opening = new(IsBefore: true, 1, "server writable");
 
     [Fact]
-    public async Task On_MariaDb()
+    public Task On_MariaDb() => OnMariaDbAsync(new TopologyLayout([-1, 0, 0, 0, 0, 0]), RaceAsync);
+
+    [Fact]
+    public Task One_may_promote_a_replica_that_the_other_still_takes_for_demoted() => OnMariaDbAsync(TopologyLayout.ThreeNodes, PromoteWhomTheFirstHasDemotedAsync);
+
+    [Fact]
+    public async Task On_PostgreSql()
     {
-        await using var topology = await Topology.StartAsync(new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = new TopologyLayout([-1, 0, 0, 0, 0, 0]) }, TestContext.Current.CancellationToken);
-        await RunAsync(DatabaseEngine.MySql, topology.Servers, new Ham4DbOptions
+        await using var topology = await PostgreSqlTopology.StartAsync(new PostgreSqlTopologyOptions { Layout = new TopologyLayout([-1, 0, 0, 0, 0, 0]) }, TestContext.Current.CancellationToken);
+        await RunAsync(DatabaseEngine.PostgreSql, topology.Nodes, RaceAsync, new Ham4DbOptions
+        {
+            PostgreSQLTopologyUser = PostgreSqlAccounts.ManagerUser,
+            PostgreSQLTopologyPassword = PostgreSqlAccounts.ManagerPassword,
+            PostgreSQLTopologySSLMode = "disable",
+        });
+    }
+
+    private static async Task OnMariaDbAsync(TopologyLayout layout, Func<Lone, LoneManager, LoneManager, Task> test)
+    {
+        await using var topology = await Topology.StartAsync(new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = layout }, TestContext.Current.CancellationToken);
+        await RunAsync(DatabaseEngine.MySql, topology.Servers, test, new Ham4DbOptions
         {
             MySQLTopologyUser = topology.ManagerUser,
             MySQLTopologyPassword = topology.ManagerPassword,
@@ -29,19 +49,7 @@ public sealed class LoneManagersTests
         });
     }
 
-    [Fact]
-    public async Task On_PostgreSql()
-    {
-        await using var topology = await PostgreSqlTopology.StartAsync(new PostgreSqlTopologyOptions { Layout = new TopologyLayout([-1, 0, 0, 0, 0, 0]) }, TestContext.Current.CancellationToken);
-        await RunAsync(DatabaseEngine.PostgreSql, topology.Nodes, new Ham4DbOptions
-        {
-            PostgreSQLTopologyUser = PostgreSqlAccounts.ManagerUser,
-            PostgreSQLTopologyPassword = PostgreSqlAccounts.ManagerPassword,
-            PostgreSQLTopologySSLMode = "disable",
-        });
-    }
-
-    private static async Task RunAsync(DatabaseEngine engine, IReadOnlyList<IDatabaseServer> servers, Ham4DbOptions accounts)
+    private static async Task RunAsync(DatabaseEngine engine, IReadOnlyList<IDatabaseServer> servers, Func<Lone, LoneManager, LoneManager, Task> test, Ham4DbOptions accounts)
     {
         var options = accounts with
         {
@@ -55,7 +63,13 @@ public sealed class LoneManagersTests
         await using var second = new LoneManager(options);
         var fleet = new Lone(engine, [.. servers], [first, second]);
         await fleet.UntilBothSeeAsync(fleet.Key(servers[0]));
+        await test(fleet, first, second);
+        await checker.StopAsync();
+        Assert.Equal(1, checker.MaxSimultaneouslyWritable);
+    }
 
+    private static async Task RaceAsync(Lone fleet, LoneManager first, LoneManager second)
+    {
         // At the same moment.
         await fleet.KillPrimaryAndHoldAsync(Deciding);
         foreach (var manager in fleet.Managers) manager.Process.Go(Deciding);
@@ -94,8 +108,33 @@ public sealed class LoneManagersTests
         foreach (var manager in fleet.Managers) manager.Process.Recover(fleet.Takeover(manager));
         await fleet.UntilAsync("both have answered", () => Task.FromResult(fleet.Managers.All(m => m.Process.Outcome is not null)));
         Assert.Single(fleet.Managers, m => m.Process.Outcome!.IsSuccessful);
-        await checker.StopAsync();
-        Assert.Equal(1, checker.MaxSimultaneouslyWritable);
+    }
+
+    // A recovery that is overtaken leaves its candidate demoted, and the other manager makes that a replica. The next recovery may come before its rejoin.
+    private static async Task PromoteWhomTheFirstHasDemotedAsync(Lone fleet, LoneManager first, LoneManager second)
+    {
+        var replica = fleet.Replicas.Max();
+        await first.Process.HoldAtAsync(Decided);
+        await first.Process.HoldAtAsync(Planned);
+        first.Process.Recover(fleet.Takeover(first));
+        await fleet.UntilAsync("the first has begun", () => Task.FromResult(first.Process.IsHeldAt(Decided)));
+        var (state, version) = await first.Store.States.GetVersionedAsync(first.ClusterId, CancellationToken.None);
+        state = state with { Demoted = [new DemotedInstance { Key = replica, RecoveryUid = "overtaken" }] };
+        Assert.True(await first.Store.States.TrySaveAsync(first.ClusterId, state, version, CancellationToken.None));
+        var said = first.Process.Lines.Count;
+        first.Process.Go(Decided);
+        await fleet.UntilAsync("the first has planned, and has seen it replicate", () => Task.FromResult(
+            first.Process.IsHeldAt(Planned) && first.Process.Lines.Skip(said).Any(line => line.Contains($"{replica} replicates again", StringComparison.Ordinal))));
+
+        var changes = first.Process.Changes.Count;
+        second.Process.Recover(fleet.Takeover(second) with { Designated = replica, ChooseSuccessor = false });
+        await fleet.UntilAsync("the second has answered", () => Task.FromResult(second.Process.Outcome is not null));
+        Assert.Equal(replica, second.Process.Outcome!.Successor);
+        first.Process.Go(Planned);
+        await fleet.UntilBothSeeAsync(replica);
+        await fleet.UntilAsync("the first takes nobody for demoted", async () => (await first.StateAsync()).Demoted.Count == 0);
+        SaysThatSomebodyElseDidIt((await first.RecoveriesAsync())[0]);
+        Assert.DoesNotContain(first.Process.Changes.Skip(changes), c => c.StartsWith("server ", StringComparison.Ordinal));
     }
 
     private static void SaysThatSomebodyElseDidIt(RecoveryRecord recovery) =>
@@ -107,6 +146,8 @@ public sealed class LoneManagersTests
         private InstanceKey _primary;
 
         public IReadOnlyList<LoneManager> Managers => managers;
+
+        public IEnumerable<InstanceKey> Replicas => alive.Select(Key).Where(key => key != _primary);
 
         public InstanceKey Key(IDatabaseServer server) => new(engine, server.Host, server.Port);
 

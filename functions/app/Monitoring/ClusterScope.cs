@@ -21,6 +21,7 @@ public static class ClusterScope
         .AddScoped<RejoinTrigger>()
         .AddScoped<DetectionTrigger>()
         .AddScoped<DemotedPrimaryFencer>()
+        .AddScoped<ReturnedReplicas>()
         .AddScoped<ClusterStateWriter>()
         .AddScoped<FailoverForecast>()
         .AddScoped<PseudoGtidInjector>()

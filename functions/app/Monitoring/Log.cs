@@ -32,6 +32,9 @@ internal static partial class Log
     [LoggerMessage(1009, LogLevel.Error, "Demoted primary {Instance} could not be made read-only: {Reason}")]
     public static partial void FencingFailed(ILogger logger, InstanceKey instance, string reason);
 
+    [LoggerMessage(1077, LogLevel.Information, "Demoted primary {Instance} replicates again and is no longer fenced")]
+    public static partial void ReplicatesAgain(ILogger logger, InstanceKey instance);
+
     [LoggerMessage(1012, LogLevel.Error, "No automatic recovery of {Code} on {Instance}: {Reason}")]
     public static partial void NotAnswered(ILogger logger, string code, InstanceKey instance, string reason);
 

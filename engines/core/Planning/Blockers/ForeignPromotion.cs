@@ -7,6 +7,20 @@ namespace Ham4Db.Core.Planning;
 /// <param name="Reason">What tells that, as a sentence.</param>
 public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
 {
+    /// <summary>Finds it before a plan is executed; null where there is none.</summary>
+    /// <param name="topology">The cluster as it is seen now.</param>
+    /// <param name="plan">The failover or takeover.</param>
+    /// <param name="direct">Instances that replicated from the old primary when it was asked for.</param>
+    /// <param name="own">Instances that the recovery itself has begun to promote.</param>
+    public static ForeignPromotion? Find(ClusterTopology topology, RecoveryPlan plan, IReadOnlyCollection<InstanceKey> direct, IReadOnlyCollection<InstanceKey> own)
+    {
+        // These were replicas when it was planned, also one that is still noted as demoted. That may have been fenced since, and a takeover can wait.
+        var promoted = plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint && !own.Contains(s.Target))
+            .Select(s => topology.Members.GetValueOrDefault(s.Target))
+            .FirstOrDefault(m => m is { IsLastCheckValid: true, Snapshot.IsReplica: false } && (!m.Snapshot.IsReadOnly || plan.Kind == RecoveryKind.PlannedTakeover));
+        return promoted is null ? Find(topology, plan.OldPrimary, [.. plan.Verdicts.Select(v => v.Instance)], direct, own) : Of(promoted.Key);
+    }
+
     /// <summary>Finds it; null where there is none.</summary>
     /// <param name="topology">The cluster as it is seen now.</param>
     /// <param name="old">The primary that the recovery replaces.</param>
@@ -17,7 +31,7 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
     {
         var seen = topology.Members.Values.Where(m => m.IsLastCheckValid && m.Key != old && !own.Contains(m.Key)).ToList();
         if (seen.Find(m => m is { IsDemoted: false, Snapshot: { IsReadOnly: false, IsReplica: false } } && replicas.Contains(m.Key)) is { } promoted)
-            return new(promoted.Key, $"{promoted.Key} was a replica and is a primary now: somebody else, such as another manager, has promoted it.");
+            return Of(promoted.Key);
         foreach (var member in seen.Where(m => m.Snapshot.IsReplica && direct.Contains(m.Key)))
         {
             var source = topology.SourceOf(member.Key);
@@ -29,4 +43,6 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
 
         return null;
     }
+
+    static ForeignPromotion Of(InstanceKey key) => new(key, $"{key} was a replica and is a primary now: somebody else, such as another manager, has promoted it.");
 }

@@ -87,7 +87,7 @@ public sealed class PromoteCandidate(RepointReplicas replicas, EngineRegistry en
         var plan = input.Plan!;
         IReadOnlyList<InstanceKey> own = wasBegun ? [plan.Candidate!.Value, .. input.FailedCandidates] : input.FailedCandidates;
         var topology = await reader.LookAsync(input.Ticket.ClusterId, claim.Living, LookTimeout, cancellationToken);
-        if (ForeignPromotion.Find(topology, plan.OldPrimary, [.. plan.Verdicts.Select(v => v.Instance)], input.Request.Replicas, own) is { } succession)
+        if (ForeignPromotion.Find(topology, plan, input.Request.Replicas, own) is { } succession)
             throw new RecoverySupersededException($"{succession.Reason} {plan.Candidate} was not promoted.");
     }
 

@@ -7,7 +7,7 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Recovery.Fencing;
 
 /// <summary>Keeps a primary that has lost its role from taking writes when it comes back.</summary>
-public sealed class DemotedPrimaryFencer(MonitoredCluster cluster, EngineRegistry engines, FleetStore store, WriteFence fence, ILogger<DemotedPrimaryFencer> logger)
+public sealed class DemotedPrimaryFencer(MonitoredCluster cluster, EngineRegistry engines, FleetStore store, WriteFence fence, ReturnedReplicas returned, ILogger<DemotedPrimaryFencer> logger)
 {
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FenceLockWait = TimeSpan.FromSeconds(1);
@@ -50,6 +50,7 @@ public sealed class DemotedPrimaryFencer(MonitoredCluster cluster, EngineRegistr
         var demoted = cluster.State.Demoted.FirstOrDefault(d => d.Matches(snapshot));
         // While one of two primaries is looked at a last time, and while it is stopped, that is its recovery's alone: it may find that nothing is to be stopped.
         return demoted is not null
+            && !returned.Contains(demoted)
             && IsReplaced(demoted)
             && !(cluster.State.ActiveRecovery?.Uid == demoted.RecoveryUid
                 && cluster.State.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover or RecoveryKind.DuplicatePrimary } or { IsBeingUndone: true });

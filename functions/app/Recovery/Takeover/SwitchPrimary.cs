@@ -114,7 +114,7 @@ public sealed class SwitchPrimary(
     private async Task<ForeignPromotion?> FindOtherAsync(RecoveryStepInput input, PrimaryClaim claim, InstanceKey? begun, CancellationToken cancellationToken)
     {
         var topology = await reader.LookAsync(input.Ticket.ClusterId, claim.Living, AnswerTimeout, cancellationToken);
-        return ForeignPromotion.Find(topology, input.Plan!.OldPrimary, [.. input.Plan.Verdicts.Select(v => v.Instance)], input.Request.Replicas, begun is { } own ? [own] : []);
+        return ForeignPromotion.Find(topology, input.Plan!, input.Request.Replicas, begun is { } own ? [own] : []);
     }
 
     // Whoever lost the role before, or may be a second primary, is not to accept writes beside the new one.

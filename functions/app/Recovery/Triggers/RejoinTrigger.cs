@@ -7,7 +7,7 @@ using Ham4Db.Functions.Recovery.Rejoin;
 namespace Ham4Db.Functions.Recovery.Triggers;
 
 /// <summary>Brings back whom a change of the primary left behind: former primaries, and replicas that were away and still call for one.</summary>
-public sealed class RejoinTrigger(MonitoredCluster cluster, StartThrottle starts, EngineRegistry engines)
+public sealed class RejoinTrigger(MonitoredCluster cluster, StartThrottle starts, EngineRegistry engines, ReturnedReplicas returned)
 {
     // One that cannot follow is asked again now and then: what stood in its way may have gone.
     private static readonly TimeSpan ReplicaAgain = TimeSpan.FromSeconds(20);
@@ -15,6 +15,8 @@ public sealed class RejoinTrigger(MonitoredCluster cluster, StartThrottle starts
     /// <summary>Starts the rejoin of everybody who can.</summary>
     public async Task StartAsync(ClusterTopology topology, ClusterState state, DurableTaskClient client, CancellationToken cancellationToken)
     {
+        returned.Note(topology, state);
+        await AcceptPromotedAsync(topology, state, client, cancellationToken);
         if (state.ActiveRecovery is not null || topology.Primary is not { IsLastCheckValid: true, IsDemoted: false } primary) return;
         foreach (var demoted in state.Demoted.Where(d => d.Key != primary.Key))
         {
@@ -40,6 +42,16 @@ public sealed class RejoinTrigger(MonitoredCluster cluster, StartThrottle starts
         return topology.SourceOf(member.Key) is { } source
             ? source.IsDemoted
             : !channel.IsConnected && member.Downtime?.Reason == Downtime.LostInRecovery;
+    }
+
+    // Somebody else has made it a replica and then the primary: no rejoin would ever end its demotion.
+    private async Task AcceptPromotedAsync(ClusterTopology topology, ClusterState state, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        foreach (var demoted in state.Demoted.Where(returned.Contains))
+        {
+            if (topology.Members.GetValueOrDefault(demoted.Key) is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: false } } && starts.May($"promoted:{demoted.Key}"))
+                await cluster.SignalAsync(client, ClusterOperations.ReportRejoin, new RejoinReport(demoted.Key, "", ""), cancellationToken);
+        }
     }
 
     private bool MayRejoin(DemotedInstance demoted, ClusterMember member, ClusterMember primary)
