@@ -118,7 +118,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
         var registered = state.PromotionRules.TryGetValue(row, out var rule) && rule.ExpiresAt > now ? rule.Rule : (PromotionRule?)null;
         return member with
         {
-            Snapshot = Promoted(member.Snapshot, state.LatestPromotion),
+            Snapshot = Promoted(member.Snapshot, state),
             InMaintenance = state.Maintenance.TryGetValue(row, out var maintenance) && maintenance.IsActive(now),
             Downtime = state.Downtimes.TryGetValue(row, out var downtime) && downtime.EndsAt > now ? downtime : null,
             PromotionRule = registered ?? member.Snapshot.DetectedPromotionRule ?? PromotionRule.Neutral,
@@ -128,8 +128,13 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     }
 
     // A new primary that dies before it was probed as one is a dead primary all the same, and not a dead replica of the old one.
-    private static InstanceSnapshot Promoted(InstanceSnapshot snapshot, LatestPromotion? latest) =>
-        latest is not null && latest.Key == snapshot.Key && snapshot.SeenAt < latest.At
-            ? snapshot with { Replication = null, IsReadOnly = false }
-            : snapshot;
+    private static InstanceSnapshot Promoted(InstanceSnapshot snapshot, ClusterState state)
+    {
+        if (state.LatestPromotion is not { } latest || latest.Key != snapshot.Key || snapshot.SeenAt >= latest.At) return snapshot;
+        // Its successor is to wait for replicas as it was made to.
+        var semiSync = state.LastRecovery is { Plan: { UsesSemiSync: true } plan } last && last.Successor == snapshot.Key
+            ? snapshot.SemiSync with { SourceEnabled = true, WaitForReplicaCount = plan.SemiSyncWaitCount ?? snapshot.SemiSync.WaitForReplicaCount }
+            : snapshot.SemiSync;
+        return snapshot with { Replication = null, IsReadOnly = false, SemiSync = semiSync };
+    }
 }

@@ -1,7 +1,9 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Clusters;
@@ -32,5 +34,24 @@ public sealed class TopologyReaderTests
 
         var findings = FailureAnalysis.Analyze(topology, new AnalysisPolicy(), DateTimeOffset.UnixEpoch);
         Assert.Equal(expected, findings.First(f => f.Instance == successor).Code);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void Its_successor_waits_for_replicas_if_it_was_made_to(bool usesSemiSync)
+    {
+        var fleet = new ScriptedFleet();
+        var keys = fleet.AddCluster("db");
+        var seen = fleet[keys[1]].Snapshot(fleet);
+        var plan = new RecoveryPlan { Kind = RecoveryKind.PlannedTakeover, ClusterId = "c", OldPrimary = keys[0], UsesSemiSync = usesSemiSync, SemiSyncWaitCount = 2 };
+        var state = new ClusterState
+        {
+            LatestPromotion = new LatestPromotion(keys[1], seen.SeenAt + Second),
+            LastRecovery = new RecoveryRecord { Uid = "1", ClusterId = "c", Failed = keys[0], Successor = keys[1], Plan = plan },
+        };
+
+        var topology = new TopologyReader(null!, null!, TimeProvider.System).Compose("c", [new ClusterMember { Snapshot = seen, IsLastCheckValid = false }], state);
+
+        var semiSync = topology.Members[keys[1]].Snapshot.SemiSync;
+        Assert.Equal((usesSemiSync, usesSemiSync ? 2 : seen.SemiSync.WaitForReplicaCount), (semiSync.SourceEnabled, semiSync.WaitForReplicaCount));
     }
 }
