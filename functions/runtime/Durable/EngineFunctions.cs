@@ -18,6 +18,8 @@ internal sealed class EngineFunctions(FunctionCatalog catalog, FunctionInvoker i
 {
     private const string WarmUp = "-warm-up";
 
+    private static bool isWarm;
+
     private readonly FunctionInvoker invoker = invoker;
     private readonly IServiceProvider services = services;
     private readonly CancellationToken abandoned = abandoned;
@@ -41,6 +43,8 @@ internal sealed class EngineFunctions(FunctionCatalog catalog, FunctionInvoker i
     /// <summary>Goes once through everything that an orchestration uses, so that the first recovery does not wait for the just-in-time compiler.</summary>
     public static async Task WarmUpAsync(DurableStore store, CompletionSignals completions)
     {
+        // What is compiled is so for every host of this process.
+        if (Interlocked.Exchange(ref isWarm, true)) return;
         var start = new ExecutionStartedEvent(-1, "{}") { Name = WarmUp, Version = string.Empty, OrchestrationInstance = new() { InstanceId = WarmUp, ExecutionId = Guid.NewGuid().ToString("N") } };
         var ended = completions.Next(WarmUp);
         await store.CommitAsync(work =>

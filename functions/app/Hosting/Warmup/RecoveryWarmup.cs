@@ -33,6 +33,9 @@ public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider t
 
     private static readonly Type[] Rows = [typeof(ClusterState), typeof(ClusterRecord), typeof(ClusterMember), typeof(RecoveryStepRecord)];
 
+    // What is compiled is so for every host of this process.
+    private static bool _isDone;
+
     /// <summary>Does it now.</summary>
     public static void Run(CancellationToken cancellationToken)
     {
@@ -53,6 +56,7 @@ public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider t
         try
         {
             await Task.Delay(Delay, time, stoppingToken);
+            if (Interlocked.Exchange(ref _isDone, true)) return;
             await Task.Factory.StartNew(() => Run(stoppingToken), stoppingToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
