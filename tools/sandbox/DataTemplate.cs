@@ -31,14 +31,11 @@ internal static class DataTemplate
         return folder;
     }
 
-    /// <summary>Copies the template; the kernel shares the blocks where the file system can.</summary>
-    public static void CopyTo(string template, string target)
+    /// <summary>Copies a template. Most of it is zeros, which take neither time nor memory as holes.</summary>
+    public static Task CopyAsync(string template, string target, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(target);
-        foreach (var directory in Directory.EnumerateDirectories(template, "*", SearchOption.AllDirectories))
-            Directory.CreateDirectory(Path.Combine(target, Path.GetRelativePath(template, directory)));
-        foreach (var file in Directory.EnumerateFiles(template, "*", SearchOption.AllDirectories))
-            File.Copy(file, Path.Combine(target, Path.GetRelativePath(template, file)));
+        return Shell.RunAsync("cp", ["--recursive", "--sparse=always", "--no-target-directory", template, target], cancellationToken);
     }
 
     private static async Task<string> InitializationSqlAsync(ServerInstallation installation, CancellationToken cancellationToken)

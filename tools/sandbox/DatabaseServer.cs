@@ -49,7 +49,7 @@ public sealed class DatabaseServer : IDatabaseServer
     public string SocketPath => Path.Combine(_folder, "sock");
 
     /// <inheritdoc/>
-    bool IDatabaseServer.Listens => File.Exists(SocketPath);
+    bool IDatabaseServer.Listens => IsRunning && File.Exists(SocketPath);
 
     /// <summary>SIGKILL; returns when the process is gone.</summary>
     public void Kill()

@@ -67,7 +67,7 @@ public sealed class Topology : IAsyncDisposable
             await Task.WhenAll(servers.Select(server => Task.Run(
                 async () =>
                 {
-                    DataTemplate.CopyTo(template, Path.Combine(folder, $"{server.ServerNumber}", "data"));
+                    await DataTemplate.CopyAsync(template, Path.Combine(folder, $"{server.ServerNumber}", "data"), cancellationToken);
                     await server.StartAsync(cancellationToken);
                 },
                 cancellationToken)));

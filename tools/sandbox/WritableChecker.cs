@@ -3,22 +3,25 @@ using System.Data.Common;
 namespace Ham4Db.Topologies;
 
 /// <summary>
-/// Asks all servers every 20 ms whether they are read-only, each on a kept connection of its own.
+/// Asks all servers every 20 ms, or as often as it is told, whether they are read-only, each on a kept connection of its own.
 /// A server that does not answer at once is not seen writable until it does.
 /// </summary>
 public sealed class WritableChecker : IAsyncDisposable
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(15);
     private readonly Lock _lock = new();
     private readonly List<WritablePeriod> _closed = [];
     private readonly Dictionary<IDatabaseServer, WritablePeriod> _open = [];
     private readonly CancellationTokenSource _stop = new();
+    private readonly TimeSpan _interval;
     private readonly Task _loops;
 
     /// <summary>Starts asking.</summary>
-    public WritableChecker(IReadOnlyList<IDatabaseServer> servers) =>
+    public WritableChecker(IReadOnlyList<IDatabaseServer> servers, TimeSpan? interval = null)
+    {
+        _interval = interval ?? TimeSpan.FromMilliseconds(20);
         _loops = Task.WhenAll(servers.Select(server => Task.Run(() => WatchAsync(server))));
+    }
 
     /// <summary>All times in which a server was seen writable, in the order of their starts; the last of a server may still go on.</summary>
     public IReadOnlyList<WritablePeriod> Periods
@@ -63,7 +66,7 @@ public sealed class WritableChecker : IAsyncDisposable
         var question = Task.FromResult(false);
         while (!_stop.IsCancellationRequested)
         {
-            var next = RunClock.Now + Interval;
+            var next = RunClock.Now + _interval;
             try
             {
                 connection ??= server.Listens ? await WhileSilentAsync(server, server.ConnectAsync(_stop.Token)) : null;
