@@ -9,7 +9,7 @@ public sealed class DiscoveryTests
     [Fact]
     public async Task A_topology_is_found_wherever_the_manager_is_killed_meanwhile()
     {
-        await using var topology = await Rig.StartTopologyAsync(ServerFlavor.MariaDb);
+        await using var topology = await Topology.StartAsync(Rig.Servers(ServerFlavor.MariaDb), TestContext.Current.CancellationToken);
         string[] writes = ["write members", "write directory", "write new cluster"];
         var boundaries = writes.Select(w => new Boundary(IsBefore: false, 1, w))
             .Concat([new Boundary(IsBefore: true, 1, writes[0]), new Boundary(IsBefore: false, 3, writes[0]), new Boundary(IsBefore: false, 3, writes[1])]);

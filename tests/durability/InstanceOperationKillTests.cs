@@ -9,24 +9,38 @@ namespace Ham4Db.Durability.Tests;
 public sealed partial class InstanceOperationKillTests
 {
     [Fact]
-    public async Task On_MariaDB_it_is_done_once_and_whole()
+    public Task It_is_done_once_and_whole() => KillRounds.RunAsync(
+        On(ServerFlavor.MariaDb, DetachAsync, DelayAsync, StopAndStartAsync),
+        On(ServerFlavor.MariaDb, SkipByPositionAsync),
+        On(ServerFlavor.MariaDb, HealAsync, FenceWritesAsync),
+        On(ServerFlavor.MySql, DetachAsync, DelayAsync, (rig, replica) => SkipAsync(rig, replica, After("server inject"))),
+        On(ServerFlavor.MySql, HealAsync, FenceAllAsync));
+
+    private static (TopologyOptions Topology, Func<Rig, Task> Test) On(ServerFlavor flavor, params Func<Rig, DatabaseServer, Task>[] parts) => (Rig.Servers(flavor), rig => RunAsync(rig, parts));
+
+    private static async Task RunAsync(Rig rig, Func<Rig, DatabaseServer, Task>[] parts)
     {
-        await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);
         var replica = rig.Topology.Servers[2];
         // Leaving out events asks for more than a manager needs otherwise.
-        await replica.ExecuteUnloggedAsync($"GRANT SUPER ON *.* TO '{rig.Topology.ManagerUser}'@'%'");
+        if (replica.Flavor == ServerFlavor.MariaDb) await replica.ExecuteUnloggedAsync($"GRANT SUPER ON *.* TO '{rig.Topology.ManagerUser}'@'%'");
         await using var writer = rig.NewWriter();
         await writer.WaitForAsync(w => w.Id > 3, TestContext.Current.CancellationToken);
-        await DetachAsync(rig, replica);
-        await DelayAsync(rig, replica);
+        foreach (var part in parts) await part(rig, replica);
+        await EndAsync(rig, replica, writer);
+    }
 
+    private static async Task StopAndStartAsync(Rig rig, DatabaseServer replica)
+    {
         await rig.OperateKilledAsync(After("server stop receiver"), "stop-replica-nice", replica);
         await UntilAsync(rig, replica, s => s.StandsStill);
         await rig.OperateKilledAsync(Before("server start replication"), "start-replica", replica);
         await UntilAsync(rig, replica, s => s.Replicates);
         await rig.OperateKilledAsync(After("server stop replication"), "restart-replica", replica);
         await UntilAsync(rig, replica, s => s.Replicates);
+    }
 
+    private static async Task SkipByPositionAsync(Rig rig, DatabaseServer replica)
+    {
         await rig.OperateKilledAsync(After("server gtid positioning"), "disable-gtid", replica);
         await UntilAsync(rig, replica, s => s is { Replicates: true, UsesGtid: false });
         foreach (var death in new[] { "server skip events", "server start replication" }) await SkipAsync(rig, replica, After(death));
@@ -36,32 +50,23 @@ public sealed partial class InstanceOperationKillTests
             await UntilAsync(rig, replica, s => s is { Replicates: true, UsesGtid: true });
             if (death.Label == "server stop replication") await rig.AssertWholeAsync(await rig.OperateAsync("disable-gtid", replica), "disable-gtid");
         }
+    }
 
-        await HealAsync(rig, replica);
+    private static async Task FenceWritesAsync(Rig rig, DatabaseServer replica)
+    {
         await rig.OperateKilledAsync(After("server semi-sync replica"), "disable-semi-sync-replica", replica);
         await UntilAsync(rig, replica, s => s is { Replicates: true, Acknowledges: false });
         await rig.OperateKilledAsync(After("server read-only"), "fence-writes", rig.Topology.Primary);
         await UntilAsync(rig, rig.Topology.Primary, s => !s.IsWritable);
         await rig.OperateKilledAsync(After("server writable"), "unfence-writes", rig.Topology.Primary);
         await UntilAsync(rig, rig.Topology.Primary, s => s.IsWritable);
-        await EndAsync(rig, replica, writer);
     }
 
-    [Fact]
-    public async Task On_MySQL_it_is_done_once_and_whole()
+    private static async Task FenceAllAsync(Rig rig, DatabaseServer replica)
     {
-        await using var rig = await Rig.StartAsync(ServerFlavor.MySql);
-        var replica = rig.Topology.Servers[2];
-        await using var writer = rig.NewWriter();
-        await writer.WaitForAsync(w => w.Id > 3, TestContext.Current.CancellationToken);
-        await DetachAsync(rig, replica);
-        await DelayAsync(rig, replica);
-        await SkipAsync(rig, replica, After("server inject"));
-        await HealAsync(rig, replica);
         await rig.OperateKilledAsync(After("server shut out"), "fence-all", replica);
         await rig.OperateKilledAsync(After("server shut out"), "unfence-all", replica);
         Assert.Equal(0, await replica.QueryAsync<int>("SELECT @@global.offline_mode", TestContext.Current.CancellationToken));
-        await EndAsync(rig, replica, writer);
     }
 
     private static Boundary After(string label) => new(IsBefore: false, 1, label);

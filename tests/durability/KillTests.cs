@@ -1,4 +1,3 @@
-using Ham4Db.Core.Planning;
 using Ham4Db.Durability.Tests.Support;
 using Ham4Db.Topologies;
 
@@ -6,7 +5,6 @@ namespace Ham4Db.Durability.Tests;
 
 public sealed class KillTests
 {
-    [Theory, InlineData(RecoveryKind.DeadPrimary), InlineData(RecoveryKind.PlannedTakeover)]
-    public Task A_change_of_the_primary_ends_the_same_wherever_the_manager_is_killed(RecoveryKind kind) =>
-        KillMatrix.RunAsync(ServerFlavor.MariaDb, kind, _ => true);
+    [Fact]
+    public Task A_failover_and_a_takeover_end_the_same_wherever_the_manager_is_killed() => new KillMatrix(Rig.Servers(ServerFlavor.MariaDb), Clusters: 7).RunAsync(_ => true);
 }

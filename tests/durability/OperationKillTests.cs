@@ -8,31 +8,39 @@ namespace Ham4Db.Durability.Tests;
 /// <summary>An operation ends the same wherever the manager is killed in it. Server 0 is the primary of 1 and 2; 2 moves below 1 and up again.</summary>
 public sealed class OperationKillTests
 {
-    private static readonly string[] ByGtid = ["decide open operation", "server stop replication", "server repoint", "server start replication", "decide close operation"];
+    private static readonly Boundary[] ByGtid =
+    [
+        new(IsBefore: false, 1, "decide open operation"),
+        new(IsBefore: false, 1, "server stop replication"),
+        new(IsBefore: true, 1, "server repoint"),
+        new(IsBefore: false, 1, "server repoint"),
+        new(IsBefore: false, 1, "server start replication"),
+        new(IsBefore: false, 1, "decide close operation"),
+    ];
+
+    private static readonly Boundary[] ByPosition =
+    [
+        new(IsBefore: false, 2, "server stop replication"),
+        new(IsBefore: false, 1, "server repoint"),
+        new(IsBefore: false, 1, "server start replication"),
+        new(IsBefore: false, 1, "server stop replication"),
+        new(IsBefore: true, 1, "server repoint"),
+        new(IsBefore: false, 2, "server start replication"),
+    ];
 
     [Fact]
-    public async Task A_move_by_GTID_ends_the_same_wherever_the_manager_is_killed()
-    {
-        await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);
-        await RunAsync(rig, "relocate", "move-up", [.. ByGtid.Select(label => new Boundary(IsBefore: false, 1, label)), new Boundary(IsBefore: true, 1, "server repoint")]);
-    }
-
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task A_move_by_position_ends_the_same_wherever_the_manager_is_killed(ServerFlavor flavor)
-    {
-        await using var rig = await Rig.StartAsync(flavor);
-        foreach (var server in rig.Topology.Servers.Skip(1)) await ReplicateByPositionAsync(server);
-        Boundary[] boundaries =
-        [
-            new(IsBefore: false, 2, "server stop replication"),
-            new(IsBefore: false, 1, "server repoint"),
-            new(IsBefore: false, 1, "server start replication"),
-            new(IsBefore: false, 1, "server stop replication"),
-            new(IsBefore: true, 1, "server repoint"),
-            new(IsBefore: false, 2, "server start replication"),
-        ];
+    public Task A_move_by_GTID_or_by_position_ends_the_same_wherever_the_manager_is_killed() => KillRounds.RunAsync(
+        (Rig.Servers(ServerFlavor.MariaDb), rig => RunAsync(rig, "relocate", "move-up", ByGtid[..3])),
+        (Rig.Servers(ServerFlavor.MariaDb), rig => RunAsync(rig, "relocate", "move-up", ByGtid[3..])),
+        (Rig.Servers(ServerFlavor.MariaDb), rig => MoveByPositionAsync(rig, ByPosition[..3])),
+        (Rig.Servers(ServerFlavor.MariaDb), rig => MoveByPositionAsync(rig, ByPosition[3..])),
         // What differs between the engines is in the operations on servers.
-        await RunAsync(rig, "move-below", "move-up", flavor == ServerFlavor.MariaDb ? boundaries : boundaries[..3]);
+        (Rig.Servers(ServerFlavor.MySql), rig => MoveByPositionAsync(rig, ByPosition[..3])));
+
+    private static async Task MoveByPositionAsync(Rig rig, Boundary[] boundaries)
+    {
+        foreach (var server in rig.Topology.Servers.Skip(1)) await ReplicateByPositionAsync(server);
+        await RunAsync(rig, "move-below", "move-up", boundaries);
     }
 
     private static async Task RunAsync(Rig rig, string down, string up, Boundary[] boundaries)

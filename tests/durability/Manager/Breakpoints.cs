@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Ham4Db.Core.Model;
 
 namespace Ham4Db.Durability.Tests.Manager;
 
@@ -8,6 +9,7 @@ internal sealed class Breakpoints
     private readonly Lock _lock = new();
     private readonly Dictionary<Boundary, TaskCompletionSource?> _armed = [];
     private readonly Dictionary<Boundary, TaskCompletionSource> _held = [];
+    private readonly List<Trap> _traps = [];
     private Dictionary<string, int> _seen = [];
 
     /// <summary>Counts from now on. A place of death takes the place of all that was armed, one to be held at is one more.</summary>
@@ -30,24 +32,73 @@ internal sealed class Breakpoints
         }
     }
 
+    /// <summary>Sets a trap in one cluster. The process is killed when all traps are sprung.</summary>
+    public void Set(Trap trap)
+    {
+        lock (_lock) _traps.Add(trap);
+    }
+
+    /// <summary>Springs the trap of a cluster, wherever its work is.</summary>
+    public void Spring(string clusterId)
+    {
+        lock (_lock)
+        {
+            if (_traps.Find(t => t.Covers([clusterId])) is not { } trap) return;
+            trap.IsSprung = true;
+            if (_traps.TrueForAll(t => t.IsSprung)) Die();
+        }
+    }
+
     /// <summary>Makes a change.</summary>
-    public async Task<T> AroundAsync<T>(string label, Func<Task<T>> change)
+    /// <param name="subjects">What may tell its cluster.</param>
+    /// <param name="label">Its kind.</param>
+    /// <param name="change">It.</param>
+    public async Task<T> AroundAsync<T>(IReadOnlyList<string> subjects, string label, Func<Task<T>> change)
     {
         int occurrence;
-        lock (_lock) _seen[label] = occurrence = _seen.GetValueOrDefault(label) + 1;
-        await AtAsync(new Boundary(IsBefore: true, occurrence, label));
+        Trap? trap;
+        lock (_lock)
+        {
+            trap = _traps.Find(t => t.Covers(subjects));
+            occurrence = trap?.Count(label) ?? (_seen[label] = _seen.GetValueOrDefault(label) + 1);
+        }
+
+        Task PassAsync(Boundary here) => trap is null ? AtAsync(here) : AtAsync(trap, here);
+        await PassAsync(new Boundary(IsBefore: true, occurrence, label));
         var result = await change();
         Console.WriteLine($"change {label}");
-        await AtAsync(new Boundary(IsBefore: false, occurrence, label));
+        await PassAsync(new Boundary(IsBefore: false, occurrence, label));
         return result;
     }
 
-    /// <inheritdoc cref="AroundAsync{T}"/>
-    public Task AroundAsync(string label, Func<Task> change) => AroundAsync(label, async () =>
+    /// <inheritdoc cref="AroundAsync{T}(IReadOnlyList{string}, string, Func{Task{T}})"/>
+    public Task AroundAsync(IReadOnlyList<string> subjects, string label, Func<Task> change) => AroundAsync(subjects, label, async () =>
     {
         await change();
         return true;
     });
+
+    /// <summary>Changes a server.</summary>
+    public Task<T> AroundAsync<T>(InstanceKey server, string label, Func<Task<T>> change) => AroundAsync([$"{server.Port}"], label, change);
+
+    /// <summary>Changes a server.</summary>
+    public Task AroundAsync(InstanceKey server, string label, Func<Task> change) => AroundAsync([$"{server.Port}"], label, change);
+
+    private static void Die()
+    {
+        Process.GetCurrentProcess().Kill();
+        Thread.Sleep(Timeout.Infinite);
+    }
+
+    private Task AtAsync(Trap trap, Boundary here)
+    {
+        lock (_lock)
+        {
+            trap.Pass(here);
+            if (_traps.TrueForAll(t => t.IsSprung)) Die();
+            return trap.IsSprung ? Task.Delay(Timeout.Infinite) : Task.CompletedTask;
+        }
+    }
 
     private async Task AtAsync(Boundary here)
     {
@@ -55,12 +106,7 @@ internal sealed class Breakpoints
         lock (_lock)
         {
             if (!_armed.Remove(here, out var held)) return;
-            if (held is null)
-            {
-                Process.GetCurrentProcess().Kill();
-                Thread.Sleep(Timeout.Infinite);
-            }
-
+            if (held is null) Die();
             _held[here] = held!;
             go = held!.Task;
         }

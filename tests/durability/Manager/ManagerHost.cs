@@ -19,7 +19,8 @@ namespace Ham4Db.Durability.Tests.Manager;
 
 /// <summary>
 /// The whole app in a process of its own, as it runs in production, except that its store and its engine report each change to
-/// <see cref="Breakpoints"/>. It obeys lines of its input: <c>kill|hold|go before|after N LABEL</c>, <c>settle</c>, <c>recover REQUEST</c>, <c>operate ORDER</c>; arguments are such lines, obeyed before it starts.
+/// <see cref="Breakpoints"/>. It obeys lines of its input: <c>kill|hold|go before|after N LABEL</c>, <c>trap CLUSTER,PORT,… before|after N LABEL</c>,
+/// <c>spring CLUSTER</c>, <c>settle</c>, <c>recover REQUEST</c>, <c>operate ORDER</c>; arguments are such lines, obeyed before it starts.
 /// </summary>
 internal static class ManagerHost
 {
@@ -83,6 +84,13 @@ internal static class ManagerHost
             case [("kill" or "hold") and var action, var side, var occurrence, var label]:
                 breakpoints.Arm(new Boundary(side == "before", int.Parse(occurrence), label), isKill: action == "kill");
                 Console.WriteLine("armed");
+                break;
+            case ["trap", var subjects, var side, var place] when place.Split(' ', 2) is [var occurrence, var label]:
+                breakpoints.Set(new Trap(subjects.Split(','), new Boundary(side == "before", int.Parse(occurrence), label)));
+                Console.WriteLine("armed");
+                break;
+            case ["spring", var clusterId]:
+                breakpoints.Spring(clusterId);
                 break;
             case ["settle"]:
                 _ = SettleAsync(services.GetRequiredService<DurableTaskClient>());

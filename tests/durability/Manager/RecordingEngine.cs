@@ -17,7 +17,7 @@ internal sealed class RecordingEngine(IDatabaseEngine engine, Breakpoints breakp
     public Task WhenDisconnected(InstanceKey key) => engine.WhenDisconnected(key);
 
     public Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server fence", () => engine.TryFenceAsync(key, timeout, cancellationToken));
+        breakpoints.AroundAsync(key, "server fence", () => engine.TryFenceAsync(key, timeout, cancellationToken));
 
     public async Task<IInstanceSession> OpenSessionAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
         new RecordingSession(await engine.OpenSessionAsync(key, timeout, cancellationToken), breakpoints);

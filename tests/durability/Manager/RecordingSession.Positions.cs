@@ -6,5 +6,5 @@ namespace Ham4Db.Durability.Tests.Manager;
 internal sealed partial class RecordingSession
 {
     public Task<bool> ApplyUntilAsync(BinlogCoordinates position, TimeSpan timeout, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server apply until", () => session.Binlog.ApplyUntilAsync(position, timeout, cancellationToken));
+        breakpoints.AroundAsync(Key, "server apply until", () => session.Binlog.ApplyUntilAsync(position, timeout, cancellationToken));
 }

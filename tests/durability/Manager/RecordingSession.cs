@@ -25,29 +25,29 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
     public Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken) => session.ProbeAsync(cancellationToken);
 
     public Task StopReplicationAsync(CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server stop replication", () => session.StopReplicationAsync(cancellationToken));
+        breakpoints.AroundAsync(Key, "server stop replication", () => session.StopReplicationAsync(cancellationToken));
 
     public Task StopReceiverAsync(CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server stop receiver", () => session.StopReceiverAsync(cancellationToken));
+        breakpoints.AroundAsync(Key, "server stop receiver", () => session.StopReceiverAsync(cancellationToken));
 
     public Task StartReplicationAsync(CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server start replication", () => session.StartReplicationAsync(cancellationToken));
+        breakpoints.AroundAsync(Key, "server start replication", () => session.StartReplicationAsync(cancellationToken));
 
     public Task ReconnectReceiverAsync(CancellationToken cancellationToken) => session.ReconnectReceiverAsync(cancellationToken);
 
     public Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken) => session.ReadReceiverProgressAsync(cancellationToken);
 
     public Task ResetReplicationAsync(CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server reset replication", () => session.ResetReplicationAsync(cancellationToken));
+        breakpoints.AroundAsync(Key, "server reset replication", () => session.ResetReplicationAsync(cancellationToken));
 
     public Task RepointAsync(InstanceKey source, RepointOptions options, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server repoint", () => session.RepointAsync(source, options, cancellationToken));
+        breakpoints.AroundAsync(Key, "server repoint", () => session.RepointAsync(source, options, cancellationToken));
 
     public Task SetReadOnlyAsync(bool readOnly, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync(readOnly ? "server read-only" : "server writable", () => session.SetReadOnlyAsync(readOnly, cancellationToken));
+        breakpoints.AroundAsync(Key, readOnly ? "server read-only" : "server writable", () => session.SetReadOnlyAsync(readOnly, cancellationToken));
 
     public Task<EndedClients> KillClientConnectionsAsync(CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server end clients", () => session.KillClientConnectionsAsync(cancellationToken));
+        breakpoints.AroundAsync(Key, "server end clients", () => session.KillClientConnectionsAsync(cancellationToken));
 
     public Task SetEventsAsync(bool enabled, CancellationToken cancellationToken) =>
         session.SetEventsAsync(enabled, cancellationToken);
@@ -59,13 +59,13 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
         session.WaitForRelayLogAppliedAsync(timeout, cancellationToken);
 
     public Task SetSemiSyncSourceAsync(bool enabled, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server semi-sync source", () => session.SetSemiSyncSourceAsync(enabled, cancellationToken));
+        breakpoints.AroundAsync(Key, "server semi-sync source", () => session.SetSemiSyncSourceAsync(enabled, cancellationToken));
 
     public Task SetSemiSyncWaitCountAsync(int count, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server semi-sync wait count", () => session.SetSemiSyncWaitCountAsync(count, cancellationToken));
+        breakpoints.AroundAsync(Key, "server semi-sync wait count", () => session.SetSemiSyncWaitCountAsync(count, cancellationToken));
 
     public Task SetSemiSyncReplicaAsync(bool enabled, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync("server semi-sync replica", () => session.SetSemiSyncReplicaAsync(enabled, cancellationToken));
+        breakpoints.AroundAsync(Key, "server semi-sync replica", () => session.SetSemiSyncReplicaAsync(enabled, cancellationToken));
 
     public Task<ReplicationCredentials?> ReadReplicationCredentialsAsync(CancellationToken cancellationToken) =>
         session.ReadReplicationCredentialsAsync(cancellationToken);

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Operations;
@@ -17,14 +18,21 @@ internal sealed class RecordingStore(ITableStore store, Breakpoints breakpoints)
 
     public async Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) =>
         await LabelAsync(table, write) is { } label
-            ? await breakpoints.AroundAsync(label, () => store.WriteAsync(table, write, ct))
+            ? await breakpoints.AroundAsync(SubjectsOf(write), label, () => store.WriteAsync(table, write, ct))
             : await store.WriteAsync(table, write, ct);
 
     public async Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct)
     {
-        if (table == FleetTables.Members) await breakpoints.AroundAsync("write members", () => store.WriteBatchAsync(table, writes, ct));
-        else if (table == FleetTables.Webhooks) await breakpoints.AroundAsync("write webhook moved", () => store.WriteBatchAsync(table, writes, ct));
+        if (table == FleetTables.Members) await breakpoints.AroundAsync([writes[0].PartitionKey], "write members", () => store.WriteBatchAsync(table, writes, ct));
+        else if (table == FleetTables.Webhooks) await breakpoints.AroundAsync([], "write webhook moved", () => store.WriteBatchAsync(table, writes, ct));
         else await store.WriteBatchAsync(table, writes, ct);
+    }
+
+    // A row names its cluster in its key or in itself; a step names its server.
+    private static string[] SubjectsOf(RowWrite write)
+    {
+        var row = write.Json is null ? null : JsonNode.Parse(write.Json) as JsonObject;
+        return [write.PartitionKey, write.RowKey, $"{row?["clusterId"]}", $"{(row?["target"] as JsonObject)?["port"]}"];
     }
 
     // In words that say what the write means, so that a boundary is the same in every run. Null: it means nothing.

@@ -30,8 +30,8 @@ public sealed class KillCase(Rig rig, Boundary? boundary)
         await rig.UntilAsync("the old primary rejoined", async () => (await rig.StateAsync()) is { Demoted.Count: 0, Downtimes.Count: 0, Detections.Count: 0 });
 
         // Whether a fault is noted before its recovery ends depends on who is quicker.
-        if (boundary is { Label: "decide detected" } && rig.Deaths == deaths) await rig.Manager.DisarmAsync();
-        else await rig.UntilAsync($"the manager was killed {boundary}", () => Task.FromResult(rig.Deaths - deaths == (boundary is null ? 0 : 1)));
+        if (boundary is { Label: "decide detected" } && rig.Deaths == deaths) rig.Manager.Spring(rig.ClusterId);
+        await rig.UntilAsync($"the manager was killed {boundary}", () => Task.FromResult(rig.Deaths - deaths == (boundary is null ? 0 : 1)));
 
         var all = await rig.RecoveriesAsync();
         var recovery = all[0];

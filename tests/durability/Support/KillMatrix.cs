@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Collections.Concurrent;
 using Ham4Db.Core.Planning;
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Topologies;
@@ -6,40 +6,36 @@ using Ham4Db.Topologies;
 namespace Ham4Db.Durability.Tests.Support;
 
 /// <summary>Finds the boundaries of a change of the primary by watching one, and kills the manager at each of them.</summary>
-public static class KillMatrix
+/// <param name="Servers">Each topology.</param>
+/// <param name="Clusters">How many of them share the boundaries, and each death.</param>
+public sealed record KillMatrix(TopologyOptions Servers, int Clusters)
 {
-    /// <param name="flavor">Of the servers.</param>
-    /// <param name="kind">Failover or takeover.</param>
+    /// <summary>The changes of the primary that are tried.</summary>
+    public IReadOnlyList<RecoveryKind> Kinds { get; init; } = [RecoveryKind.DeadPrimary, RecoveryKind.PlannedTakeover];
+
+    /// <summary>Whether another manager goes on; otherwise the one that was killed is started again.</summary>
+    public bool HasStandby { get; init; }
+
     /// <param name="isTried">Which of the boundaries are tried.</param>
-    /// <param name="useGtid">Whether replication goes by GTID; otherwise by file and position.</param>
-    /// <param name="hasStandby">Whether another manager goes on; otherwise the one that was killed is started again.</param>
-    public static async Task RunAsync(ServerFlavor flavor, RecoveryKind kind, Func<Boundary, bool> isTried, bool useGtid = true, bool hasStandby = false)
+    public async Task RunAsync(Func<Boundary, bool> isTried)
     {
-        // One topology at a time: each costs processor time for as long as it is up, and other tests run beside this one.
-        Task<Rig> StartAsync() => Rig.StartAsync(flavor, useGtid: useGtid, shares: hasStandby);
-        var rig = await StartAsync();
-        List<string> failures = [];
-        try
+        ConcurrentQueue<(RecoveryKind Kind, Boundary Boundary)> cases = [];
+        await KillRounds.RunAsync([.. Enumerable.Repeat(Servers, Clusters)], HasStandby, WatchAsync, async (rig, _) =>
         {
-            var changes = await new KillCase(rig, boundary: null).RunAsync(kind);
-            TestContext.Current.TestOutputHelper?.WriteLine($"changes: {string.Join(", ", changes)}");
-            var boundaries = BoundariesOf(changes).Where(isTried).ToList();
-            Assert.NotEmpty(boundaries);
-            foreach (var boundary in boundaries)
+            while (cases.TryDequeue(out var next)) await new KillCase(rig, next.Boundary).RunAsync(next.Kind);
+        });
+
+        async Task WatchAsync(Rig rig)
+        {
+            foreach (var kind in Kinds)
             {
-                rig ??= await StartAsync();
-                if (await FailureOfAsync(rig, boundary, kind) is not { } failure) continue;
-                failures.Add(failure);
-                await rig.DisposeAsync();
-                rig = null;
+                var changes = await new KillCase(rig, boundary: null).RunAsync(kind);
+                var boundaries = BoundariesOf(changes).Where(isTried).ToList();
+                TestContext.Current.TestOutputHelper?.WriteLine($"{kind}, {boundaries.Count} boundaries in: {string.Join(", ", changes)}");
+                Assert.NotEmpty(boundaries);
+                foreach (var boundary in boundaries) cases.Enqueue((kind, boundary));
             }
         }
-        finally
-        {
-            if (rig is not null) await rig.DisposeAsync();
-        }
-
-        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
     }
 
     // Right before a change is the same as right after the one before it, unless something durable happens in between; within an activity nothing does.
@@ -62,20 +58,4 @@ public static class KillMatrix
 
     private static bool IsWithinActivity(string label) =>
         label.StartsWith("server ", StringComparison.Ordinal) || label.StartsWith("write step ", StringComparison.Ordinal);
-
-    private static async Task<string?> FailureOfAsync(Rig rig, Boundary boundary, RecoveryKind kind)
-    {
-        var watch = Stopwatch.StartNew();
-        try
-        {
-            await new KillCase(rig, boundary).RunAsync(kind);
-            TestContext.Current.SendDiagnosticMessage($"{kind} {boundary}: {watch.ElapsedMilliseconds} ms");
-            return null;
-        }
-        // Whatever it was, the next boundary is tried on servers of its own.
-        catch (Exception exception)
-        {
-            return $"=== killed {boundary}: {exception.Message}\n{await rig.DescribeAsync()}";
-        }
-    }
 }

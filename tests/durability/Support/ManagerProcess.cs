@@ -14,6 +14,7 @@ public sealed class ManagerProcess : IAsyncDisposable
 {
     private readonly Process _process;
     private readonly Lock _lock = new();
+    private readonly Lock _input = new();
     private readonly List<string> _lines = [];
     private readonly Task _reading;
     private bool _isDisposed;
@@ -56,7 +57,8 @@ public sealed class ManagerProcess : IAsyncDisposable
     {
         Directory.CreateDirectory(options.DataFolder);
         var file = Path.Combine(options.DataFolder, "options.json");
-        File.WriteAllText(file, JsonSerializer.Serialize(options));
+        // It is compiled ahead, and uses little of the rest before it is killed.
+        File.WriteAllText(file, JsonSerializer.Serialize(options with { PrecompileRecoveries = false }));
         var program = Path.Combine(AppContext.BaseDirectory, "ahead", Path.GetFileName(Environment.ProcessPath!));
         string[] orders = [.. shares ? [ManagerHost.Shares] : Array.Empty<string>(), .. killAt is null ? Array.Empty<string>() : [$"kill {killAt}"], .. (holdAt ?? []).Select(boundary => $"hold {boundary}")];
         var start = new ProcessStartInfo(program, [ManagerHost.Argument, file, .. orders])
@@ -78,8 +80,25 @@ public sealed class ManagerProcess : IAsyncDisposable
         await ArmAsync("kill", boundary);
     }
 
-    /// <summary>Makes it forget where it was to kill itself.</summary>
-    public Task DisarmAsync() => ArmAsync("kill", new Boundary(IsBefore: true, Occurrence: 0, "nothing"));
+    /// <summary>Lets it stop its work on each cluster at a boundary of what is begun from now on, and kill itself when it has in all.</summary>
+    public async Task KillAtAsync(IEnumerable<(string Subjects, Boundary Boundary)> traps)
+    {
+        await AnsweredAsync("settle", "settled");
+        foreach (var (subjects, boundary) in traps) await ArmAsync($"trap {subjects}", boundary);
+    }
+
+    /// <summary>Lets it stop its work on a cluster now, without waiting for the boundary.</summary>
+    public void Spring(string clusterId)
+    {
+        try
+        {
+            Send($"spring {clusterId}");
+        }
+        catch (Exception exception) when (exception is IOException or InvalidOperationException)
+        {
+            // It has come there by itself, and is dead.
+        }
+    }
 
     /// <summary>Lets it wait at a boundary until <see cref="Go"/>.</summary>
     public Task HoldAtAsync(Boundary boundary)
@@ -142,8 +161,11 @@ public sealed class ManagerProcess : IAsyncDisposable
 
     private void Send(string line)
     {
-        _process.StandardInput.WriteLine(line);
-        _process.StandardInput.Flush();
+        lock (_input)
+        {
+            _process.StandardInput.WriteLine(line);
+            _process.StandardInput.Flush();
+        }
     }
 
     private async Task ReadAsync(StreamReader reader)

@@ -7,7 +7,6 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.Store;
-using Ham4Db.Storage;
 using Ham4Db.Topologies;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 
@@ -16,94 +15,74 @@ namespace Ham4Db.Durability.Tests.Support;
 /// <summary>A real topology, the manager of it, and what everybody can see of both.</summary>
 public sealed partial class Rig : IAsyncDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-kill-").FullName;
-    private readonly SqliteTableStore _tables;
-    private readonly WritableChecker _checker;
-    private readonly bool _ownsTopology;
-    private readonly Func<Ham4DbOptions, Ham4DbOptions>? _configure;
-    private bool _mayDie;
-    private string _lastWords = "";
+    // Two primaries that a death leaves behind stay for the seconds that a manager needs to start. Without deaths, the end-to-end tests look more often.
+    private static readonly TimeSpan CheckEvery = TimeSpan.FromMilliseconds(100);
 
-    private Rig(Topology topology, bool ownsTopology, Boundary? killAt, Func<Ham4DbOptions, Ham4DbOptions>? configure, bool shares)
+    private readonly ManagerSite _site;
+    private readonly KillRounds? _rounds;
+    private readonly IAsyncDisposable[] _owned;
+    private readonly WritableChecker _checker;
+
+    private Rig(Topology topology, ManagerSite site, KillRounds? rounds, IAsyncDisposable[] owned)
     {
-        (Topology, _ownsTopology, _mayDie, _configure) = (topology, ownsTopology, killAt is not null, configure);
-        _tables = new SqliteTableStore(Path.Combine(_folder, "fleet.db"));
-        Store = new FleetStore(_tables);
-        _checker = new WritableChecker(topology.Servers);
-        Manager = ManagerProcess.Start(OptionsOf("first"), killAt, shares: shares);
-        if (shares) _standby = ManagerProcess.Start(OptionsOf("second"), shares: true);
+        (Topology, _site, _rounds, _owned) = (topology, site, rounds, owned);
+        _checker = new WritableChecker(topology.Servers, rounds is null ? null : CheckEvery);
     }
 
     public Topology Topology { get; }
 
-    public FleetStore Store { get; }
+    public FleetStore Store => _site.Store;
 
-    /// <summary>The manager; another one after it was killed.</summary>
-    public ManagerProcess Manager { get; private set; }
+    /// <inheritdoc cref="ManagerSite.Manager"/>
+    public ManagerProcess Manager => _site.Manager;
+
+    /// <inheritdoc cref="ManagerSite.Deaths"/>
+    public int Deaths => _site.Deaths;
+
+    /// <inheritdoc cref="ManagerSite.HasStandby"/>
+    public bool HasStandby => _site.HasStandby;
 
     public string ClusterId { get; private set; } = "";
 
-    /// <summary>How often the manager was killed.</summary>
-    public int Deaths { get; private set; }
+    /// <summary>Where the manager was last told to kill itself.</summary>
+    public Boundary? LastBoundary { get; private set; }
 
     public int MostWritable => _checker.MaxSimultaneouslyWritable;
-
-    /// <summary>Returns when the manager has found the whole topology from one seed.</summary>
-    public static async Task<Rig> StartAsync(
-        ServerFlavor flavor, TopologyLayout? layout = null, bool useGtid = true, Func<Ham4DbOptions, Ham4DbOptions>? configure = null, bool shares = false) =>
-        await StartAsync(await StartTopologyAsync(flavor, layout, useGtid), ownsTopology: true, configure: configure, shares: shares);
-
-    /// <inheritdoc cref="StartAsync(ServerFlavor, TopologyLayout, bool, Func{Ham4DbOptions, Ham4DbOptions}, bool)"/>
-    /// <param name="topology">What is to be found; it stays.</param>
-    /// <param name="killAt">Where the manager is killed meanwhile.</param>
-    public static Task<Rig> StartAsync(Topology topology, Boundary? killAt) => StartAsync(topology, ownsTopology: false, killAt);
-
-    public static Task<Topology> StartTopologyAsync(ServerFlavor flavor, TopologyLayout? layout = null, bool useGtid = true) =>
-        Topology.StartAsync(new TopologyOptions { Flavor = flavor, Layout = layout ?? TopologyLayout.ThreeNodes, UseGtid = useGtid });
-
-    private static async Task<Rig> StartAsync(
-        Topology topology, bool ownsTopology, Boundary? killAt = null, Func<Ham4DbOptions, Ham4DbOptions>? configure = null, bool shares = false)
-    {
-        var rig = new Rig(topology, ownsTopology, killAt, configure, shares);
-        try
-        {
-            await rig.UntilAsync("all instances are found and well", rig.IsFoundAsync);
-            var key = new PrimaryEndpoint(rig.PrimaryKeyName, rig.ClusterId, rig.KeyOf(rig.Topology.Primary), "", "");
-            await rig.Store.PrimaryEndpoints.TrySaveAsync(key, version: null, CancellationToken.None);
-            return rig;
-        }
-        catch
-        {
-            await rig.DisposeAsync();
-            throw;
-        }
-    }
-
-    /// <summary>Options of a manager with a data folder of its own; all share one store.</summary>
-    public Ham4DbOptions OptionsOf(string manager) => _configure?.Invoke(DefaultsOf(manager)) ?? DefaultsOf(manager);
-
-    private Ham4DbOptions DefaultsOf(string manager) => new()
-    {
-        DataFolder = Path.Combine(_folder, manager),
-        Storage = "sqlite:" + Path.Combine(_folder, "fleet.db"),
-        ListenAddress = "127.0.0.1:0",
-        MySQLTopologyUser = Topology.ManagerUser,
-        MySQLTopologyPassword = Topology.ManagerPassword,
-        MySQLReplicationUser = Topology.ReplicationUser,
-        MySQLReplicationPassword = Topology.ReplicationPassword,
-        RecoverMasterClusterFilters = ["*"],
-        RecoverIntermediateMasterClusterFilters = ["*"],
-        // A second recovery of the same fault must not be hidden by the block that follows the first.
-        RecoveryPeriodBlockSeconds = 0,
-        DiscoverySeeds = [$"{Topology.Servers[^1].Host}:{Topology.Servers[^1].Port}"],
-    };
 
     /// <summary>The key under which the primary is found.</summary>
     public string PrimaryKeyName => "mysql/master/" + ClusterId;
 
+    /// <summary>Returns when the manager has found the whole topology from one seed.</summary>
+    public static async Task<Rig> StartAsync(ServerFlavor flavor, TopologyLayout? layout = null, Func<Ham4DbOptions, Ham4DbOptions>? configure = null)
+    {
+        var topology = await Topology.StartAsync(Servers(flavor) with { Layout = layout ?? TopologyLayout.ThreeNodes });
+        var site = new ManagerSite([topology], configure: configure);
+        return await new Rig(topology, site, rounds: null, [site, topology]).FoundAsync();
+    }
+
+    /// <inheritdoc cref="StartAsync(ServerFlavor, TopologyLayout, Func{Ham4DbOptions, Ham4DbOptions})"/>
+    /// <param name="topology">What is to be found; it stays.</param>
+    /// <param name="killAt">Where the manager is killed meanwhile.</param>
+    public static Task<Rig> StartAsync(Topology topology, Boundary? killAt)
+    {
+        var site = new ManagerSite([topology], killAt);
+        return new Rig(topology, site, rounds: null, [site]).FoundAsync();
+    }
+
+    /// <summary>Returns when a manager of several topologies has found this one.</summary>
+    public static Task<Rig> JoinAsync(Topology topology, ManagerSite site, KillRounds rounds) => new Rig(topology, site, rounds, []).FoundAsync();
+
+    /// <summary>A primary with two replicas.</summary>
+    public static TopologyOptions Servers(ServerFlavor flavor) => new() { Flavor = flavor, Layout = TopologyLayout.ThreeNodes };
+
+    /// <inheritdoc cref="ManagerSite.OptionsOf"/>
+    public Ham4DbOptions OptionsOf(string manager) => _site.OptionsOf(manager);
+
     public Task KillAtAsync(Boundary boundary)
     {
-        _mayDie = true;
+        LastBoundary = boundary;
+        if (_rounds is not null) return _rounds.KillAtAsync(this, boundary);
+        _site.MayDie = true;
         return Manager.KillAtAsync(boundary);
     }
 
@@ -112,29 +91,17 @@ public sealed partial class Rig : IAsyncDisposable
         what,
         async () =>
         {
-            if (Manager.IsRunning) return await condition();
-            if (!_mayDie || !Manager.WasKilled)
-            {
-                await Manager.DisposeAsync();
-                throw new InvalidOperationException($"The manager ended by itself.\n{Manager}");
-            }
-
-            if (_standby is null) await RestartManagerAsync();
-            else await GoOnWithStandbyAsync();
-            return false;
+            await _site.ReviveAsync();
+            return await condition();
         },
         DescribeAsync);
 
     /// <summary>Starts a manager that was killed again on its data.</summary>
     /// <param name="holdAt">Where it is to wait.</param>
-    public async Task RestartManagerAsync(params IReadOnlyList<Boundary> holdAt)
-    {
-        _mayDie = false;
-        Deaths++;
-        await Manager.DisposeAsync();
-        _lastWords = string.Join('\n', Manager.Lines.TakeLast(25));
-        Manager = ManagerProcess.Start(OptionsOf("first"), holdAt: holdAt);
-    }
+    public Task RestartManagerAsync(params IReadOnlyList<Boundary> holdAt) => _site.ReplaceManagerAsync(holdAt);
+
+    /// <summary>Waits until the fleet is shared out, and makes <see cref="Manager"/> the one that probes the cluster.</summary>
+    public Task FindManagerInChargeAsync() => UntilAsync("both managers have their share", () => _site.TryFindManagerInChargeAsync(ClusterId));
 
     /// <summary>A request to hand the role of the primary over.</summary>
     public async Task<RecoveryRequest> TakeoverAsync() => new()
@@ -174,13 +141,13 @@ public sealed partial class Rig : IAsyncDisposable
             var primary = await PrimaryAsync();
             return (primary.Host, primary.Port);
         },
-        new WriterOptions { Pause = TimeSpan.FromMilliseconds(20) });
+        new WriterOptions { Pause = TimeSpan.FromMilliseconds(40), RetryPause = TimeSpan.FromMilliseconds(100) });
 
     public async Task<string> DescribeAsync()
     {
         List<string> lines = [];
         foreach (var server in Topology.Servers) lines.Add(await DescribeAsync(server));
-        foreach (var cluster in await Store.Clusters.ListAsync(CancellationToken.None))
+        foreach (var cluster in (await Store.Clusters.ListAsync(CancellationToken.None)).Where(c => _rounds is null || c.ClusterId == ClusterId))
         {
             lines.Add($"cluster {cluster.ClusterId} primary {cluster.Primary} findings {string.Join(", ", cluster.Findings.Select(f => $"{f.Code}@{f.Instance}"))}");
             var state = await Store.States.GetAsync(cluster.ClusterId, CancellationToken.None);
@@ -193,17 +160,13 @@ public sealed partial class Rig : IAsyncDisposable
             lines.AddRange((await Store.Steps.ListAsync(recovery.Uid, CancellationToken.None)).Select(s => $"  {s.StartedAt:HH:mm:ss.fff} {s.EndedAt:ss.fff} {s.Step} {s.Target} {s.Error}"));
         }
 
-        return $"{string.Join('\n', lines)}\n{Manager}\nthe one before it ended with:\n{_lastWords}{(_standby is null ? "" : $"\nthe other one:\n{_standby}")}";
+        return $"{string.Join('\n', lines)}\n{_site}";
     }
 
     public async ValueTask DisposeAsync()
     {
-        await Manager.DisposeAsync();
-        if (_standby is not null) await _standby.DisposeAsync();
         await _checker.DisposeAsync();
-        if (_ownsTopology) await Topology.DisposeAsync();
-        await _tables.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        foreach (var owned in _owned) await owned.DisposeAsync();
     }
 
     private static async Task<string> DescribeAsync(DatabaseServer server)
@@ -218,13 +181,29 @@ public sealed partial class Rig : IAsyncDisposable
         }
     }
 
+    private async Task<Rig> FoundAsync()
+    {
+        try
+        {
+            await UntilAsync("all instances are found and well", IsFoundAsync);
+            await Store.PrimaryEndpoints.TrySaveAsync(new PrimaryEndpoint(PrimaryKeyName, ClusterId, KeyOf(Topology.Primary), "", ""), version: null, CancellationToken.None);
+            return this;
+        }
+        catch
+        {
+            await DisposeAsync();
+            throw;
+        }
+    }
+
     private async Task<bool> IsFoundAsync()
     {
-        if (await Store.Clusters.ListAsync(CancellationToken.None) is not [{ Primary: { } primary } cluster] || primary != KeyOf(Topology.Primary)) return false;
+        var clusters = await Store.Clusters.ListAsync(CancellationToken.None);
+        if (clusters.Count != _site.Clusters || clusters.FirstOrDefault(c => c.Primary == KeyOf(Topology.Primary)) is not { } cluster) return false;
         ClusterId = cluster.ClusterId;
         var members = await Store.Members.ListAsync(ClusterId, CancellationToken.None);
         return members.Count == Topology.Servers.Count
-            && (await Store.Directory.GetAsync(CancellationToken.None)).Count == Topology.Servers.Count
+            && (await Store.Directory.GetAsync(CancellationToken.None)).Of(ClusterId).Count == Topology.Servers.Count
             && members.All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true });
     }
 }

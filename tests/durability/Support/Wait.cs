@@ -10,7 +10,7 @@ public static class Wait
         while (!await condition())
         {
             if (deadline.IsCancellationRequested) throw new TimeoutException($"This did not happen in time: {what}.\n{await describe()}");
-            await Task.Delay(40, CancellationToken.None);
+            await Task.Delay(60, CancellationToken.None);
         }
     }
 }
