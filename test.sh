@@ -10,12 +10,12 @@ few=3      # so many failed tests of a suite are run again
 # The lanes of a stage run side by side, the suites of a lane one after the other. Lanes are about equally long.
 # More at once is slower: servers, managers and their watchers cost processor time for as long as they are up.
 first_stage=(
-  'endtoend opengauss'                           # many database servers at once: beside each other they would not answer in time
-  'managers faults agent mysql storage'          # few servers, and mostly waiting
-  'infra format core app runtime build_packages' # computing
+  'endtoend opengauss'                                   # many database servers at once: beside each other they would not answer in time
+  'managers faults agent mysql'                          # few servers, and mostly waiting
+  'infra build_packages format core app runtime storage' # computing; the packages reuse what infra has compiled, and the lane does not wait for them
 )
 # Not in the first stage: the browser drops its requests when a network is made, and the mount namespaces of packages would keep alive a disk that endtoend unmounts.
-second_stage=(durability 'postgresql scaleout web cli packages')
+second_stage=(durability 'web packages' 'postgresql scaleout cli')
 passed=0 failed=0 skipped=0
 
 main() {
@@ -106,13 +106,17 @@ chosen() { [[ " ${suites[*]} " == *" $1 "* ]]; }
 
 # run_stage LANE ...
 run_stage() {
-  local lane suite
-  for lane in "$@"; do
-    for suite in $lane; do
-      # After Ctrl-C no further suite starts.
-      [ -d /proc/$$ ] || break
-      if [ "$suite" = build_packages ]; then build_packages; elif chosen "$suite"; then run "$suite"; fi
-    done &
+  local lane
+  for lane in "$@"; do run_lane "$lane" & done
+  wait
+}
+
+run_lane() {
+  local suite
+  for suite in $1; do
+    # After Ctrl-C no further suite starts.
+    [ -d /proc/$$ ] || break
+    if [ "$suite" = build_packages ]; then build_packages & elif chosen "$suite"; then run "$suite"; fi
   done
   wait
 }
