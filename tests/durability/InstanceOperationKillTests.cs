@@ -16,6 +16,25 @@ public sealed partial class InstanceOperationKillTests
         On(ServerFlavor.MySql, DetachAsync, DelayAsync, (rig, replica) => SkipAsync(rig, replica, After("server inject"))),
         On(ServerFlavor.MySql, HealAsync, FenceAllAsync));
 
+    // A manager that has just started is as slow on a busy machine as this server is made to be.
+    [Fact]
+    public async Task It_goes_on_though_the_first_connection_after_the_start_takes_seconds()
+    {
+        await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);
+        var replica = rig.Topology.Servers[2];
+        await rig.KillAtAsync(After("server stop replication"));
+        var killed = rig.Manager;
+        var operation = rig.OperateAsync("restart-replica", replica);
+        await Wait.ForAsync("the manager died", () => Task.FromResult(!killed.IsRunning), rig.DescribeAsync);
+        replica.Hang();
+        await Wait.ForAsync("it is back", () => Task.FromResult(rig.Deaths == 1 && rig.Manager.Address is not null), () => Task.FromResult($"{rig.Manager}"));
+        await Task.Delay(TimeSpan.FromSeconds(4.5), TestContext.Current.CancellationToken);
+        replica.Resume();
+
+        await rig.AssertWholeAsync(await operation, "restart-replica");
+        await UntilAsync(rig, replica, s => s.Replicates);
+    }
+
     private static (TopologyOptions Topology, Func<Rig, Task> Test) On(ServerFlavor flavor, params Func<Rig, DatabaseServer, Task>[] parts) => (Rig.Servers(flavor), rig => RunAsync(rig, parts));
 
     private static async Task RunAsync(Rig rig, Func<Rig, DatabaseServer, Task>[] parts)

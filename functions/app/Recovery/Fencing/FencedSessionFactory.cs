@@ -1,12 +1,17 @@
+using System.Diagnostics;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
 
 /// <summary>Opens sessions that hold the cluster's lock on the server.</summary>
-public sealed class FencedSessionFactory(EngineRegistry engines, FleetStore store, RecoveryTimeline timeline, SupersededSessions superseded)
+public sealed class FencedSessionFactory(EngineRegistry engines, FleetStore store, RecoveryTimeline timeline, SupersededSessions superseded, TimeProvider time)
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+
+    // What was interrupted goes on while the process still loads its driver and TLS, on a busy machine for longer than a server may take.
+    private static readonly DateTimeOffset WarmAt = new DateTimeOffset(Process.GetCurrentProcess().StartTime).AddSeconds(20);
+    private static readonly TimeSpan ColdConnectTimeout = TimeSpan.FromSeconds(10);
 
     // A step whose process died leaves its lock until the server notices the closed connection.
     private static readonly TimeSpan LockWait = TimeSpan.FromSeconds(2);
@@ -17,7 +22,7 @@ public sealed class FencedSessionFactory(EngineRegistry engines, FleetStore stor
     /// <exception cref="RecoverySupersededException">Another operator holds it.</exception>
     public async Task<FencedSession> OpenAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken)
     {
-        var session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, cancellationToken);
+        var session = await engines.For(key).OpenSessionAsync(key, time.GetUtcNow() < WarmAt ? ColdConnectTimeout : ConnectTimeout, cancellationToken);
         try
         {
             session.ActFor(ticket.Uid, ticket.Epoch);
