@@ -67,6 +67,9 @@ public sealed class AfterRestartTests
             await command.ExecuteNonQueryAsync(Cancelled);
             var now = RunClock.Now;
             await writer.WaitForAsync(w => w.SentAt > now + TimeSpan.FromSeconds(0.5), Cancelled);
+            // Replication is asynchronous here: a row on its way when the primary dies would rightly be lost.
+            await writer.StopAsync();
+            await fleet.AssertNoneLostAsync(writer, [1]);
 
             fleet.Server(0).Kill();
 
@@ -79,7 +82,10 @@ public sealed class AfterRestartTests
         await fleet.WaitForAsync("the replica follows", async () =>
             (await fleet.MembersAsync()).Any(m => m is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true } && m.Key == fleet.Key(2) && m.Snapshot.Replication.Source == fleet.Key(1)),
             TimeSpan.FromSeconds(60));
-        await writer.StopAsync();
+        await using var later = fleet.StartWriter();
+        await later.WaitForAsync(w => w.Id > 3, Cancelled);
+        await later.StopAsync();
         await fleet.AssertNoneLostAsync(writer, [2]);
+        await fleet.AssertNoneLostAsync(later, [2]);
     }
 }
