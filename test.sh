@@ -12,10 +12,10 @@ few=3      # so many failed tests of a suite are run again
 first_stage=(
   'endtoend opengauss'                                   # many database servers at once: beside each other they would not answer in time
   'managers faults agent mysql'                          # few servers, and mostly waiting
-  'infra build_packages format core app runtime storage' # computing; the packages reuse what infra has compiled, and the lane does not wait for them
+  'infra build_packages format core app runtime storage' # computing; the packages reuse what infra has compiled
 )
 # Not in the first stage: the browser drops its requests when a network is made, and the mount namespaces of packages would keep alive a disk that endtoend unmounts.
-second_stage=(durability 'web packages' 'postgresql scaleout cli')
+second_stage=('durability cli' 'postgresql scaleout web packages')
 passed=0 failed=0 skipped=0
 
 main() {
@@ -116,17 +116,20 @@ run_lane() {
   for suite in $1; do
     # After Ctrl-C no further suite starts.
     [ -d /proc/$$ ] || break
-    if [ "$suite" = build_packages ]; then build_packages & elif chosen "$suite"; then run "$suite"; fi
+    if [ "$suite" = build_packages ]; then build_packages; elif chosen "$suite"; then run "$suite"; fi
   done
-  wait
 }
 
-# Minutes of compiling, with the processor time that the other lanes leave. Where it fails, the suite builds them itself and says why.
+# Minutes of compiling, in the background and with the processor time that the lanes leave. The suite waits for the lock;
+# where this fails, the suite builds them itself and says why.
 build_packages() {
   chosen packages && [ ! -d "$HAM4DB_PACKAGES" ] || return 0
   local architecture=x64
   [ "$(uname -m)" != aarch64 ] || architecture=arm64
-  nice -n 19 packaging/build.sh "$HAM4DB_PACKAGES.new" "linux-$architecture" >"$results/packages-build.log" 2>&1 && mv "$HAM4DB_PACKAGES.new" "$HAM4DB_PACKAGES"
+  {
+    flock 8
+    { nice -n 19 packaging/build.sh "$HAM4DB_PACKAGES.new" "linux-$architecture" 8>&- && mv "$HAM4DB_PACKAGES.new" "$HAM4DB_PACKAGES"; } >"$results/packages-build.log" 2>&1 &
+  } 8>"$results/packages.lock"
 }
 
 # run SUITE: in its lane's process; what it counts goes to a file, what it says is said at once when it ends
@@ -134,6 +137,7 @@ run() {
   passed=0 failed=0 skipped=0
   case $1 in
     format) run_format ;;
+    packages) flock "$results/packages.lock" true && run_suite packages ;;
     *) run_suite "$1" ;;
   esac >"$results/$1.out"
   echo "$passed $failed $skipped" >"$results/$1.count"
