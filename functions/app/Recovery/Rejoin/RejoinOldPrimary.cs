@@ -50,7 +50,10 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
             if (!await old.TryLockAsync(ticket.LockName, Timeout, cancellationToken))
                 return new RejoinReport(key, $"Another operator holds the lock '{ticket.LockName}' on {key}.", ErrantGtidSet: null);
             // Perhaps it was asked long ago: meanwhile the instance may have rejoined, or be the primary again.
-            if (await FindDemotionAsync(ticket, old, cancellationToken) is not { } demotion) return new RejoinReport(key, "", "");
+            var state = await ReadOwnStateAsync(ticket, key, cancellationToken);
+            var found = await old.ProbeAsync(cancellationToken);
+            if (state.Demoted.FirstOrDefault(d => d.Matches(found)) is not { } demotion) return new RejoinReport(key, "", "");
+            if (StaleRejoin.Explain(found, await ProbeAsync(primary, cancellationToken)) is { Length: > 0 } stale) throw new InstanceOperationException(stale);
             await old.SetReadOnlyAsync(readOnly: true, cancellationToken);
             await WriteFence.SwitchEventsAsync(old, enabled: false, cancellationToken);
             var isFetching = await WasFetchingAsync(ticket, old, cancellationToken);
@@ -149,13 +152,6 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
         if (known == 0 || (await old.ProbeAsync(cancellationToken)).ServerNumber != InstanceSnapshot.StandInFor(known)) return false;
         await old.Binlog.TakeServerNumberBackAsync(known, cancellationToken);
         return true;
-    }
-
-    private async Task<DemotedInstance?> FindDemotionAsync(FencingToken ticket, IInstanceSession old, CancellationToken cancellationToken)
-    {
-        var state = await ReadOwnStateAsync(ticket, old.Key, cancellationToken);
-        var snapshot = await old.ProbeAsync(cancellationToken);
-        return state.Demoted.FirstOrDefault(d => d.Matches(snapshot));
     }
 
     private async Task<ClusterState> ReadOwnStateAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken)

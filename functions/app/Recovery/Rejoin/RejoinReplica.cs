@@ -49,6 +49,7 @@ public sealed class RejoinReplica(FleetStore store, TopologyReader reader, Engin
 
             var theirs = (await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken)).Snapshot;
             if (theirs is null) return $"{primary} does not answer.";
+            if (StaleRejoin.Explain(mine, theirs) is { Length: > 0 } stale) throw new InstanceOperationException(stale);
             if (WhyNot(mine, theirs, topology) is { Length: > 0 } reason) return $"{key} does not follow {primary}: {reason}.";
             if ((await store.States.GetAsync(ticket.ClusterId, cancellationToken)).Epoch != ticket.Epoch) return $"A newer recovery decides about {key}.";
             await timeline.StepAsync(
