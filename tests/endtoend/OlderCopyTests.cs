@@ -23,6 +23,8 @@ public sealed class OlderCopyTests
             foreach (var replica in new[] { fleet.Server(1), fleet.Server(2) }) await replica.StopReceiverAsync();
             fleet.Server(0).Kill();
             copy.Restore();
+            // It had been up for seconds only, so its uptime need not fall: the start must lie clearly after the last look.
+            await Task.Delay(TimeSpan.FromSeconds(3), Cancelled);
             await fleet.Server(0).RestartAsync(readOnly: false, Cancelled);
             await WriteAsync(fleet, from: 100, count: Lost + 1);
             // From here on the sets of all look as if nothing had happened, and a replica goes on without an error.

@@ -35,7 +35,9 @@ public static class RestartedPrimary
         return began is not { Length: > 0 } ? began : OlderState.Lost(now with { ExecutedGtidSet = began }, known);
     }
 
-    private static bool IsNew(ClusterMember before, InstanceSnapshot now) => now.FindStart() > before.Snapshot.SeenAt;
+    // A start right after the last look may seem to lie before it.
+    private static bool IsNew(ClusterMember before, InstanceSnapshot now) =>
+        now.FindStart() + (now.UptimeSeconds < before.Snapshot.UptimeSeconds ? Inexact : TimeSpan.Zero) > before.Snapshot.SeenAt;
 
     // What a replica has of it, and cannot have got since.
     private static bool IsFromBefore(InstanceSnapshot replica, InstanceSnapshot primary) =>

@@ -54,6 +54,22 @@ public sealed class ReturnedPrimaryTests : IDisposable
         Assert.Equal($"{primary.ServerId}:91-100", (await _folder.Store.Members.ListAsync(Cluster, Token)).Single(m => m.Key == primary.Key).LostAtRestart);
     }
 
+    /// <summary>Uptime comes in whole seconds: a start seems up to one earlier than it was.</summary>
+    [Theory]
+    [InlineData(86_400, true)]
+    [InlineData(0, false)]
+    public async Task A_start_that_seems_to_lie_just_before_the_last_look_is_told_by_the_uptime_that_fell(long uptimeBefore, bool hasRestarted)
+    {
+        var primary = _fleet[_fleet.AddCluster("db", replicas: 1)[0]];
+        primary.Events = [new LogEvent(new BinlogCoordinates("mysql-bin.000007", 4), 0, "Previous_gtids", $"{primary.ServerId}:1-90")];
+        var seen = primary.Snapshot(_fleet);
+        var before = new ClusterMember { Snapshot = seen with { UptimeSeconds = uptimeBefore, ExecutedGtidSet = $"{primary.ServerId}:1-100" } };
+        var now = seen with { SeenAt = seen.SeenAt + (Second * 4.5), UptimeSeconds = 5, ExecutedGtidSet = $"{primary.ServerId}:1-110" };
+
+        Assert.Equal(hasRestarted, RestartedPrimary.IsSeen(before, now));
+        Assert.Equal(hasRestarted ? $"{primary.ServerId}:91-100" : "", await RestartedPrimary.FindLostAsync(_fleet, before, now, [before], Token));
+    }
+
     private async Task TickAsync(ClusterMonitor watch, ServiceProvider services)
     {
         _time.Advance(Second * 10);
