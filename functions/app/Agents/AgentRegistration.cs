@@ -32,7 +32,7 @@ internal sealed class AgentRegistration(
         }
 
         var (present, before, isWritten) = await directory.HearAsync(report, host, cancellationToken);
-        if (before?.Report != present.Report) await NotifyAsync(present, before, context.Caller(), cancellationToken);
+        if (before?.Report != present.Report) await NotifyAsync(present, before, context.Caller());
         if (isWritten) await DiscoverAsync(present, context.Caller(), cancellationToken);
         return present;
     }
@@ -41,13 +41,13 @@ internal sealed class AgentRegistration(
     private static bool IsFromHere(HttpContext context) =>
         context.Connection.RemoteIpAddress is { } address && IPAddress.IsLoopback(address) && !context.Request.Headers.ContainsKey("X-Forwarded-For");
 
-    private async Task NotifyAsync(AgentRecord present, AgentRecord? before, Caller caller, CancellationToken cancellationToken)
+    private async Task NotifyAsync(AgentRecord present, AgentRecord? before, Caller caller)
     {
         var report = present.Report;
         if (before is null)
         {
             AgentLog.Registered(logger, report.Id, report.Engine, report.Version);
-            await audit.WriteAsync("register-agent", "", present.Instance, caller, $"The agent at {report.Id} registered.", cancellationToken);
+            await audit.WriteAsync("register-agent", "", present.Instance, caller, $"The agent at {report.Id} registered.");
         }
         else
         {

@@ -1,7 +1,10 @@
 using System.Net;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Agents;
 
@@ -21,6 +24,27 @@ public sealed class RegistrationTests
         Assert.Contains("not part of this deployment", Assert.Single(agent.GetProperty("warnings").EnumerateArray()).GetString(), StringComparison.Ordinal);
         Assert.Equal("[fd00::1]:15000", Text((await host.GetAsync("/api/v2/agents/%5Bfd00::1%5D:15000")).Raw, "id"));
         Assert.Contains("register-agent", (await host.GetAsync("/api/v2/audit")).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task One_that_hangs_up_when_it_is_registered_is_in_the_audit_log()
+    {
+        using var folder = new StoreFolder();
+        using var hangUp = new CancellationTokenSource();
+        var tables = new CountingStore(folder.Tables);
+        await using var host = await ApiHost.StartAsync(tables: tables);
+        tables.AfterWrite = async (table, request) =>
+        {
+            if (table != FleetTables.Agents) return;
+            await hangUp.CancelAsync();
+            await Task.Delay(Timeout.Infinite, request).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        };
+
+        using var body = new StringContent(Heartbeats.Body(), Encoding.UTF8, "application/json");
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => host.Http.PostAsync("/api/v2/agents", body, hangUp.Token));
+
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        while (!await host.Store.Audit.ListAsync(instance: null, patience.Token).AnyAsync(record => record.Type == "register-agent", patience.Token)) await Task.Delay(20, patience.Token);
     }
 
     [Fact]

@@ -18,6 +18,9 @@ internal sealed class CountingStore(ITableStore store) : ITableStore
     /// <summary>Fails queries while it is set.</summary>
     public bool IsBroken { get; set; }
 
+    /// <summary>Runs between the write of one row, with its table, and the answer.</summary>
+    public Func<string, CancellationToken, Task> AfterWrite { get; set; } = (_, _) => Task.CompletedTask;
+
     public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct)
     {
         Interlocked.Increment(ref _reads);
@@ -30,10 +33,12 @@ internal sealed class CountingStore(ITableStore store) : ITableStore
         return IsBroken ? throw new StoreUnavailableException("It is broken.") : store.QueryAsync(table, range, ct);
     }
 
-    public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct)
+    public async Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct)
     {
         Interlocked.Increment(ref _writes);
-        return store.WriteAsync(table, write, ct);
+        var version = await store.WriteAsync(table, write, ct);
+        await AfterWrite(table, ct);
+        return version;
     }
 
     public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct)

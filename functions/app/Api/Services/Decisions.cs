@@ -26,7 +26,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         var downtime = new Downtime(owner, reason, now, now + duration);
         var begin = new BeginDowntime(instance.Key, downtime, isConditional, instance.Cluster.State.Downtimes.GetValueOrDefault(FleetTables.RowKey(instance.Key)));
         if (!await CallEntityAsync<bool>(instance, ClusterOperations.BeginDowntime, begin, caller, cancellationToken)) throw Changed($"The downtime of {instance.Key}");
-        await AuditAsync("begin-downtime", instance, caller, $"Downtime of {instance.Key} until {downtime.EndsAt:u} by {owner}: {reason}", cancellationToken);
+        await AuditAsync("begin-downtime", instance, caller, $"Downtime of {instance.Key} until {downtime.EndsAt:u} by {owner}: {reason}");
         return downtime;
     }
 
@@ -43,7 +43,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         var became = await CallEntityAsync<EndedDowntime>(instance, ClusterOperations.EndDowntime, end, caller, cancellationToken);
         if (became == EndedDowntime.Changed) throw Changed($"The downtime of {instance.Key}");
         var ended = became == EndedDowntime.Ended;
-        if (ended) await AuditAsync("end-downtime", instance, caller, $"Downtime of {instance.Key} was ended.", cancellationToken);
+        if (ended) await AuditAsync("end-downtime", instance, caller, $"Downtime of {instance.Key} was ended.");
         return ended;
     }
 
@@ -54,7 +54,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         var registered = new RegisteredPromotionRule(rule, now.AddMinutes(options.CandidateInstanceExpireMinutes)) { RegisteredAt = now };
         var register = new RegisterPromotionRule(instance.Key, registered);
         await CallEntityAsync<object>(instance, ClusterOperations.RegisterPromotionRule, register, caller, cancellationToken);
-        await AuditAsync("register-candidate", instance, caller, $"Promotion rule of {instance.Key} until {registered.ExpiresAt:u}: {rule}.", cancellationToken);
+        await AuditAsync("register-candidate", instance, caller, $"Promotion rule of {instance.Key} until {registered.ExpiresAt:u}: {rule}.");
     }
 
     /// <summary>Acknowledges the ended recoveries that <paramref name="isMeant"/> chooses.</summary>
@@ -74,7 +74,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
             if (count == 0) continue;
             acknowledged += count;
             await audit.WriteAsync(
-                "ack-recovery", recovery.ClusterId, recovery.Failed, caller, $"Recovery {recovery.Uid} was acknowledged: {comment}", cancellationToken);
+                "ack-recovery", recovery.ClusterId, recovery.Failed, caller, $"Recovery {recovery.Uid} was acknowledged: {comment}");
         }
 
         return acknowledged;
@@ -95,7 +95,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         if (instead is null) await store.GlobalSwitch.SaveAsync(turned, cancellationToken);
         else if (!await store.GlobalSwitch.TrySaveAsync(turned, instead, cancellationToken)) throw Changed("The global switch");
         var (type, word) = disabled ? ("disable-global-recoveries", "off") : ("enable-global-recoveries", "on");
-        await audit.WriteAsync(type, "", instance: null, caller, $"Automatic recoveries were switched {word} everywhere.", cancellationToken);
+        await audit.WriteAsync(type, "", instance: null, caller, $"Automatic recoveries were switched {word} everywhere.");
     }
 
     /// <summary>Switches automatic recoveries of one cluster off or on.</summary>
@@ -103,7 +103,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
     {
         await CallClusterEntity.CallAsync<object>(caller.Client, cluster.ClusterId, ClusterOperations.SetRecoveriesDisabled, disabled, cancellationToken);
         var (type, word) = disabled ? ("disable-cluster-recoveries", "off") : ("enable-cluster-recoveries", "on");
-        await audit.WriteAsync(type, cluster.ClusterId, cluster.Primary, caller, $"Automatic recoveries of {cluster.Name} were switched {word}.", cancellationToken);
+        await audit.WriteAsync(type, cluster.ClusterId, cluster.Primary, caller, $"Automatic recoveries of {cluster.Name} were switched {word}.");
     }
 
     /// <summary>Changes settings of one cluster.</summary>
@@ -130,6 +130,6 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
     private static Task<T?> CallEntityAsync<T>(KnownInstance instance, string operation, object input, Caller caller, CancellationToken cancellationToken) =>
         CallClusterEntity.CallAsync<T>(caller.Client, instance.Cluster.Record.ClusterId, operation, input, cancellationToken);
 
-    private Task AuditAsync(string type, KnownInstance instance, Caller caller, string message, CancellationToken cancellationToken) =>
-        audit.WriteAsync(type, instance.Cluster.Record.ClusterId, instance.Key, caller, message, cancellationToken);
+    private Task AuditAsync(string type, KnownInstance instance, Caller caller, string message) =>
+        audit.WriteAsync(type, instance.Cluster.Record.ClusterId, instance.Key, caller, message);
 }

@@ -23,7 +23,7 @@ internal sealed class Instances(Discovery discovery, EngineRegistry engines, Fle
         var known = Answered(outcome).Key;
         var found = await lookup.ReadInstanceAsync(known, cancellationToken);
         var asked = known == key ? "" : $", which is known as {known},";
-        await audit.WriteAsync("discover", found.Cluster.Record.ClusterId, known, caller, $"{key}{asked} was discovered.", cancellationToken);
+        await audit.WriteAsync("discover", found.Cluster.Record.ClusterId, known, caller, $"{key}{asked} was discovered.");
         return found;
     }
 
@@ -44,7 +44,7 @@ internal sealed class Instances(Discovery discovery, EngineRegistry engines, Fle
     {
         EnsureServed(key);
         await caller.Client.ScheduleNewOrchestrationInstanceAsync(DurableNames.DiscoverLater, key, cancellation: cancellationToken);
-        await audit.WriteAsync("async-discover", "", key, caller, $"Discovery of {key} was asked for.", cancellationToken);
+        await audit.WriteAsync("async-discover", "", key, caller, $"Discovery of {key} was asked for.");
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ internal sealed class Instances(Discovery discovery, EngineRegistry engines, Fle
         var entry = await store.Directory.FindAsync(key, cancellationToken)
             ?? throw OperationException.NotFound($"ForgetInstance(): instance {key} not found");
         await RemoveAsync(entry, cancellationToken);
-        await audit.WriteAsync("forget", entry.ClusterId, key, caller, $"{key} was forgotten.", cancellationToken);
+        await audit.WriteAsync("forget", entry.ClusterId, key, caller, $"{key} was forgotten.");
         var left = await store.Directory.GetAsync(cancellationToken);
         if (left.All(other => other.ClusterId != entry.ClusterId)) await store.Clusters.RemoveAsync(entry.ClusterId, cancellationToken);
     }
@@ -68,7 +68,7 @@ internal sealed class Instances(Discovery discovery, EngineRegistry engines, Fle
         foreach (var entry in (await store.Directory.GetAsync(cancellationToken)).Where(entry => entry.ClusterId == cluster.ClusterId))
             await RemoveAsync(entry, cancellationToken);
         await store.Clusters.RemoveAsync(cluster.ClusterId, cancellationToken);
-        await audit.WriteAsync("forget-cluster", cluster.ClusterId, instance: null, caller, $"Cluster {cluster.Name} was forgotten.", cancellationToken);
+        await audit.WriteAsync("forget-cluster", cluster.ClusterId, instance: null, caller, $"Cluster {cluster.Name} was forgotten.");
     }
 
     // The mark first: who is discovered between the two is gone after the second.

@@ -43,7 +43,7 @@ internal sealed class KeyValues(FleetStore store, FleetReader reader, PrimaryEnd
         var problems = await publication.PublishAsync(rows.Select(row => row.Key).ToHashSet(), cancellationToken);
         List<KeyValuePair<string, string>> pairs = [.. rows.SelectMany(row => row.Pairs)];
         var later = problems.Count > 0 ? $" Tried again later: {string.Join("; ", problems)}." : "";
-        await audit.WriteAsync("submit-masters-to-kv-stores", "", instance: null, caller, $"{pairs.Count} keys of {clusters.Count} clusters were submitted.{later}", cancellationToken);
+        await audit.WriteAsync("submit-masters-to-kv-stores", "", instance: null, caller, $"{pairs.Count} keys of {clusters.Count} clusters were submitted.{later}");
         return pairs;
     }
 }

@@ -25,7 +25,7 @@ internal sealed class Maintenance(FleetStore store, Audit audit, Ham4DbOptions o
                 $"Cannot begin maintenance for instance: {instance.Key}; maintenance {running.Id} of {running.Owner} runs until {running.EndsAt:u}: {running.Reason}");
         }
 
-        await AuditAsync("begin-maintenance", running, caller, $"Maintenance {running.Id} of {running.Key} until {running.EndsAt:u} by {owner}: {reason}", cancellationToken);
+        await AuditAsync("begin-maintenance", running, caller, $"Maintenance {running.Id} of {running.Key} until {running.EndsAt:u} by {owner}: {reason}");
         return running;
     }
 
@@ -56,10 +56,10 @@ internal sealed class Maintenance(FleetStore store, Audit audit, Ham4DbOptions o
     {
         var ended = await CallClusterEntity.CallAsync<bool>(
             caller.Client, running.ClusterId, ClusterOperations.EndMaintenance, running.Key, cancellationToken);
-        if (ended) await AuditAsync("end-maintenance", running, caller, $"Maintenance {running.Id} of {running.Key} was ended.", cancellationToken);
+        if (ended) await AuditAsync("end-maintenance", running, caller, $"Maintenance {running.Id} of {running.Key} was ended.");
         return ended;
     }
 
-    private Task AuditAsync(string type, MaintenanceRecord maintenance, Caller caller, string message, CancellationToken cancellationToken) =>
-        audit.WriteAsync(type, maintenance.ClusterId, maintenance.Key, caller, message, cancellationToken);
+    private Task AuditAsync(string type, MaintenanceRecord maintenance, Caller caller, string message) =>
+        audit.WriteAsync(type, maintenance.ClusterId, maintenance.Key, caller, message);
 }

@@ -23,7 +23,7 @@ internal sealed class Naming(FleetStore store, HostNames names, ReplicationNames
         var state = cluster.State with { AliasOverride = alias };
         var topology = new ClusterTopology(id, cluster.Topology.Members.Values, ClusterAlias.Suggested(cluster.Topology, state)) { FormerAlias = state.FormerAlias };
         await store.Clusters.SaveAsync(cluster.Record with { Alias = ClusterAlias.Choose(topology, cluster.Record.Name, options) }, cancellationToken);
-        await audit.WriteAsync("set-cluster-alias", id, instance: null, caller, alias.Length > 0 ? $"The cluster is called {alias}." : "The alias that was set by hand was taken back.", cancellationToken);
+        await audit.WriteAsync("set-cluster-alias", id, instance: null, caller, alias.Length > 0 ? $"The cluster is called {alias}." : "The alias that was set by hand was taken back.");
     }
 
     /// <summary>Makes sure that somebody can give a cluster an alias.</summary>
@@ -47,14 +47,14 @@ internal sealed class Naming(FleetStore store, HostNames names, ReplicationNames
         if (Uri.CheckHostName(host) is UriHostNameType.Unknown) throw OperationException.Invalid($"'{host}' is not a host name.");
         if (await replicationNames.WhyNotAsync(instance.Member.Snapshot, host, cancellationToken) is { } reason) throw OperationException.Refused(reason);
         await CallEntityAsync(instance, host, caller, cancellationToken);
-        await AuditAsync("register-hostname-unresolve", instance, caller, $"Replicas are to find {instance.Key} as {host}.", cancellationToken);
+        await AuditAsync("register-hostname-unresolve", instance, caller, $"Replicas are to find {instance.Key} as {host}.");
     }
 
     /// <summary>Ends that.</summary>
     public async Task DeregisterVirtualNameAsync(KnownInstance instance, Caller caller, CancellationToken cancellationToken)
     {
         if (await CallEntityAsync(instance, "", caller, cancellationToken))
-            await AuditAsync("deregister-hostname-unresolve", instance, caller, $"Replicas are to find {instance.Key} under its own name.", cancellationToken);
+            await AuditAsync("deregister-hostname-unresolve", instance, caller, $"Replicas are to find {instance.Key} under its own name.");
     }
 
     /// <summary>The names that hosts are known by, as far as they are believed now.</summary>
@@ -68,7 +68,7 @@ internal sealed class Naming(FleetStore store, HostNames names, ReplicationNames
     public async Task ResetResolvedNamesAsync(Caller caller, CancellationToken cancellationToken)
     {
         foreach (var name in await store.HostNames.ListAsync(cancellationToken)) await store.HostNames.RemoveAsync(name.Host, cancellationToken);
-        await audit.WriteAsync("reset-hostname-resolve-cache", "", instance: null, caller, "The names of hosts were forgotten.", cancellationToken);
+        await audit.WriteAsync("reset-hostname-resolve-cache", "", instance: null, caller, "The names of hosts were forgotten.");
     }
 
     /// <summary>The address under which the instance at an address is known, after connecting to its port.</summary>
@@ -101,6 +101,6 @@ internal sealed class Naming(FleetStore store, HostNames names, ReplicationNames
     private static Task<bool> CallEntityAsync(KnownInstance instance, string host, Caller caller, CancellationToken cancellationToken) => CallClusterEntity.CallAsync<bool>(
         caller.Client, instance.Cluster.Record.ClusterId, ClusterOperations.RegisterVirtualName, new RegisterVirtualName(instance.Key, host), cancellationToken);
 
-    private Task AuditAsync(string type, KnownInstance instance, Caller caller, string message, CancellationToken cancellationToken) =>
-        audit.WriteAsync(type, instance.Cluster.Record.ClusterId, instance.Key, caller, message, cancellationToken);
+    private Task AuditAsync(string type, KnownInstance instance, Caller caller, string message) =>
+        audit.WriteAsync(type, instance.Cluster.Record.ClusterId, instance.Key, caller, message);
 }

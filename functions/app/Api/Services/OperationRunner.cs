@@ -34,7 +34,7 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
         if (accepted is not { OpenedAt: null, RefusedAt: null }) return accepted;
         if (await TryStartAsync(accepted, caller.Client, cancellationToken))
         {
-            await audit.WriteAsync(accepted.Kind, accepted.ClusterId, accepted.Instance, caller, message, cancellationToken);
+            await audit.WriteAsync(accepted.Kind, accepted.ClusterId, accepted.Instance, caller, message);
             return accepted;
         }
 

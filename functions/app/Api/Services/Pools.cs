@@ -29,7 +29,7 @@ internal sealed class Pools(FleetStore store, FleetLookup lookup, Audit audit, H
         if (options.SupportFuzzyPoolHostnames) keys = [.. await lookup.FigureAsync(keys, engine, cancellationToken)];
         if (keys.Count == 0) await store.Pools.RemoveAsync(name, cancellationToken);
         else await store.Pools.SaveAsync(new InstancePool(name, [.. keys.Distinct().Order()], time.GetUtcNow()), cancellationToken);
-        await audit.WriteAsync("submit-pool-instances", "", instance: null, caller, $"Pool {name} was submitted with {keys.Count} instances.", cancellationToken);
+        await audit.WriteAsync("submit-pool-instances", "", instance: null, caller, $"Pool {name} was submitted with {keys.Count} instances.");
     }
 
     /// <summary>All pools, by name.</summary>

@@ -59,7 +59,7 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
             throw OperationException.Refused($"{key} has {present.Count} tags; an instance may have {TagsPerInstance}.");
         var tag = new InstanceTag(key, term.Name, term.Value ?? "");
         await store.Tags.SaveAsync(tag, cancellationToken);
-        await audit.WriteAsync("tag", cluster.ClusterId, key, caller, $"{key} was tagged {tag.Display}.", cancellationToken);
+        await audit.WriteAsync("tag", cluster.ClusterId, key, caller, $"{key} was tagged {tag.Display}.");
     }
 
     /// <summary>Takes a tag off an instance, with a value only where it has that value.</summary>
@@ -89,7 +89,7 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
         foreach (var tag in meant)
         {
             await store.Tags.RemoveAsync(tag, cancellationToken);
-            await audit.WriteAsync("untag", "", tag.Key, caller, $"The tag {tag.Display} was taken off {tag.Key}.", cancellationToken);
+            await audit.WriteAsync("untag", "", tag.Key, caller, $"The tag {tag.Display} was taken off {tag.Key}.");
         }
 
         return [.. meant.Select(tag => tag.Key)];

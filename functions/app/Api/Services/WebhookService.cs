@@ -48,7 +48,7 @@ internal sealed class WebhookService(FleetStore store, WebhookQueue queue, Audit
         var fields = new HookFields { OrchestratorHost = Environment.MachineName, Actor = caller.Actor };
         var hook = new HookEvent($"{HookPoint.Test}-{Guid.NewGuid():N}", HookPoint.Test, time.GetUtcNow(), fields);
         await queue.QueueAsync(endpoint, hook, cancellationToken);
-        await audit.WriteAsync("webhook-test", "", instance: null, caller, $"A test was sent to the webhook {endpoint}.", cancellationToken);
+        await audit.WriteAsync("webhook-test", "", instance: null, caller, $"A test was sent to the webhook {endpoint}.");
         return new WebhookDelivery(endpoint, hook).Id;
     }
 
@@ -63,7 +63,7 @@ internal sealed class WebhookService(FleetStore store, WebhookQueue queue, Audit
         var replayed = new List<string>();
         foreach (var delivery in dead)
             if (await queue.ReplayAsync(delivery, cancellationToken)) replayed.Add(delivery.Id);
-        await audit.WriteAsync("webhook-replay", "", instance: null, caller, $"{replayed.Count} failed webhook deliveries were queued again.", cancellationToken);
+        await audit.WriteAsync("webhook-replay", "", instance: null, caller, $"{replayed.Count} failed webhook deliveries were queued again.");
         return replayed;
     }
 }

@@ -19,7 +19,7 @@ internal sealed class ConfigurationCalls(ConfigurationState configuration, Audit
         try
         {
             var outcome = configuration.Reload(file.Length > 0 ? file : null);
-            await audit.WriteAsync("reload-configuration", "", instance: null, call.Caller, outcome.ToString(), call.Cancellation);
+            await audit.WriteAsync("reload-configuration", "", instance: null, call.Caller, outcome.ToString());
             return LegacyAnswer.Ok(outcome.ToString(), file);
         }
         catch (ConfigurationException exception)

@@ -69,7 +69,7 @@ internal sealed class AgentEndpoints(
     {
         var found = await details.FindAsync(agent, cancellationToken);
         await directory.ForgetAsync(found.Id, cancellationToken);
-        await audit.WriteAsync("forget-agent", found.ClusterId ?? "", found.Instance, context.Caller(), $"The agent at {found.Id} was forgotten.", cancellationToken);
+        await audit.WriteAsync("forget-agent", found.ClusterId ?? "", found.Instance, context.Caller(), $"The agent at {found.Id} was forgotten.");
         return TypedResults.NoContent();
     }
 

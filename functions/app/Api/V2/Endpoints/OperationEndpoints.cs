@@ -67,7 +67,7 @@ internal sealed class OperationEndpoints(TopologyOperations operations, Operatio
         var cancel = new CancelOperation(uid, new OperationCancel(caller.Actor, time.GetUtcNow()));
         var reason = await CallClusterEntity.CallAsync<string>(caller.Client, run.Accepted.ClusterId, ClusterOperations.CancelOperation, cancel, cancellationToken);
         if (reason is { Length: > 0 }) throw new OperationException(OperationError.NotCancellable, $"{uid} is not cancelled. {reason}");
-        await audit.WriteAsync("cancel-operation", run.Accepted.ClusterId, run.Accepted.Instance, caller, $"{run.Accepted.Kind} {uid} was cancelled.", cancellationToken);
+        await audit.WriteAsync("cancel-operation", run.Accepted.ClusterId, run.Accepted.Instance, caller, $"{run.Accepted.Kind} {uid} was cancelled.");
         context.Response.StatusCode = StatusCodes.Status202Accepted;
         return await answers.ReadAsync(context, uid, cancellationToken);
     }

@@ -34,7 +34,7 @@ internal sealed class RejoinEndpoints(FleetLookup lookup, EngineRegistry engines
         var clusterId = known.Cluster.Record.ClusterId;
         if (!await CallClusterEntity.CallAsync<bool>(context.Caller().Client, clusterId, ClusterOperations.ApproveRejoin, approval, cancellationToken))
             throw OperationException.Refused($"{key} has rejoined meanwhile.");
-        await audit.WriteAsync("approve-rejoin", clusterId, key, context.Caller(), $"{key} is to be set back, whatever it alone has: {demoted.ErrantGtidSet ?? "not known"}.", cancellationToken);
+        await audit.WriteAsync("approve-rejoin", clusterId, key, context.Caller(), $"{key} is to be set back, whatever it alone has: {demoted.ErrantGtidSet ?? "not known"}.");
         return TypedResults.Json(view with { IsAccepted = true }, V2Json.Options, statusCode: StatusCodes.Status202Accepted);
     }
 }
