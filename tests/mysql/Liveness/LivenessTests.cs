@@ -216,6 +216,8 @@ public sealed class LivenessTests
         for (var i = 0; i < 3; i++) Assert.True((await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second * 2, Token)).IsAlive);
         await Lab.EventuallyAsync("the spare connection is there", async () =>
             await lab.Primary.QueryAsync<int>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}' AND COMMAND = 'Sleep'", Token) >= 2);
+        // It also sleeps between the statements that open it.
+        await Task.Delay(Patience, Token);
     }
 
     private static async Task<int> ClientsAsync(Lab lab) =>
