@@ -50,6 +50,15 @@ public sealed class PageTests(Chromium chromium)
         Assert.All(visit.Requests, url => Assert.StartsWith(fleet.Address, url, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task The_rules_that_are_checked_find_a_button_without_a_name_and_pale_text()
+    {
+        await using var visit = await chromium.VisitAsync("http://127.0.0.1");
+        await visit.Page.SetContentAsync("<html lang=en><title>Wrong</title><button></button><p style='color: #ddd'>Pale</p></html>");
+
+        Assert.Equal(["button-name", "color-contrast"], (await Accessibility.CheckAsync(visit.Page)).Select(finding => finding.Split(' ')[0]).Order(StringComparer.Ordinal));
+    }
+
     [Theory, InlineData(320), InlineData(768), InlineData(3840)]
     public async Task Nothing_is_cut_off_at_any_width(int width)
     {

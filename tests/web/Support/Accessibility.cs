@@ -6,8 +6,12 @@ namespace Ham4Db.Web.Tests.Support;
 /// <summary>Looks at a page with axe.</summary>
 internal static class Accessibility
 {
+    // A rule's impact is that of all its findings: the lesser rules need not run.
     private const string Run = """
-        async () => (await axe.run(document, { resultTypes: ['violations'] })).violations
+        async () => (await axe.run(document, {
+          resultTypes: ['violations'],
+          rules: Object.fromEntries(axe._audit.rules.filter(r => r.impact === 'minor' || r.impact === 'moderate').map(r => [r.id, { enabled: false }])),
+        })).violations
           .filter(v => v.impact === 'serious' || v.impact === 'critical')
           .map(v => `${v.id} (${v.impact}): ${v.nodes.slice(0, 3).map(n => n.target.join(' ') + ' ' + (n.any[0]?.message ?? n.failureSummary)).join(' | ')}`)
         """;
