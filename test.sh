@@ -7,15 +7,16 @@ all=(format core runtime storage scaleout managers mysql agent opengauss postgre
 results=artifacts/tests
 limit=1800 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
-# The lanes of a stage run side by side, the suites of a lane one after the other. Lanes are about equally long.
-# More at once is slower: servers, managers and their watchers cost processor time for as long as they are up.
-first_stage=(
-  'endtoend opengauss'                                   # many database servers at once: beside each other they would not answer in time
-  'managers faults agent mysql'                          # few servers, and mostly waiting
-  'infra build_packages format core app runtime storage' # computing; the packages reuse what infra has compiled
+# A suite starts when a lane is free, in this order: those that mostly wait beside those that compute, the short ones last.
+# More lanes are slower: servers, managers and their watchers cost processor time for as long as they are up.
+three_at_a_time=(endtoend managers infra faults app mysql storage agent postgresql scaleout runtime format core opengauss)
+two_at_a_time=(durability web cli packages)
+declare -A starts_after=(
+  [opengauss]='endtoend'           # many database servers at once: beside each other they would not answer in time
+  [web]='endtoend managers faults' # the browser drops its requests when a network is made
+  [packages]='endtoend infra'      # its mount namespaces would keep alive a disk that endtoend unmounts; its build reuses what infra has compiled
 )
-# Not in the first stage: the browser drops its requests when a network is made, and the mount namespaces of packages would keep alive a disk that endtoend unmounts.
-second_stage=('durability cli' 'postgresql scaleout web packages')
+declare -A job_of=()
 passed=0 failed=0 skipped=0
 
 main() {
@@ -28,8 +29,9 @@ main() {
   rm -rf "$results"
   mkdir -p "$results"
   if prepare && install_and_build; then
-    run_stage "${first_stage[@]}"
-    run_stage "${second_stage[@]}"
+    for suite in "${three_at_a_time[@]}"; do start "$suite" 3; done
+    for suite in "${two_at_a_time[@]}"; do start "$suite" 2; done
+    wait
     for suite in "${suites[@]}"; do run_again "$suite"; done
     for suite in "${suites[@]}"; do sum "$suite"; done
   fi
@@ -80,44 +82,44 @@ install_and_build() {
 
 build() {
   echo "Building ..."
-  if ! functions/web/build.sh >"$results/web-build.log" 2>&1; then
+  local solution page
+  solution=$(solution)
+  functions/web/build.sh >"$results/web-build.log" 2>&1 &
+  page=$!
+  dotnet restore "$solution" -p:Configuration=Release -v quiet -nodeReuse:false >"$results/build.log" 2>&1
+  local restored=$?
+  if ! wait $page; then
     tail -n 40 "$results/web-build.log"
     count build 0 1 0 "the web page was not built"
     return 1
   fi
-  compile >"$results/build.log" 2>&1 && return
+  [ $restored -eq 0 ] && dotnet build "$solution" --no-restore -c Release -v quiet -nodeReuse:false -p:UseSharedCompilation=true >>"$results/build.log" 2>&1 && return
   grep -E 'error|warning' "$results/build.log" | sort -u | head -n 40
   count build 0 1 0 "it does not compile"
   return 1
 }
 
 # Styles are checked by the build, so format builds everything; other suites only what they refer to.
-compile() {
-  local solution=Ham4Db.Functions.sln suite projects=()
-  if ! chosen format; then
-    for suite in "${suites[@]}"; do projects+=("tests/$suite/"*.csproj); done
-    jq -n --arg path "$PWD/$solution" '{solution: {$path, projects: $ARGS.positional}}' --args "${projects[@]}" >"$results/suites.slnf"
-    solution=$results/suites.slnf
-  fi
-  dotnet build "$solution" -c Release -v quiet -nodeReuse:false -p:UseSharedCompilation=true
+solution() {
+  local whole=Ham4Db.Functions.sln suite projects=()
+  ! chosen format || { echo "$whole"; return; }
+  for suite in "${suites[@]}"; do projects+=("tests/$suite/"*.csproj); done
+  jq -n --arg path "$PWD/$whole" '{solution: {$path, projects: $ARGS.positional}}' --args "${projects[@]}" >"$results/suites.slnf"
+  echo "$results/suites.slnf"
 }
 
 chosen() { [[ " ${suites[*]} " == *" $1 "* ]]; }
 
-# run_stage LANE ...
-run_stage() {
-  local lane
-  for lane in "$@"; do run_lane "$lane" & done
-  wait
-}
-
-run_lane() {
-  local suite
-  for suite in $1; do
-    # After Ctrl-C no further suite starts.
-    [ -d /proc/$$ ] || break
-    if [ "$suite" = build_packages ]; then build_packages; elif chosen "$suite"; then run "$suite"; fi
+# start SUITE LANES
+start() {
+  local earlier
+  chosen "$1" || return 0
+  for earlier in ${starts_after[$1]:-}; do
+    [ -z "${job_of[$earlier]:-}" ] || wait "${job_of[$earlier]}" 2>/dev/null
   done
+  while [ "$(jobs -rp | wc -l)" -ge "$2" ]; do wait -n; done
+  run "$1" &
+  job_of[$1]=$!
 }
 
 # Minutes of compiling, in the background and with the processor time that the lanes leave. The suite waits for the lock;
@@ -132,7 +134,7 @@ build_packages() {
   } 8>"$results/packages.lock"
 }
 
-# run SUITE: in its lane's process; what it counts goes to a file, what it says is said at once when it ends
+# run SUITE: in a process of its own; what it counts goes to a file, what it says is said at once when it ends
 run() {
   passed=0 failed=0 skipped=0
   case $1 in
@@ -142,6 +144,8 @@ run() {
   esac >"$results/$1.out"
   echo "$passed $failed $skipped" >"$results/$1.count"
   cat "$results/$1.out"
+  # After Ctrl-C nothing more is begun.
+  [ "$1" != infra ] || [ ! -d /proc/$$ ] || build_packages
 }
 
 # run_again SUITE: Dozens of database servers on a busy machine do not always answer in time. A few tests that failed get a second run with the machine to themselves;
