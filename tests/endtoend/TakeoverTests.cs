@@ -89,10 +89,10 @@ public sealed class TakeoverTests
         }
 
         await fleet.WaitUntilWellAsync(0);
-        // It stood still meanwhile, and one that lags is refused.
+        // It stood still meanwhile, and one that lags is refused. Lag is told in whole seconds: under writes it may never be 0.
         var undone = DateTimeOffset.UtcNow;
         await fleet.WaitForAsync("the next candidate has caught up", async () =>
-            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(2)).Snapshot is { LagSeconds: 0 } seen && seen.SeenAt > undone);
+            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(2)).Snapshot is { LagSeconds: <= 1 } seen && seen.SeenAt > undone);
         await AssertOneOfSeveralIsDoneAsync(fleet);
         await fleet.WaitUntilWellAsync(2);
         await writer.StopAsync();
