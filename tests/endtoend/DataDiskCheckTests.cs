@@ -39,6 +39,8 @@ public sealed class DataDiskCheckTests
         await using var disk = await MakeAsync(() => SmallDisk.CreateAsync(16, Cancelled));
         await using var fleet = await StartAsync(disk.Folder);
         disk.Fill();
+        // What was seen of the disk holds for a second.
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(1.5));
         fleet.Topology.Primary.Kill();
         await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(4));
         await fleet.Topology.Primary.RestartAsync(readOnly: false, Cancelled);
