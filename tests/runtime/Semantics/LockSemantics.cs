@@ -26,8 +26,10 @@ public sealed class LockSemantics
         Assert.Equal(holder, (await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), "x")))!.LockedBy);
         await host.Client.Entities.SignalEntityAsync(new(nameof(Account), "x"), "Add", 5);
         var caller = await host.StartAsync(nameof(Functions.AddOne), "y");
+        // Two orchestrations run in no order, and behind the second lock the call would wait for the end of this test.
+        await UntilWaitingAsync(1);
         var second = await host.StartAsync(nameof(Functions.HoldUntilGo), new[] { "y" });
-        await Wait.UntilAsync(async () => (await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), "y")))!.BacklogQueueSize == 2, "backlog");
+        await UntilWaitingAsync(2);
         Assert.True((await host.Client.GetInstanceAsync(caller))!.IsRunning);
 
         await host.Client.RaiseEventAsync(holder, "go");
@@ -36,6 +38,9 @@ public sealed class LockSemantics
         await host.Client.RaiseEventAsync(second, "go");
         await host.EndAsync(second);
         await Wait.UntilAsync(async () => await BalanceAsync(host, "x") == 105, "the signal came after the lock");
+
+        Task UntilWaitingAsync(int count) =>
+            Wait.UntilAsync(async () => (await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), "y")))!.BacklogQueueSize == count, $"a backlog of {count}");
     }
 
     [Theory]
