@@ -9,6 +9,10 @@ internal sealed class SqliteFile
     private const int BusySeconds = 10;
 
     private readonly SqliteConnectionStringBuilder settings;
+    private readonly Lock gate = new();
+    private readonly HashSet<SqliteConnection> readers = [];
+    private readonly TaskCompletionSource noReaders = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool closing;
 
     public SqliteFile(string path)
     {
@@ -49,17 +53,40 @@ internal sealed class SqliteFile
         }
     }
 
+    /// <exception cref="ObjectDisposedException">It is closed, or about to be.</exception>
     public SqliteConnection OpenForReading()
     {
         var connection = new SqliteConnection(settings.ToString());
-        connection.Open();
-        return connection;
+        connection.Disposed += (_, _) => Leave(connection);
+        try
+        {
+            lock (gate)
+            {
+                ObjectDisposedException.ThrowIf(closing, typeof(SqliteTableStore));
+                readers.Add(connection);
+            }
+
+            connection.Open();
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
     }
 
-    /// <summary>Closes the idle connections, so that nothing holds the file any more.</summary>
-    public void Release()
+    /// <summary>Refuses further readers at once. When those under way have ended, it closes the idle connections, so that nothing holds the file any more.</summary>
+    public async Task CloseAsync()
     {
-        using var connection = new SqliteConnection(settings.ToString());
+        lock (gate)
+        {
+            closing = true;
+            if (readers.Count == 0) noReaders.TrySetResult();
+        }
+
+        await noReaders.Task;
+        await using var connection = new SqliteConnection(settings.ToString());
         SqliteConnection.ClearPool(connection);
     }
 
@@ -76,6 +103,15 @@ internal sealed class SqliteFile
         SQLitePCL.raw.SQLITE_FULL => $"The disk of the store file '{Path}' is full.",
         _ => $"The store file '{Path}' cannot be read or written: {e.Message}",
     }, e);
+
+    private void Leave(SqliteConnection reader)
+    {
+        lock (gate)
+        {
+            readers.Remove(reader);
+            if (closing && readers.Count == 0) noReaders.TrySetResult();
+        }
+    }
 
     // For this account alone; SQLite gives the files beside it the same permissions. One that is there keeps its own, and is not even opened: to close it would end the locks that SQLite has on it.
     private void MakeOwn()

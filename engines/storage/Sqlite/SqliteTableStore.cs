@@ -113,13 +113,15 @@ public sealed class SqliteTableStore : ITableStore, IChangeFeed, ITableCatalogue
         }
     }
 
-    /// <summary>Finishes the writes that wait, then closes the file.</summary>
+    /// <summary>Finishes the writes that wait and the reads under way, then closes the file.</summary>
     public async ValueTask DisposeAsync()
     {
         closed = true;
         await Task.Run(writer.Dispose);
+        // In this order, so that the reader of changes cannot open its connection again.
+        var closing = file.CloseAsync();
         changes.Dispose();
-        file.Release();
+        await closing;
     }
 
     private static async IAsyncEnumerable<StoredRow> ReadAsync(SqliteRangeReader reader, [EnumeratorCancellation] CancellationToken ct)

@@ -110,6 +110,39 @@ public sealed class SqliteFailureTests : IDisposable
         Assert.Equal(500, await again.QueryAsync("rows", new(), Ct).CountAsync(Ct));
     }
 
+    [Fact]
+    public async Task A_query_that_outlives_the_store_does_not_make_its_file_again()
+    {
+        var store = new SqliteTableStore(Path);
+        var rows = store.QueryAsync("rows", new(), Ct);
+        await store.DisposeAsync();
+        File.Delete(Path);
+
+        await Assert.ThrowsAsync<ObjectDisposedException>(async () => await rows.CountAsync(Ct));
+        Assert.Empty(Directory.GetFiles(folder.Path));
+    }
+
+    [Fact]
+    public async Task Closing_waits_for_the_reads_under_way()
+    {
+        for (var round = 0; round < 20; round++)
+        {
+            var store = new SqliteTableStore(Path);
+            await store.WriteBatchAsync("rows", [.. Enumerable.Range(0, 100).Select(i => new RowWrite(WriteKind.Upsert, "p", $"{i}", "1"))], Ct);
+            var readers = Enumerable.Range(0, 4).Select(_ => Assert.ThrowsAsync<ObjectDisposedException>(async () =>
+            {
+                while (true) Assert.Equal(100, await store.QueryAsync("rows", new(), Ct).CountAsync(Ct));
+            })).ToList();
+
+            await store.DisposeAsync();
+
+            Assert.DoesNotContain(Directory.GetFiles("/proc/self/fd"), IsOfTheStore);
+            await Task.WhenAll(readers);
+        }
+
+        bool IsOfTheStore(string descriptor) => new FileInfo(descriptor).LinkTarget?.StartsWith(Path, StringComparison.Ordinal) == true;
+    }
+
     private void Execute(string sql)
     {
         using var connection = new SqliteConnection($"Data Source={Path};Pooling=False");
