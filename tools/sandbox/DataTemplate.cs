@@ -12,7 +12,7 @@ internal static class DataTemplate
     public static async Task<string> EnsureAsync(ServerInstallation installation, IProgress<string>? progress, CancellationToken cancellationToken)
     {
         var sql = await InitializationSqlAsync(installation, cancellationToken);
-        var digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(sql)))[..12];
+        var digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(sql + ServerConfiguration.SmallDoublewrite)))[..12];
         var folder = Path.Combine(ServerBinaries.CacheFolder, $"data-{installation.Flavor}-{installation.Version}-{digest}".ToLowerInvariant());
         if (Directory.Exists(folder))
             return folder;
@@ -78,7 +78,7 @@ internal static class DataTemplate
         await File.WriteAllTextAsync(file, sql, cancellationToken);
         string[] arguments =
         [
-            "--initialize-insecure", $"--init-file={file}", "--disable-log-bin", "--innodb-buffer-pool-size=32M",
+            "--initialize-insecure", $"--init-file={file}", "--disable-log-bin", "--innodb-buffer-pool-size=32M", "--" + ServerConfiguration.SmallDoublewrite,
             installation.Flavor.HasOldWords ? "--innodb-log-file-size=4M" : "--innodb-redo-log-capacity=8M",
         ];
         await RunAsync(installation, folder, arguments, "", cancellationToken);

@@ -6,6 +6,9 @@ namespace Ham4Db.Topologies;
 /// </summary>
 internal static class ServerConfiguration
 {
+    /// <summary>MySQL reads and holds its doublewrite files whole: at their usual size they are a third of its memory and a fifth of its start.</summary>
+    public const string SmallDoublewrite = "loose-innodb-doublewrite-pages=4";
+
     public static string Text(ServerInstallation installation, TopologyOptions options, int index, string folder, string host, int port)
     {
         var dialect = installation.Flavor.IsMariaDb ? MariaDb(options) : [.. MySql(options), .. installation.Flavor.HasOldWords ? OldMySql(options) : NewMySql(options)];
@@ -71,6 +74,7 @@ internal static class ServerConfiguration
         $"gtid-mode={(options.UseGtid ? "ON" : "OFF")}",
         $"enforce-gtid-consistency={(options.UseGtid ? "ON" : "OFF")}",
         "table-definition-cache=400",
+        SmallDoublewrite,
         // 5.7 does not have it.
         "loose-mysqlx=0",
         "secure-file-priv=NULL",
