@@ -21,7 +21,7 @@ public sealed class PageTests(Chromium chromium)
 
     private static readonly string[] Pages =
     [
-        "", "clusters/shop", "clusters/broken", "clusters/large", "clusters/shop?view=list", "clusters/shop?instance=shop-db1.example.com%3A3306", "clusters/shop/plan",
+        "", "clusters/shop", "clusters/broken", "clusters/shop?view=list", "clusters/large", "clusters/shop/plan", "clusters/shop?instance=shop-db1.example.com%3A3306",
         "clusters/shop/plan?takeover=auto", "problems", "recoveries", "recoveries/" + Uid, "history/audit", "history/detections", "history/operations", "history/analysis", "clusters/shop/history", "status", "discover", "runbook", "search?q=db1",
     ];
 
@@ -39,7 +39,8 @@ public sealed class PageTests(Chromium chromium)
         var seesAll = (scheme == ColorScheme.Light) ^ (language == "en-GB") ^ (width == 1280);
         foreach (var page in seesAll ? Pages : ["", "clusters/broken", "clusters/shop/plan"])
         {
-            await OpenAsync(visit, page);
+            // One look comes to each page by its address, as from a bookmark.
+            await OpenAsync(visit, page, byLink: page != "" && (scheme, language, width) != (ColorScheme.Light, "en-GB", 1280));
             await visit.PictureAsync($"{Name(page)}-{scheme}-{language}-{width}".ToLowerInvariant());
             wrong.AddRange((await Accessibility.CheckAsync(visit.Page)).Select(finding => $"{page}: {finding}"));
         }
@@ -66,7 +67,7 @@ public sealed class PageTests(Chromium chromium)
         await using var visit = await chromium.VisitAsync(fleet.Address, o => o.ViewportSize = new ViewportSize { Width = width, Height = 800 });
         foreach (var page in Pages)
         {
-            await OpenAsync(visit, page);
+            await OpenAsync(visit, page, byLink: page != "");
             if (page is "" or "clusters/shop") await visit.PictureAsync($"{Name(page)}-{width}");
             Assert.True(await visit.Page.EvaluateAsync<int>("document.documentElement.scrollWidth") <= width, $"{page} is wider than {width}");
         }
@@ -248,9 +249,9 @@ public sealed class PageTests(Chromium chromium)
             await store.Steps.SaveAsync(new RecoveryStepRecord(Uid, step, members[0].Key, $"{step} in words.", Start.AddMilliseconds(from), Start.AddMilliseconds(to), step == "repoint" ? "It did not answer in 5 s." : ""), Cancelled);
     }
 
-    private static async Task OpenAsync(Visit visit, string address)
+    private static async Task OpenAsync(Visit visit, string address, bool byLink = false)
     {
-        await visit.OpenAsync(address);
+        await (byLink ? visit.FollowAsync(address) : visit.OpenAsync(address));
         if (address.EndsWith("/history", StringComparison.Ordinal)) await visit.Page.Locator(".past-line").First.WaitForAsync();
         else if (address.StartsWith("clusters/", StringComparison.Ordinal) && !address.Contains("plan", StringComparison.Ordinal) && !address.Contains("view", StringComparison.Ordinal))
             await visit.Page.Locator(".instance-node, tbody button").First.WaitForAsync();

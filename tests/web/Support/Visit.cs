@@ -48,15 +48,16 @@ internal sealed class Visit : IAsyncDisposable
     public async Task OpenAsync(string address)
     {
         await Page.GotoAsync("/ui/" + address);
-        try
-        {
-            await Page.Locator("h1").First.WaitForAsync();
-            await Assertions.Expect(Page.Locator("[aria-busy]")).ToHaveCountAsync(0);
-        }
-        catch (Exception exception) when (exception is TimeoutException or PlaywrightException)
-        {
-            throw new InvalidOperationException($"'{address}' shows: {await Page.Locator("body").InnerTextAsync()} {string.Join(", ", Problems.Concat(_unanswered))}", exception);
-        }
+        await WaitUntilShownAsync(address);
+    }
+
+    /// <summary>The same as by a link, without loading the program again. The page that is left must have another path.</summary>
+    public async Task FollowAsync(string address)
+    {
+        var left = await Page.Locator("h1").First.ElementHandleAsync();
+        await Page.EvaluateAsync("address => history.pushState(null, '', address)", "/ui/" + address);
+        await Page.WaitForFunctionAsync("heading => !heading.isConnected", left);
+        await WaitUntilShownAsync(address);
     }
 
     /// <summary>Saves a picture for people to look at, if HAM4DB_PICTURES names a folder for them.</summary>
@@ -67,4 +68,17 @@ internal sealed class Visit : IAsyncDisposable
     }
 
     public async ValueTask DisposeAsync() => await _context.DisposeAsync();
+
+    private async Task WaitUntilShownAsync(string address)
+    {
+        try
+        {
+            await Page.Locator("h1").First.WaitForAsync();
+            await Assertions.Expect(Page.Locator("[aria-busy]")).ToHaveCountAsync(0);
+        }
+        catch (Exception exception) when (exception is TimeoutException or PlaywrightException)
+        {
+            throw new InvalidOperationException($"'{address}' shows: {await Page.Locator("body").InnerTextAsync()} {string.Join(", ", Problems.Concat(_unanswered))}", exception);
+        }
+    }
 }
