@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 
 namespace Ham4Db.Topologies;
@@ -7,6 +8,9 @@ namespace Ham4Db.Topologies;
 /// <param name="UnpackedRoot">Folder that the packages were unpacked in; null for one of the system.</param>
 internal sealed partial record ServerInstallation(ServerFlavor Flavor, Version Version, IReadOnlyList<string> Command, string? UnpackedRoot)
 {
+    // Each program is asked once, not for each topology.
+    private static readonly ConcurrentDictionary<string, string> VersionTexts = new(StringComparer.Ordinal);
+
     /// <summary>Configuration lines that tell an unpacked server where its files are; one of the system knows.</summary>
     public IEnumerable<string> LocationSettings => UnpackedRoot is null ? [] :
     [
@@ -58,7 +62,8 @@ internal sealed partial record ServerInstallation(ServerFlavor Flavor, Version V
 
     private static async Task<ServerInstallation?> ReadAsync(ServerFlavor flavor, string[] command, string? root, CancellationToken cancellationToken)
     {
-        var text = await Shell.RunAsync(command[0], [.. command[1..], "--no-defaults", "--version"], cancellationToken);
+        if (!VersionTexts.TryGetValue(command[^1], out var text))
+            text = VersionTexts[command[^1]] = await Shell.RunAsync(command[0], [.. command[1..], "--no-defaults", "--version"], cancellationToken);
         var match = VersionPattern.Match(text);
         var isMariaDb = text.Contains("MariaDB", StringComparison.Ordinal);
         return match.Success && isMariaDb == (flavor == ServerFlavor.MariaDb)
