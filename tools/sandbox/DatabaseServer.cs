@@ -14,7 +14,7 @@ public sealed class DatabaseServer : IDatabaseServer
     private readonly string _folder;
     private Process? _process;
 
-    internal DatabaseServer(ServerInstallation installation, int index, string folder, string host, int port, string? networkNamespace, Func<int, string> configuration)
+    private DatabaseServer(ServerInstallation installation, int index, string folder, string host, int port, string? networkNamespace, Func<int, string> configuration)
     {
         _installation = installation;
         _configuration = configuration;
@@ -58,13 +58,6 @@ public sealed class DatabaseServer : IDatabaseServer
             return;
         ServerLauncher.Signal(_process, ServerLauncher.SignalKill);
         _process.WaitForExit();
-    }
-
-    /// <summary>What it logged when it crashed by itself, at any time; null if it never did.</summary>
-    internal string? ReadCrash()
-    {
-        var log = File.Exists(ErrorLogPath) ? File.ReadAllText(ErrorLogPath) : "";
-        return log.IndexOf(" got signal ", StringComparison.Ordinal) is >= 0 and var at ? log[at..Math.Min(log.Length, at + 4000)] : null;
     }
 
     /// <summary>SIGSTOP: connections are still accepted by the kernel, and nothing ever answers.</summary>
@@ -184,10 +177,32 @@ public sealed class DatabaseServer : IDatabaseServer
         }
     }
 
-    /// <summary>Starts it for the first time; takes another port when somebody else got there first.</summary>
-    internal async Task StartAsync(CancellationToken cancellationToken)
+    /// <summary>One that is not started yet, with a folder of its own below <paramref name="folder"/>.</summary>
+    internal static DatabaseServer Create(ServerInstallation installation, TopologyOptions options, int index, string folder, TopologyNetwork? network)
+    {
+        var own = Path.Combine(folder, $"{index + 1}");
+        var host = network?.AddressOf(index) ?? "127.0.0.1";
+        var port = network is null ? FreePorts.Choose() : 3306;
+        return new DatabaseServer(
+            installation, index, own, host, port, network?.NamespaceOf(index),
+            actualPort => ServerConfiguration.Text(installation, options, index, own, host, actualPort));
+    }
+
+    /// <summary>Kills it for good.</summary>
+    internal async Task EndAsync()
+    {
+        Kill();
+        // Its log goes with its folder, and a test that failed for a crash could not say why.
+        var log = File.Exists(ErrorLogPath) ? await File.ReadAllTextAsync(ErrorLogPath) : "";
+        if (log.IndexOf(" got signal ", StringComparison.Ordinal) is >= 0 and var at)
+            await Console.Error.WriteLineAsync($"[ERROR] The server at {Host}:{Port}{log[at..Math.Min(log.Length, at + 4000)]}");
+    }
+
+    /// <summary>Starts it for the first time, on a copy of the template; takes another port when somebody else got there first.</summary>
+    internal async Task StartAsync(string template, CancellationToken cancellationToken)
     {
         const int Attempts = 5;
+        await DataTemplate.CopyAsync(template, Path.Combine(_folder, "data"), cancellationToken);
         for (var attempt = 1; ; attempt++)
         {
             await WriteConfigurationAsync(cancellationToken);

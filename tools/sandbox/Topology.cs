@@ -3,21 +3,21 @@ using System.Diagnostics;
 namespace Ham4Db.Topologies;
 
 /// <summary>
-/// Real servers that replicate from each other on this machine. Disposing it leaves nothing behind;
-/// neither does the end of this process, SIGKILL included.
+/// Real servers that replicate from each other on this machine. Disposing it leaves nothing behind but what a pool keeps;
+/// the end of this process, SIGKILL included, leaves nothing.
 /// </summary>
 public sealed class Topology : IAsyncDisposable
 {
     private static readonly TimeSpan ReplicationTimeout = TimeSpan.FromSeconds(30);
-    private readonly Janitor _janitor;
+    private readonly Func<Task> _end;
     private int _disposed;
 
-    private Topology(TopologyOptions options, IReadOnlyList<DatabaseServer> servers, Janitor janitor, TopologyNetwork? network)
+    private Topology(TopologyOptions options, IReadOnlyList<DatabaseServer> servers, TopologyNetwork? network, Func<Task> end)
     {
         Options = options;
         Servers = servers;
-        _janitor = janitor;
         Network = network;
+        _end = end;
     }
 
     public TopologyOptions Options { get; }
@@ -55,56 +55,50 @@ public sealed class Topology : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         var installation = await ServerBinaries.InstallAsync(options.Flavor, options.Progress, cancellationToken);
         var template = await DataTemplate.EnsureAsync(installation, options.Progress, cancellationToken);
+        var indexes = Enumerable.Range(0, options.Layout.SourceOf.Count);
+        if (options.Pool is { } pool && ServerPool.Serves(options))
+        {
+            PooledServer[] pooled = [.. indexes.Select(index => pool.Take(installation, options, index))];
+            return await new Topology(options, [.. pooled.Select(one => one.Server)], network: null, () => pool.ReturnAsync(pooled))
+                .StartAsync(index => pooled[index].StartAsync(template, cancellationToken), cancellationToken);
+        }
+
         var folder = DataFolder.Create(options.Folder);
         var network = options.UseNetworkNamespaces ? new TopologyNetwork(options.Layout.SourceOf.Count + options.SpareHosts) : null;
         var janitor = new Janitor(folder, network?.RemovalCommands ?? "");
-        var servers = options.Layout.SourceOf.Select((_, index) => NewServer(installation, options, index, folder, network)).ToArray();
-        var topology = new Topology(options, servers, janitor, network);
+        DatabaseServer[] servers = [.. indexes.Select(index => DatabaseServer.Create(installation, options, index, folder, network))];
+        return await new Topology(options, servers, network, EndAsync).StartAsync(index => servers[index].StartAsync(template, cancellationToken), cancellationToken);
+
+        async Task EndAsync()
+        {
+            foreach (var server in servers)
+                await server.EndAsync();
+            await janitor.DisposeAsync();
+        }
+    }
+
+    /// <summary>Kills the servers and removes their data, or gives them back to <see cref="TopologyOptions.Pool"/>.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _disposed, 1) == 0)
+            await _end();
+    }
+
+    private async Task<Topology> StartAsync(Func<int, Task> startServer, CancellationToken cancellationToken)
+    {
         try
         {
-            if (network is not null)
-                await network.CreateAsync(cancellationToken);
-            await Task.WhenAll(servers.Select(server => Task.Run(
-                async () =>
-                {
-                    await DataTemplate.CopyAsync(template, Path.Combine(folder, $"{server.ServerNumber}", "data"), cancellationToken);
-                    await server.StartAsync(cancellationToken);
-                },
-                cancellationToken)));
-            await topology.ReplicateAsync(cancellationToken);
-            return topology;
+            if (Network is not null)
+                await Network.CreateAsync(cancellationToken);
+            await Task.WhenAll(Servers.Select((_, index) => Task.Run(() => startServer(index), cancellationToken)));
+            await ReplicateAsync(cancellationToken);
+            return this;
         }
         catch
         {
-            await topology.DisposeAsync();
+            await DisposeAsync();
             throw;
         }
-    }
-
-    /// <summary>Kills the servers and removes their data.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (Interlocked.Exchange(ref _disposed, 1) != 0)
-            return;
-        foreach (var server in Servers)
-        {
-            server.Kill();
-            // Its log goes with its folder, and a test that failed for it could not say why.
-            if (server.ReadCrash() is { } crash)
-                await Console.Error.WriteLineAsync($"[ERROR] The server at {server.Host}:{server.Port}{crash}");
-        }
-
-        await _janitor.DisposeAsync();
-    }
-
-    private static DatabaseServer NewServer(ServerInstallation installation, TopologyOptions options, int index, string folder, TopologyNetwork? network)
-    {
-        var own = Path.Combine(folder, $"{index + 1}");
-        var host = network?.AddressOf(index) ?? "127.0.0.1";
-        var port = network is null ? FreePorts.Choose() : 3306;
-        return new DatabaseServer(
-            installation, index, own, host, port, network?.NamespaceOf(index),
-            actualPort => ServerConfiguration.Text(installation, options, index, own, host, actualPort));
     }
 
     private async Task ReplicateAsync(CancellationToken cancellationToken)

@@ -45,6 +45,9 @@ public sealed record TopologyOptions
     public IReadOnlyDictionary<int, IReadOnlyList<string>> ExtraSettings { get; init; } =
         new Dictionary<int, IReadOnlyList<string>>();
 
+    /// <summary>Where servers are taken from and given back to, if it has their kind. Nothing may speak to them once the topology is disposed.</summary>
+    public ServerPool? Pool { get; init; }
+
     /// <summary>Told one sentence per step that takes noticeable time.</summary>
     public IProgress<string>? Progress { get; init; }
 }

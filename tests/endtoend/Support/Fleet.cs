@@ -22,6 +22,9 @@ public sealed partial class Fleet : WatchedApp
             return configure?.Invoke(options) ?? options;
         }) => Topology = topology;
 
+    /// <summary>Where the servers come from; null for new ones each time.</summary>
+    public static ServerPool? Pool { get; set; }
+
     public Topology Topology { get; }
 
     /// <summary>Starts everything and waits until the whole topology was discovered from one seed, its last replica.</summary>
@@ -32,7 +35,7 @@ public sealed partial class Fleet : WatchedApp
     public static async Task<Fleet> StartAsync(
         Action<IServiceCollection>? register, TopologyOptions topology, Func<Ham4DbOptions, Ham4DbOptions>? configure = null, CancellationToken cancellationToken = default)
     {
-        var fleet = new Fleet(await Topology.StartAsync(topology, cancellationToken), configure) { Register = register };
+        var fleet = new Fleet(await Topology.StartAsync(topology with { Pool = Pool }, cancellationToken), configure) { Register = register };
         try
         {
             await fleet.StartHostAsync(cancellationToken);

@@ -51,6 +51,7 @@ internal sealed class Lab : IAsyncDisposable
             SemiSync = semiSync,
             UseGtid = useGtid,
             ExtraSettings = Enumerable.Range(0, servers).ToDictionary(index => index, _ => settings ?? []),
+            Pool = await TestContext.Current.GetFixture<ServerPool>(),
         };
         if (wanted.WhyUnavailable is { } why) Assert.Skip(why);
         var topology = await Topology.StartAsync(wanted, Token);
