@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
@@ -13,6 +14,10 @@ namespace Ham4Db.Functions.Tests.Api.Access;
 internal sealed class LoopbackProvider : IAsyncDisposable
 {
     public const string Audience = "api://ham4db";
+
+    // To make a key takes a tenth of a second, so tests share them.
+    private static readonly ConcurrentDictionary<string, Lazy<RSAParameters>> Own = new(StringComparer.Ordinal);
+    private static readonly Lazy<RSAParameters> Strangers = new(NewKey);
 
     private readonly WebApplication _app;
     private readonly List<RsaSecurityKey> _served = [];
@@ -53,8 +58,8 @@ internal sealed class LoopbackProvider : IAsyncDisposable
         return provider;
     }
 
-    /// <summary>Makes a key that nobody serves.</summary>
-    public static RsaSecurityKey NewKey(string id) => new(RSA.Create(2048)) { KeyId = id };
+    /// <summary>A key that nobody serves.</summary>
+    public static RsaSecurityKey StrangersKey(string id) => new(RSA.Create(Strangers.Value)) { KeyId = id };
 
     /// <summary>Signs with a new key from now on.</summary>
     /// <param name="id">Its id.</param>
@@ -98,9 +103,15 @@ internal sealed class LoopbackProvider : IAsyncDisposable
         };
     }
 
+    private static RSAParameters NewKey()
+    {
+        using var key = RSA.Create(2048);
+        return key.ExportParameters(includePrivateParameters: true);
+    }
+
     private RsaSecurityKey AddKey(string id)
     {
-        var key = NewKey(id);
+        var key = new RsaSecurityKey(RSA.Create(Own.GetOrAdd(id, _ => new(NewKey)).Value)) { KeyId = id };
         _served.Add(key);
         return key;
     }

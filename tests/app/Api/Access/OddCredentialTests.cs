@@ -63,7 +63,7 @@ public sealed class OddCredentialTests
             Callers.Bearer(right),
             Authorizations(
                 "Bearer", "", ".", "..", "....", "a.b.c", right + ".", right + "." + right, parts[0] + "." + parts[1], parts[0] + "." + parts[1] + ".", parts[0] + ".." + parts[2],
-                provider.Token(validForSeconds: -3600), provider.Token(audience: ""), provider.Token(key: LoopbackProvider.NewKey("first")),
+                provider.Token(validForSeconds: -3600), provider.Token(audience: ""), provider.Token(key: LoopbackProvider.StrangersKey("first")),
                 Part("{") + "." + parts[1] + "." + parts[2], Part("""{"alg":"RS256","kid":{"a":1}}""") + "." + parts[1] + "." + parts[2], Part("""{"alg":"none"}""") + "." + parts[1] + ".",
                 parts[0] + "." + Part(new string('[', 5000)) + "." + parts[2], parts[0] + "." + Part("""{"exp":"tomorrow","sub":[]}""") + "." + parts[2], parts[0] + "." + Part("""{"exp":1e999}""") + "." + parts[2],
                 Long, Long + "." + Long[..5000] + ".x"));

@@ -75,8 +75,8 @@ public sealed class OidcTests : IAsyncLifetime
             (_provider.Token(issuer: "https://evil.example.com"), "the token comes from another issuer."),
             (_provider.Token(audience: "api://something-else"), "the token is meant for another audience."),
             (_provider.Token(validForSeconds: -3600), "the token has expired."),
-            (_provider.Token(key: LoopbackProvider.NewKey("first")), "the token's signature does not fit to the provider's keys."),
-            (_provider.Token(key: LoopbackProvider.NewKey("nobody's")), "the token's signature does not fit to the provider's keys."),
+            (_provider.Token(key: LoopbackProvider.StrangersKey("first")), "the token's signature does not fit to the provider's keys."),
+            (_provider.Token(key: LoopbackProvider.StrangersKey("nobody's")), "the token's signature does not fit to the provider's keys."),
             (_provider.Token(key: shared, algorithm: SecurityAlgorithms.HmacSha256), "the token's signature does not fit to the provider's keys."),
             (unsigned, "the token's signature does not fit to the provider's keys."),
             (parts[0] + "." + Base64UrlEncoder.Encode(Base64UrlEncoder.Decode(parts[1]).Replace("4711", "4712", StringComparison.Ordinal)) + "." + parts[2], "the token's signature does not fit to the provider's keys."),
@@ -107,10 +107,10 @@ public sealed class OidcTests : IAsyncLifetime
     public async Task Who_invents_keys_does_not_make_the_provider_be_asked_each_time()
     {
         Assert.NotNull((await AskAsync(_provider.Token())).Identity);
-        for (var i = 0; i < 20; i++) Assert.Null((await AskAsync(_provider.Token(key: LoopbackProvider.NewKey($"k{i}")))).Identity);
+        for (var i = 0; i < 20; i++) Assert.Null((await AskAsync(_provider.Token(key: LoopbackProvider.StrangersKey($"k{i}")))).Identity);
         Assert.Equal(1, _provider.Reads);
         _time.Advance(TimeSpan.FromSeconds(10));
-        for (var i = 0; i < 20; i++) Assert.Null((await AskAsync(_provider.Token(key: LoopbackProvider.NewKey($"k{i}")))).Identity);
+        for (var i = 0; i < 20; i++) Assert.Null((await AskAsync(_provider.Token(key: LoopbackProvider.StrangersKey($"k{i}")))).Identity);
         Assert.Equal(2, _provider.Reads);
     }
 
@@ -134,7 +134,7 @@ public sealed class OidcTests : IAsyncLifetime
         for (var i = 0; i < 20; i++) Assert.NotNull((await AskAsync(token)).Identity);
         await UntilAsync(() => _provider.Reads == 2);
         // Nor does one whose token names a key that there is not.
-        var stranger = AskAsync(_provider.Token(key: LoopbackProvider.NewKey("nobody's")));
+        var stranger = AskAsync(_provider.Token(key: LoopbackProvider.StrangersKey("nobody's")));
         Assert.NotNull((await AskAsync(token)).Identity);
         Assert.False(stranger.IsCompleted);
         answering.SetResult();
