@@ -55,7 +55,8 @@ prepare() {
   export DOTNET_EnableWriteXorExecute=0
   # A process that is killed would leave its debugger's sockets in /tmp.
   export DOTNET_EnableDiagnostics=0
-  export HAM4DB_PACKAGES=${HAM4DB_PACKAGES:-$PWD/$results/packages}
+  # Packages that are built only to be tested need not be small.
+  [ -n "${HAM4DB_PACKAGES:-}" ] || export HAM4DB_PACKAGES=$PWD/$results/packages HAM4DB_GZIP_LEVEL=1
   # One compiler server for the build and the packages: started anew for each project it would spend half of its time warming up.
   export SharedCompilationId=ham4db-test-$$
   trap '"$DOTNET_ROOT/sdk/$(dotnet --version)/Roslyn/bincore/VBCSCompiler" -shutdown "-pipename:$SharedCompilationId" >/dev/null' EXIT

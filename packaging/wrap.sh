@@ -11,6 +11,7 @@ case $runtime in
   linux-x64) deb_arch=amd64 rpm_arch=x86_64 ;;
   linux-arm64) deb_arch=arm64 rpm_arch=aarch64 ;;
 esac
+level=${HAM4DB_GZIP_LEVEL:-6}
 recommends=ca-certificates
 [ "$name" != ham4db ] || recommends+=', sqlite3'
 
@@ -38,7 +39,7 @@ END
   script '[ "$1" != remove ] || removing' >"$control/prerm"
   script 'case $1 in remove) removed ;; purge) purged ;; esac' >"$control/postrm"
   chmod 0755 "$control"/{postinst,prerm,postrm}
-  dpkg-deb --root-owner-group -Zgzip -z6 --build "$work/deb" "$folder/${name}_${version}_$deb_arch.deb" >/dev/null
+  dpkg-deb --root-owner-group -Zgzip "-z$level" --build "$work/deb" "$folder/${name}_${version}_$deb_arch.deb" >/dev/null
 }
 
 make_rpm() {
@@ -68,12 +69,12 @@ $(find "$tree" -mindepth 1 -name '*ham4db*' -prune -printf '/%P\n' | sort)
 END
   # Without the steps after %install: strip would cut off what .NET appends to a program.
   rpmbuild -bb --quiet --target "$rpm_arch-linux" --dbpath "$work/db" -D "_topdir $work/rpm" -D "_rpmdir $folder" -D "_rpmfilename $name-$version-1.$rpm_arch.rpm" \
-    -D '__os_install_post %{nil}' -D '_build_id_links none' -D '_binary_payload w6.gzdio' \
+    -D '__os_install_post %{nil}' -D '_build_id_links none' -D "_binary_payload w$level.gzdio" \
     -D '_buildhost reproducible' -D 'use_source_date_epoch_as_buildtime 1' -D 'clamp_mtime_to_source_date_epoch 1' "$work/spec" >/dev/null
 }
 
 make_tarball() {
-  tar --create --directory "$tree" --sort=name --owner=0 --group=0 --numeric-owner --transform "s,^usr,$name-$version," usr | gzip -n >"$folder/$name-$version-$runtime.tar.gz"
+  tar --create --directory "$tree" --sort=name --owner=0 --group=0 --numeric-owner --transform "s,^usr,$name-$version," usr | gzip -n "-$level" >"$folder/$name-$version-$runtime.tar.gz"
 }
 
 find "$tree" -exec touch --no-dereference --date "@$SOURCE_DATE_EPOCH" {} +
