@@ -67,9 +67,16 @@ public sealed class ClientTests
         }
 
         Assert.InRange(clients.Count, 5, 19);
+        // The one that was refused has the administrators' place until the server has closed it.
+        await using var connected = new MySqlCommand("SHOW GLOBAL STATUS LIKE 'Threads_connected'", root);
+        await Lab.EventuallyAsync("only root and the clients that got in are connected", async () =>
+        {
+            await using var row = await connected.ExecuteReaderAsync(Token);
+            return await row.ReadAsync(Token) && int.Parse(row.GetString(1)) == clients.Count;
+        });
         for (var i = 0; i < 3; i++)
         {
-            Assert.True((await lab.Engine.ProbeAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)).Succeeded);
+            await lab.ProbeAsync(lab.Primary);
             Assert.NotNull((await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)).IsWritable);
         }
 
