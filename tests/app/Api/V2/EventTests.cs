@@ -92,8 +92,11 @@ public sealed class EventTests
         {
             Assert.True(i < 100, "It was not cut off.");
             var type = $"test-{i}";
-            for (var j = 0; j < 20; j++) await host.Store.Audit.AddAsync(new AuditRecord(DateTimeOffset.UtcNow, type, "", Instance: null, "ann", new string('x', 20_000)), ApiHost.Cancellation);
-            await events.UntilAsync("audit", e => e.GetProperty("type").GetString() == type);
+            // The other one reads all the while: it would be cut off too, where writing takes a second.
+            var reading = events.UntilAsync("audit", e => e.GetProperty("type").GetString() == type);
+            for (var j = 19; j >= 0; j--)
+                await host.Store.Audit.AddAsync(new AuditRecord(DateTimeOffset.UtcNow, j == 0 ? type : "filler", "", Instance: null, "ann", new string('x', 20_000)), ApiHost.Cancellation);
+            await reading;
         }
 
         Assert.Equal(1, endpoint.Streams);
