@@ -9,8 +9,8 @@ limit=1800 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
 # A suite starts when a lane is free, in this order: those that mostly wait beside those that compute, the short ones last.
 # More lanes are slower: servers, managers and their watchers cost processor time for as long as they are up.
-three_at_a_time=(endtoend managers infra faults app mysql storage agent postgresql scaleout runtime opengauss)
-two_at_a_time=(durability web cli packages format core)
+three_at_a_time=(endtoend managers infra faults app mysql storage agent postgresql scaleout runtime opengauss packages)
+two_at_a_time=(durability web cli format core)
 declare -A starts_after=(
   [opengauss]='endtoend'           # many database servers at once: beside each other they would not answer in time
   [web]='endtoend managers faults' # the browser drops its requests when a network is made
