@@ -184,13 +184,13 @@ count() {
   echo "$line${5:+ ($5)}"
 }
 
-# Styles and analyzers are the build's, where every warning is an error: what it does not see are white space, ends of lines, encodings and the order of usings.
+# The build checks styles and analyzers; CSharpier checks the layout.
 run_format() {
-  if dotnet format whitespace --folder --verify-no-changes --exclude .build '**/obj/' '**/node_modules/' >"$results/format.log" 2>&1; then
+  if { dotnet tool restore && dotnet csharpier check .; } >"$results/format.log" 2>&1; then
     count format 1 0 0
   else
-    grep -E 'error|warning' "$results/format.log" | sort -u | head -n 20
-    count format 0 1 0 "run: dotnet format whitespace"
+    head -n 40 "$results/format.log"
+    count format 0 1 0 "run: dotnet csharpier format ."
   fi
 }
 

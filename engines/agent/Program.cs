@@ -19,7 +19,11 @@ if (rest is not ([] or ["--config", _]))
 AgentOptions options;
 try
 {
-    options = AgentOptionsReader.Read(rest is [_, var file] ? file : Environment.GetEnvironmentVariable("HAM4DB_AGENT_CONFIG") ?? AgentOptionsReader.DefaultFile);
+    options = AgentOptionsReader.Read(
+        rest is [_, var file]
+            ? file
+            : Environment.GetEnvironmentVariable("HAM4DB_AGENT_CONFIG") ?? AgentOptionsReader.DefaultFile
+    );
 }
 catch (ConfigurationException e)
 {
@@ -28,7 +32,9 @@ catch (ConfigurationException e)
 }
 
 if (check)
+{
     return 0;
+}
 try
 {
     await using var app = AgentHost.Build(options);

@@ -21,8 +21,14 @@ internal sealed class AgentChannels : IDisposable
     public AgentChannels(AgentClientOptions options)
     {
         _options = options;
-        if (options.CertificateFile.Length > 0) _certificate = X509Certificate2.CreateFromPemFile(options.CertificateFile, options.KeyFile);
-        if (options.AuthorityFile.Length == 0) return;
+        if (options.CertificateFile.Length > 0)
+        {
+            _certificate = X509Certificate2.CreateFromPemFile(options.CertificateFile, options.KeyFile);
+        }
+        if (options.AuthorityFile.Length == 0)
+        {
+            return;
+        }
         _authorities = [];
         _authorities.ImportFromPemFile(options.AuthorityFile);
     }
@@ -31,28 +37,52 @@ internal sealed class AgentChannels : IDisposable
     /// <exception cref="InstanceUnreachableException">The agent may not be contacted, or not in this way.</exception>
     public InstanceAgent.InstanceAgentClient Client(AgentAddress agent)
     {
-        if (_options.RefusalFor?.Invoke(agent) is { } refusal) throw new InstanceUnreachableException(new(ProbeFailureKind.NotAllowed, refusal));
+        if (_options.RefusalFor?.Invoke(agent) is { } refusal)
+        {
+            throw new InstanceUnreachableException(new(ProbeFailureKind.NotAllowed, refusal));
+        }
         // What stands in a host may not become another part of the address, behind the list's back.
         if (Uri.CheckHostName(agent.Host) == UriHostNameType.Unknown || agent.Port is < 1 or > 65535)
-            throw new InstanceUnreachableException(new(ProbeFailureKind.NotAllowed, $"'{AgentFailures.Clean(agent.ToString())}' is not the address of an agent."));
+        {
+            throw new InstanceUnreachableException(
+                new(
+                    ProbeFailureKind.NotAllowed,
+                    $"'{AgentFailures.Clean(agent.ToString())}' is not the address of an agent."
+                )
+            );
+        }
         if (!agent.UsesTls && _options.Token.Length > 0 && !_options.AllowPlaintext && !IsLoopback(agent.Host))
-            throw new InstanceUnreachableException(new(ProbeFailureKind.NotAllowed, $"The agent at {agent} has no TLS, so the token was not sent. Give the agent a certificate, or allow plaintext."));
+        {
+            throw new InstanceUnreachableException(
+                new(
+                    ProbeFailureKind.NotAllowed,
+                    $"The agent at {agent} has no TLS, so the token was not sent. Give the agent a certificate, or allow plaintext."
+                )
+            );
+        }
         return new(_channels.GetOrAdd((agent.Host, agent.Port, agent.UsesTls), _ => Open(agent)));
     }
 
     public void Forget(AgentAddress agent)
     {
-        if (_channels.TryRemove((agent.Host, agent.Port, agent.UsesTls), out var channel)) channel.Dispose();
+        if (_channels.TryRemove((agent.Host, agent.Port, agent.UsesTls), out var channel))
+        {
+            channel.Dispose();
+        }
     }
 
     public void Dispose()
     {
-        foreach (var channel in _channels.Values) channel.Dispose();
+        foreach (var channel in _channels.Values)
+        {
+            channel.Dispose();
+        }
         _channels.Clear();
         _certificate?.Dispose();
     }
 
-    private static bool IsLoopback(string host) => host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
+    private static bool IsLoopback(string host) =>
+        host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
 
     private GrpcChannel Open(AgentAddress agent)
     {
@@ -66,25 +96,45 @@ internal sealed class AgentChannels : IDisposable
             EnableMultipleHttp2Connections = true,
             UseProxy = false,
         };
-        if (_options.Resolve is not null) handler.ConnectCallback = ConnectAsync;
-        if (agent.UsesTls) handler.SslOptions = Tls();
-        var credentials = CallCredentials.FromInterceptor((_, metadata) =>
+        if (_options.Resolve is not null)
         {
-            if (_options.Token.Length > 0) metadata.Add("authorization", $"Bearer {_options.Token}");
-            return Task.CompletedTask;
-        });
-        return GrpcChannel.ForAddress($"{(agent.UsesTls ? "https" : "http")}://{agent}", new GrpcChannelOptions
+            handler.ConnectCallback = ConnectAsync;
+        }
+        if (agent.UsesTls)
         {
-            HttpHandler = handler,
-            DisposeHttpClient = true,
-            MaxReceiveMessageSize = _options.LongestAnswer,
-            ThrowOperationCanceledOnCancellation = true,
-            Credentials = ChannelCredentials.Create(agent.UsesTls ? ChannelCredentials.SecureSsl : ChannelCredentials.Insecure, credentials),
-            UnsafeUseInsecureChannelCallCredentials = true,
-        });
+            handler.SslOptions = Tls();
+        }
+        var credentials = CallCredentials.FromInterceptor(
+            (_, metadata) =>
+            {
+                if (_options.Token.Length > 0)
+                {
+                    metadata.Add("authorization", $"Bearer {_options.Token}");
+                }
+                return Task.CompletedTask;
+            }
+        );
+        return GrpcChannel.ForAddress(
+            $"{(agent.UsesTls ? "https" : "http")}://{agent}",
+            new GrpcChannelOptions
+            {
+                HttpHandler = handler,
+                DisposeHttpClient = true,
+                MaxReceiveMessageSize = _options.LongestAnswer,
+                ThrowOperationCanceledOnCancellation = true,
+                Credentials = ChannelCredentials.Create(
+                    agent.UsesTls ? ChannelCredentials.SecureSsl : ChannelCredentials.Insecure,
+                    credentials
+                ),
+                UnsafeUseInsecureChannelCallCredentials = true,
+            }
+        );
     }
 
-    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    private async ValueTask<Stream> ConnectAsync(
+        SocketsHttpConnectionContext context,
+        CancellationToken cancellationToken
+    )
     {
         var (host, port) = (context.DnsEndPoint.Host, context.DnsEndPoint.Port);
         var addresses = await _options.Resolve!(host, port, cancellationToken);
@@ -104,9 +154,23 @@ internal sealed class AgentChannels : IDisposable
     private SslClientAuthenticationOptions Tls()
     {
         var tls = new SslClientAuthenticationOptions();
-        if (_certificate is not null) tls.ClientCertificateContext = SslStreamCertificateContext.Create(_certificate, additionalCertificates: null, offline: true);
-        if (_authorities is null) return tls;
-        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        if (_certificate is not null)
+        {
+            tls.ClientCertificateContext = SslStreamCertificateContext.Create(
+                _certificate,
+                additionalCertificates: null,
+                offline: true
+            );
+        }
+        if (_authorities is null)
+        {
+            return tls;
+        }
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
         policy.CustomTrustStore.AddRange(_authorities);
         tls.CertificateChainPolicy = policy;
         return tls;

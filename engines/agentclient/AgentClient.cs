@@ -20,21 +20,59 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
     /// <param name="members">Ask the cluster's own tools for its members too; these reach to other hosts and take longer.</param>
     /// <param name="timeout">Bound, connecting included.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public Task<Instance> DescribeAsync(AgentAddress agent, bool members, TimeSpan timeout, CancellationToken cancellationToken) =>
-        CallAsync(agent, timeout, (client, call) => client.DescribeAsync(new DescribeRequest { Members = members }, cancellationToken: call).ResponseAsync, cancellationToken);
+    public Task<Instance> DescribeAsync(
+        AgentAddress agent,
+        bool members,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) =>
+                client.DescribeAsync(new DescribeRequest { Members = members }, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
 
     /// <summary>The same, but a database that has been silent for as long as <paramref name="patience"/> is not waited for: the agent says that it does not answer.</summary>
-    public Task<Instance> DescribeAsync(AgentAddress agent, TimeSpan patience, TimeSpan timeout, CancellationToken cancellationToken) =>
-        CallAsync(agent, timeout, (client, call) => client.DescribeAsync(new DescribeRequest { PatienceMs = (uint)patience.TotalMilliseconds }, cancellationToken: call).ResponseAsync, cancellationToken);
+    public Task<Instance> DescribeAsync(
+        AgentAddress agent,
+        TimeSpan patience,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) =>
+                client
+                    .DescribeAsync(
+                        new DescribeRequest { PatienceMs = (uint)patience.TotalMilliseconds },
+                        cancellationToken: call
+                    )
+                    .ResponseAsync,
+            cancellationToken
+        );
 
     /// <summary>Takes a step with a lease; null from an agent that is too old to know leases.</summary>
-    public async Task<LeaseState?> LeaseAsync(AgentAddress agent, LeaseRequest request, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<LeaseState?> LeaseAsync(
+        AgentAddress agent,
+        LeaseRequest request,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            return await CallAsync(agent, timeout, (client, call) => client.LeaseAsync(request, cancellationToken: call).ResponseAsync, cancellationToken);
+            return await CallAsync(
+                agent,
+                timeout,
+                (client, call) => client.LeaseAsync(request, cancellationToken: call).ResponseAsync,
+                cancellationToken
+            );
         }
-        catch (InstanceOperationException exception) when (exception.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
+        catch (InstanceOperationException exception)
+            when (exception.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
         {
             return null;
         }
@@ -45,18 +83,41 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
     /// <param name="request">What to do; answers when it has ended or after its <c>wait_ms</c>.</param>
     /// <param name="timeout">Bound; longer than <c>wait_ms</c>.</param>
     /// <param name="cancellationToken">Gives up; the agent goes on.</param>
-    public Task<Operation> BeginAsync(AgentAddress agent, ActRequest request, TimeSpan timeout, CancellationToken cancellationToken) =>
-        CallAsync(agent, timeout, (client, call) => client.ActAsync(request, cancellationToken: call).ResponseAsync, cancellationToken);
+    public Task<Operation> BeginAsync(
+        AgentAddress agent,
+        ActRequest request,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.ActAsync(request, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
 
     /// <summary>What became of an action; null when the agent knows no such id.</summary>
-    public async Task<Operation?> FindAsync(AgentAddress agent, string operationId, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<Operation?> FindAsync(
+        AgentAddress agent,
+        string operationId,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             return await CallAsync(
-                agent, timeout, (client, call) => client.GetOperationAsync(new OperationRequest { OperationId = operationId }, cancellationToken: call).ResponseAsync, cancellationToken);
+                agent,
+                timeout,
+                (client, call) =>
+                    client
+                        .GetOperationAsync(new OperationRequest { OperationId = operationId }, cancellationToken: call)
+                        .ResponseAsync,
+                cancellationToken
+            );
         }
-        catch (InstanceOperationException exception) when (exception.InnerException is RpcException { StatusCode: StatusCode.NotFound })
+        catch (InstanceOperationException exception)
+            when (exception.InnerException is RpcException { StatusCode: StatusCode.NotFound })
         {
             return null;
         }
@@ -73,7 +134,13 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
     /// <param name="cancellationToken">Gives up; the agent goes on.</param>
     /// <returns>The operation, which has succeeded.</returns>
     /// <exception cref="InstanceOperationException">It was refused, has failed, or has not ended in time and goes on.</exception>
-    public async Task<Operation> ActAsync(AgentAddress agent, ActRequest request, TimeSpan timeout, IProgress<Operation>? progress, CancellationToken cancellationToken)
+    public async Task<Operation> ActAsync(
+        AgentAddress agent,
+        ActRequest request,
+        TimeSpan timeout,
+        IProgress<Operation>? progress,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         TimeSpan Left() => timeout - Stopwatch.GetElapsedTime(started);
@@ -86,18 +153,36 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             {
                 last = await BeginAsync(agent, asked, Shorter(Left(), options.QuestionTimeout), cancellationToken);
                 progress?.Report(last);
-                if (last.Status == OperationStatus.OperationRunning) last = await WatchAsync(agent, request.OperationId, Left(), progress, cancellationToken) ?? last;
-                if (last.Status == OperationStatus.OperationSucceeded) return last;
+                if (last.Status == OperationStatus.OperationRunning)
+                {
+                    last = await WatchAsync(agent, request.OperationId, Left(), progress, cancellationToken) ?? last;
+                }
+                if (last.Status == OperationStatus.OperationSucceeded)
+                {
+                    return last;
+                }
                 if (last.Status == OperationStatus.OperationFailed)
-                    throw new InstanceOperationException($"The agent at {agent} failed to run {NameOf(last)}: {AgentFailures.Clean(last.Message)}");
+                {
+                    throw new InstanceOperationException(
+                        $"The agent at {agent} failed to run {NameOf(last)}: {AgentFailures.Clean(last.Message)}"
+                    );
+                }
             }
-            catch (InstanceUnreachableException exception) when (last is not null && exception.Failure.Kind is not (ProbeFailureKind.AccessDenied or ProbeFailureKind.NotAllowed) && (Left() > TimeSpan.Zero || exception.Failure.Kind is ProbeFailureKind.Timeout))
+            catch (InstanceUnreachableException exception)
+                when (last is not null
+                    && exception.Failure.Kind is not (ProbeFailureKind.AccessDenied or ProbeFailureKind.NotAllowed)
+                    && (Left() > TimeSpan.Zero || exception.Failure.Kind is ProbeFailureKind.Timeout)
+                )
             {
                 // It may come back, and then it knows what became of it.
             }
 
             if (Left() <= TimeSpan.Zero)
-                throw new InstanceOperationException($"The agent at {agent} is still running {NameOf(last)} after {timeout.TotalSeconds:0} s: {AgentFailures.Clean(last?.Message ?? "")}");
+            {
+                throw new InstanceOperationException(
+                    $"The agent at {agent} is still running {NameOf(last)} after {timeout.TotalSeconds:0} s: {AgentFailures.Clean(last?.Message ?? "")}"
+                );
+            }
             await Task.Delay(options.RetryPause, cancellationToken);
         }
     }
@@ -108,8 +193,22 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
     /// <param name="from">The place, as a byte position.</param>
     /// <param name="timeout">Bound, connecting included.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public Task<LogPart> ReadLogAsync(AgentAddress agent, uint timeline, ulong from, TimeSpan timeout, CancellationToken cancellationToken) =>
-        CallAsync(agent, timeout, (client, call) => client.ReadLogAsync(new LogRequest { Timeline = timeline, From = from }, cancellationToken: call).ResponseAsync, cancellationToken);
+    public Task<LogPart> ReadLogAsync(
+        AgentAddress agent,
+        uint timeline,
+        ulong from,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) =>
+                client
+                    .ReadLogAsync(new LogRequest { Timeline = timeline, From = from }, cancellationToken: call)
+                    .ResponseAsync,
+            cancellationToken
+        );
 
     /// <summary>Closes what is kept open towards an agent.</summary>
     public void Forget(AgentAddress agent) => _channels.Forget(agent);
@@ -117,19 +216,28 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
     /// <summary>Closes all connections.</summary>
     public void Dispose() => _channels.Dispose();
 
-    private static string NameOf(Operation? operation) => operation is null ? "the action" : $"{operation.Action} ({operation.OperationId})";
+    private static string NameOf(Operation? operation) =>
+        operation is null ? "the action" : $"{operation.Action} ({operation.OperationId})";
 
     private static TimeSpan Shorter(TimeSpan left, TimeSpan other) => left < other ? left : other;
 
     // Null: the time is over. An answer that is still running: the agent ended the stream, and is asked again.
-    private async Task<Operation?> WatchAsync(AgentAddress agent, string operationId, TimeSpan timeout, IProgress<Operation>? progress, CancellationToken cancellationToken)
+    private async Task<Operation?> WatchAsync(
+        AgentAddress agent,
+        string operationId,
+        TimeSpan timeout,
+        IProgress<Operation>? progress,
+        CancellationToken cancellationToken
+    )
     {
         using var bound = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         bound.CancelAfter(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero);
         Operation? last = null;
         try
         {
-            using var watch = _channels.Client(agent).WatchOperation(new OperationRequest { OperationId = operationId }, cancellationToken: bound.Token);
+            using var watch = _channels
+                .Client(agent)
+                .WatchOperation(new OperationRequest { OperationId = operationId }, cancellationToken: bound.Token);
             while (await watch.ResponseStream.MoveNext(bound.Token))
             {
                 last = watch.ResponseStream.Current;
@@ -149,9 +257,16 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
     }
 
     private async Task<T> CallAsync<T>(
-        AgentAddress agent, TimeSpan timeout, Func<InstanceAgent.InstanceAgentClient, CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+        AgentAddress agent,
+        TimeSpan timeout,
+        Func<InstanceAgent.InstanceAgentClient, CancellationToken, Task<T>> call,
+        CancellationToken cancellationToken
+    )
     {
-        if (timeout <= TimeSpan.Zero) throw AgentFailures.Timeout(agent, TimeSpan.Zero);
+        if (timeout <= TimeSpan.Zero)
+        {
+            throw AgentFailures.Timeout(agent, TimeSpan.Zero);
+        }
         var client = _channels.Client(agent);
         using var bound = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         bound.CancelAfter(timeout);
@@ -165,7 +280,9 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
         }
         catch (ObjectDisposedException)
         {
-            throw new InstanceUnreachableException(new(ProbeFailureKind.Disconnected, $"The connection to the agent at {agent} was closed"));
+            throw new InstanceUnreachableException(
+                new(ProbeFailureKind.Disconnected, $"The connection to the agent at {agent} was closed")
+            );
         }
         catch (RpcException exception)
         {

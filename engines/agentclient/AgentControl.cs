@@ -16,18 +16,40 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
     private static readonly TimeSpan BuildTime = TimeSpan.FromHours(24);
 
     /// <inheritdoc/>
-    public async Task RunAsync(InstanceKey key, InstanceCommand command, ControlOrder order, CancellationToken cancellationToken)
+    public async Task RunAsync(
+        InstanceKey key,
+        InstanceCommand command,
+        ControlOrder order,
+        CancellationToken cancellationToken
+    )
     {
-        var agent = directory.Find(key) ?? throw new InstanceOperationException($"No agent is registered for {key}. Start ham4db-agent on its host.");
+        var agent = directory.Find(key)
+            ?? throw new InstanceOperationException(
+                $"No agent is registered for {key}. Start ham4db-agent on its host."
+            );
         var instance = await client.DescribeAsync(agent, members: false, LookTime, cancellationToken);
         if (instance.Engine != engine || instance.Port != key.Port)
-            throw new InstanceOperationException($"The agent at {agent} does not manage {key}: it manages {instance.Engine} on port {instance.Port}. Nothing was changed.");
+        {
+            throw new InstanceOperationException(
+                $"The agent at {agent} does not manage {key}: it manages {instance.Engine} on port {instance.Port}. Nothing was changed."
+            );
+        }
         if (instance.Manager is ClusterManager.ManagerActive or ClusterManager.ManagerUnreachable)
-            throw new InstanceOperationException($"openGauss's cluster manager (CM) controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl.");
+        {
+            throw new InstanceOperationException(
+                $"openGauss's cluster manager (CM) controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl."
+            );
+        }
         var request = RequestFor(command, order);
         request.OperationId = $"{order.Uid}-{command}";
         (request.Epoch, request.Reason) = ((ulong)order.Epoch, $"operation {order.Uid}");
-        await client.ActAsync(agent, request, command == InstanceCommand.Build ? BuildTime : ActionTime, progress: null, cancellationToken);
+        await client.ActAsync(
+            agent,
+            request,
+            command == InstanceCommand.Build ? BuildTime : ActionTime,
+            progress: null,
+            cancellationToken
+        );
     }
 
     private ActRequest RequestFor(InstanceCommand command, ControlOrder order)
@@ -44,11 +66,25 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
             InstanceCommand.Start => new() { Action = Action.Start, Role = role },
             InstanceCommand.Stop => new() { Action = Action.Stop, StopMode = StopMode.StopFast },
             // openGauss takes a start without a role for one of an instance of its own.
-            InstanceCommand.Restart => engine == Engine.Opengauss ? new() { Action = Action.SetRole, Role = role } : new() { Action = Action.Restart },
+            InstanceCommand.Restart => engine == Engine.Opengauss
+                ? new() { Action = Action.SetRole, Role = role }
+                : new() { Action = Action.Restart },
             InstanceCommand.SwitchOver => new() { Action = Action.Switchover },
             // What a standby lacks or has too much of, pg_rewind does not see: both are on one timeline.
-            _ when engine == Engine.Postgresql => new() { Action = Action.Build, Role = role, BuildMode = BuildMode.BuildFull, SourceHost = order.Source!.Value.Host, SourcePort = order.Source.Value.Port },
-            _ => new() { Action = Action.Build, Role = role, BuildMode = BuildMode.BuildAuto },
+            _ when engine == Engine.Postgresql => new()
+            {
+                Action = Action.Build,
+                Role = role,
+                BuildMode = BuildMode.BuildFull,
+                SourceHost = order.Source!.Value.Host,
+                SourcePort = order.Source.Value.Port,
+            },
+            _ => new()
+            {
+                Action = Action.Build,
+                Role = role,
+                BuildMode = BuildMode.BuildAuto,
+            },
         };
     }
 }

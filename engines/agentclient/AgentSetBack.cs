@@ -24,22 +24,41 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
     public virtual bool BringsBackWhatIsDown => false;
 
     /// <inheritdoc/>
-    public virtual string? WhyNot(InstanceKey key) => directory.Find(key) switch
-    {
-        null => $"{key} cannot rejoin as a standby: no agent is registered for it. Start ham4db-agent on its host.",
-        { IsLive: false } agent => $"{key} cannot rejoin as a standby: its agent at {agent} sends no heartbeats. Check ham4db-agent on its host.",
-        _ => null,
-    };
+    public virtual string? WhyNot(InstanceKey key) =>
+        directory.Find(key) switch
+        {
+            null => $"{key} cannot rejoin as a standby: no agent is registered for it. Start ham4db-agent on its host.",
+            { IsLive: false } agent =>
+                $"{key} cannot rejoin as a standby: its agent at {agent} sends no heartbeats. Check ham4db-agent on its host.",
+            _ => null,
+        };
 
     /// <inheritdoc/>
-    public async Task<SetBackState> LookAsync(InstanceSnapshot old, SetBackOrder order, CancellationToken cancellationToken)
+    public async Task<SetBackState> LookAsync(
+        InstanceSnapshot old,
+        SetBackOrder order,
+        CancellationToken cancellationToken
+    )
     {
         var agent = AgentOf(old.Key);
         var instance = await DescribeAsync(old.Key, cancellationToken);
-        if (instance.Engine != engine || instance.Port != old.Key.Port || (old.ServerId.Length > 0 && instance.SystemIdentifier.Length > 0 && instance.SystemIdentifier != old.ServerId))
-            throw new InstanceOperationException($"The agent at {agent} does not manage {old.Key}: its instance has port {instance.Port} and system identifier {instance.SystemIdentifier}, but {old.Key} has {old.ServerId}. Nothing was changed.");
+        if (
+            instance.Engine != engine
+            || instance.Port != old.Key.Port
+            || (
+                old.ServerId.Length > 0
+                && instance.SystemIdentifier.Length > 0
+                && instance.SystemIdentifier != old.ServerId
+            )
+        )
+        {
+            throw new InstanceOperationException(
+                $"The agent at {agent} does not manage {old.Key}: its instance has port {instance.Port} and system identifier {instance.SystemIdentifier}, but {old.Key} has {old.ServerId}. Nothing was changed."
+            );
+        }
         var (_, status, failures) = await FindBuildAsync(agent, order, cancellationToken);
-        var isUnderWay = instance.HalfBuilt || status is OperationStatus.OperationRunning or OperationStatus.OperationInterrupted;
+        var isUnderWay =
+            instance.HalfBuilt || status is OperationStatus.OperationRunning or OperationStatus.OperationInterrupted;
         return new SetBackState(instance.Fenced && !instance.Process.Alive, isUnderWay, IsStandby(instance), failures);
     }
 
@@ -49,31 +68,58 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         ActAsync(key, order, new ActRequest { Action = Action.Fence }, StopTime, cancellationToken);
 
     /// <inheritdoc/>
-    public abstract Task<OwnTransactions> ReadOwnAsync(InstanceSnapshot old, InstanceSnapshot successor, SetBackOrder order, CancellationToken cancellationToken);
+    public abstract Task<OwnTransactions> ReadOwnAsync(
+        InstanceSnapshot old,
+        InstanceSnapshot successor,
+        SetBackOrder order,
+        CancellationToken cancellationToken
+    );
 
     /// <inheritdoc/>
-    public virtual async Task FollowAsync(InstanceKey key, InstanceKey source, SetBackOrder order, TimeSpan limit, CancellationToken cancellationToken)
+    public virtual async Task FollowAsync(
+        InstanceKey key,
+        InstanceKey source,
+        SetBackOrder order,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
     {
         var agent = AgentOf(key);
         var request = BuildFrom(source);
         // By what differs since the logs part would leave out what differs before.
-        if (order.StartedBehind) request.BuildMode = BuildMode.BuildFull;
+        if (order.StartedBehind)
+        {
+            request.BuildMode = BuildMode.BuildFull;
+        }
         (request.OperationId, _, _) = await FindBuildAsync(agent, order, cancellationToken);
         (request.Epoch, request.Reason) = ((ulong)order.Epoch, order.Reason);
         await client.ActAsync(agent, request, limit, progress: null, cancellationToken);
     }
 
     /// <summary>The build that makes an instance follow a source.</summary>
-    protected virtual ActRequest BuildFrom(InstanceKey source) => new() { Action = Action.Build, Role = Role.Standby, BuildMode = BuildMode.BuildAuto };
+    protected virtual ActRequest BuildFrom(InstanceKey source) =>
+        new()
+        {
+            Action = Action.Build,
+            Role = Role.Standby,
+            BuildMode = BuildMode.BuildAuto,
+        };
 
     /// <summary>Whether an instance is a standby already, or will be one when it is started.</summary>
     protected virtual bool IsStandby(Instance instance) => instance.Role == Role.Standby;
 
     /// <summary>What the agent says of an instance.</summary>
-    protected Task<Instance> DescribeAsync(InstanceKey key, CancellationToken cancellationToken) => client.DescribeAsync(AgentOf(key), members: false, LookTime, cancellationToken);
+    protected Task<Instance> DescribeAsync(InstanceKey key, CancellationToken cancellationToken) =>
+        client.DescribeAsync(AgentOf(key), members: false, LookTime, cancellationToken);
 
     /// <summary>Does something that may be done again.</summary>
-    protected Task ActAsync(InstanceKey key, SetBackOrder order, ActRequest request, TimeSpan limit, CancellationToken cancellationToken)
+    protected Task ActAsync(
+        InstanceKey key,
+        SetBackOrder order,
+        ActRequest request,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
     {
         request.OperationId = $"{order.Uid}-{request.Action}-{Guid.NewGuid():N}";
         (request.Epoch, request.Reason) = ((ulong)order.Epoch, order.Reason);
@@ -83,20 +129,39 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
     /// <summary>The agent beside an instance.</summary>
     /// <exception cref="InstanceUnreachableException">None is known.</exception>
     protected AgentAddress AgentOf(InstanceKey key) =>
-        directory.Find(key) ?? throw new InstanceUnreachableException(new ProbeFailure(ProbeFailureKind.UnknownHost, $"No agent is registered for {key}. Start ham4db-agent on its host."));
+        directory.Find(key)
+        ?? throw new InstanceUnreachableException(
+            new ProbeFailure(
+                ProbeFailureKind.UnknownHost,
+                $"No agent is registered for {key}. Start ham4db-agent on its host."
+            )
+        );
 
     // What has failed is told again for ever, so that another attempt has another id. One that runs or was interrupted is gone on with.
-    private async Task<(string Id, OperationStatus Status, int Failures)> FindBuildAsync(AgentAddress agent, SetBackOrder order, CancellationToken cancellationToken)
+    private async Task<(string Id, OperationStatus Status, int Failures)> FindBuildAsync(
+        AgentAddress agent,
+        SetBackOrder order,
+        CancellationToken cancellationToken
+    )
     {
         var failures = 0;
         for (var n = 1; n <= MostBuilds; n++)
         {
             var id = string.Create(CultureInfo.InvariantCulture, $"{order.Uid}-build-{n}");
-            var status = (await client.FindAsync(agent, id, LookTime, cancellationToken))?.Status ?? OperationStatus.OperationUnspecified;
-            if (status is OperationStatus.OperationFailed) failures++;
-            else if (status is not OperationStatus.OperationSucceeded) return (id, status, failures);
+            var status = (await client.FindAsync(agent, id, LookTime, cancellationToken))?.Status
+                ?? OperationStatus.OperationUnspecified;
+            if (status is OperationStatus.OperationFailed)
+            {
+                failures++;
+            }
+            else if (status is not OperationStatus.OperationSucceeded)
+            {
+                return (id, status, failures);
+            }
         }
 
-        throw new InstanceOperationException($"The agent at {agent} has reached the limit of {MostBuilds} builds for {order.Uid}. Rebuild the instance by hand.");
+        throw new InstanceOperationException(
+            $"The agent at {agent} has reached the limit of {MostBuilds} builds for {order.Uid}. Rebuild the instance by hand."
+        );
     }
 }

@@ -7,7 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Ham4Db.Engines.MySql;
 
 /// <summary>All that is kept towards one instance. Two probes at once do not wait for each other: the second opens a connection of its own.</summary>
-internal sealed class InstanceLink(InstanceKey key, ConnectionOpener opener, MySqlEngineOptions options, ILogger logger) : IDisposable
+internal sealed class InstanceLink(InstanceKey key, ConnectionOpener opener, MySqlEngineOptions options, ILogger logger)
+    : IDisposable
 {
     private ServerConnection? _probe;
     private volatile bool _isClosed;
@@ -27,7 +28,10 @@ internal sealed class InstanceLink(InstanceKey key, ConnectionOpener opener, MyS
     /// <summary>Gives a connection back; it is kept if it is whole and none is kept yet.</summary>
     public void GiveProbe(ServerConnection connection)
     {
-        if (_isClosed || !connection.IsUsable || Interlocked.CompareExchange(ref _probe, connection, null) is not null) connection.Dispose();
+        if (_isClosed || !connection.IsUsable || Interlocked.CompareExchange(ref _probe, connection, null) is not null)
+        {
+            connection.Dispose();
+        }
     }
 
     /// <inheritdoc/>

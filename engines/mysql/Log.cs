@@ -7,7 +7,11 @@ namespace Ham4Db.Engines.MySql;
 /// <summary>Log messages of the engine, event ids 4000 to 4099. None carries credentials.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(4001, LogLevel.Warning, "{Key}: query {Question} failed with error {Number}; its last answer is kept")]
+    [LoggerMessage(
+        4001,
+        LogLevel.Warning,
+        "{Key}: query {Question} failed with error {Number}; its last answer is kept"
+    )]
     public static partial void QueryFailed(ILogger logger, InstanceKey key, Question question, int number);
 
     [LoggerMessage(4006, LogLevel.Debug, "{Key}: {Question} cannot be asked there, error {Number}")]
@@ -19,7 +23,11 @@ internal static partial class Log
     [LoggerMessage(4003, LogLevel.Warning, "{Key}: the read_only request timed out and is still pending")]
     public static partial void FencePending(ILogger logger, InstanceKey key);
 
-    [LoggerMessage(4004, LogLevel.Warning, "{Key}: became read-only as asked, {Milliseconds} ms after the request; {Killed} client connections ended")]
+    [LoggerMessage(
+        4004,
+        LogLevel.Warning,
+        "{Key}: became read-only as asked, {Milliseconds} ms after the request; {Killed} client connections ended"
+    )]
     public static partial void Fenced(ILogger logger, InstanceKey key, long milliseconds, int killed);
 
     [LoggerMessage(4005, LogLevel.Warning, "{Key}: did not become read-only: {Reason}")]

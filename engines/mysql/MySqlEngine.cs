@@ -13,7 +13,9 @@ namespace Ham4Db.Engines.MySql;
 /// <param name="options">Settings.</param>
 /// <param name="timeProvider">Clock of snapshots.</param>
 /// <param name="logger">Receives event ids 4000 to 4099.</param>
-public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timeProvider, ILogger<MySqlEngine> logger) : IDatabaseEngine, IDisposable
+public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timeProvider, ILogger<MySqlEngine> logger)
+    : IDatabaseEngine,
+        IDisposable
 {
     /// <summary>Port where an address names none.</summary>
     public const int StandardPort = 3306;
@@ -45,7 +47,8 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
                 {
                     return new(await ProbeOverAsync(kept, link, Left(), cancellationToken), null);
                 }
-                catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Disconnected && Left() > TimeSpan.Zero)
+                catch (InstanceUnreachableException exception)
+                    when (exception.Failure.Kind == ProbeFailureKind.Disconnected && Left() > TimeSpan.Zero)
                 {
                     // A kept connection may have been ended by the server for reasons of its own; a new one tells whether the server lives.
                 }
@@ -56,7 +59,10 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
             {
                 connection = await _opener.OpenAsync(key, Left(), cancellationToken);
             }
-            catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.TooManyConnections && link.Liveness.TakeAny() is { } only)
+            catch (InstanceUnreachableException exception)
+                when (exception.Failure.Kind == ProbeFailureKind.TooManyConnections
+                    && link.Liveness.TakeAny() is { } only
+                )
             {
                 connection = only;
             }
@@ -87,7 +93,11 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
     }
 
     /// <inheritdoc/>
-    public async Task<IInstanceSession> OpenSessionAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<IInstanceSession> OpenSessionAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var connection = await OpenOrTakeAsync(Link(key), timeout, cancellationToken);
         var session = new MySqlSession(key, connection, _opener, options, _probe, Link(key).Memory);
@@ -98,45 +108,75 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
     /// <inheritdoc/>
     public Task ForgetAsync(InstanceKey key)
     {
-        if (_links.TryRemove(key, out var link)) link.Dispose();
+        if (_links.TryRemove(key, out var link))
+        {
+            link.Dispose();
+        }
         return Task.CompletedTask;
     }
 
     /// <summary>Closes all connections.</summary>
     public void Dispose()
     {
-        foreach (var link in _links.Values) link.Dispose();
+        foreach (var link in _links.Values)
+        {
+            link.Dispose();
+        }
         _links.Clear();
     }
 
-    private InstanceLink Link(InstanceKey key) => _links.GetOrAdd(key, _ => new InstanceLink(key, _opener, options, logger));
+    private InstanceLink Link(InstanceKey key) =>
+        _links.GetOrAdd(key, _ => new InstanceLink(key, _opener, options, logger));
 
     /// <summary>Where clients hold all connections, the one that we keep is all that there is: servers reserve no more than one for an account like ours.</summary>
-    private async Task<ServerConnection> OpenOrTakeAsync(InstanceLink link, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<ServerConnection> OpenOrTakeAsync(
+        InstanceLink link,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         while (true)
         {
             try
             {
-                return await _opener.OpenAsync(link.Key, timeout - Stopwatch.GetElapsedTime(started), cancellationToken);
+                return await _opener.OpenAsync(
+                    link.Key,
+                    timeout - Stopwatch.GetElapsedTime(started),
+                    cancellationToken
+                );
             }
-            catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.TooManyConnections)
+            catch (InstanceUnreachableException exception)
+                when (exception.Failure.Kind == ProbeFailureKind.TooManyConnections)
             {
-                if ((link.TakeProbe() ?? link.Liveness.TakeAny()) is { } kept) return kept;
+                if ((link.TakeProbe() ?? link.Liveness.TakeAny()) is { } kept)
+                {
+                    return kept;
+                }
                 // It is being asked over.
-                if (Stopwatch.GetElapsedTime(started) + KeptPause >= timeout) throw;
+                if (Stopwatch.GetElapsedTime(started) + KeptPause >= timeout)
+                {
+                    throw;
+                }
                 await Task.Delay(KeptPause, cancellationToken);
             }
         }
     }
 
-    private async Task<InstanceSnapshot> ProbeOverAsync(ServerConnection connection, InstanceLink link, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<InstanceSnapshot> ProbeOverAsync(
+        ServerConnection connection,
+        InstanceLink link,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             var snapshot = await _probe.RunAsync(connection, link.Key, link.Memory, timeout, cancellationToken);
-            if (link.Memory.MustForgetSource) _ = MySqlSession.FinishAsync(link.Key, _opener, options, _probe, link.Memory);
+            if (link.Memory.MustForgetSource)
+            {
+                _ = MySqlSession.FinishAsync(link.Key, _opener, options, _probe, link.Memory);
+            }
             return snapshot;
         }
         finally

@@ -13,8 +13,14 @@ internal static class SqlText
         var literal = new StringBuilder(text.Length + 2).Append('\'');
         foreach (var c in text)
         {
-            if (char.IsControl(c)) throw new InstanceOperationException("A value for a server holds control characters");
-            if (c is '\'' or '\\') literal.Append(c);
+            if (char.IsControl(c))
+            {
+                throw new InstanceOperationException("A value for a server holds control characters");
+            }
+            if (c is '\'' or '\\')
+            {
+                literal.Append(c);
+            }
             literal.Append(c);
         }
 

@@ -12,7 +12,11 @@ internal static partial class Log
     [LoggerMessage(4202, LogLevel.Warning, "{Key}: not fenced: {Reason}")]
     public static partial void FenceFailed(ILogger logger, InstanceKey key, string reason);
 
-    [LoggerMessage(4203, LogLevel.Warning, "{Key}: cannot replicate from {Source} with its present data ({State}); rebuilding it, which discards its unreplicated transactions")]
+    [LoggerMessage(
+        4203,
+        LogLevel.Warning,
+        "{Key}: cannot replicate from {Source} with its present data ({State}); rebuilding it, which discards its unreplicated transactions"
+    )]
     public static partial void Rebuilding(ILogger logger, InstanceKey key, InstanceKey source, string state);
 
     [LoggerMessage(4204, LogLevel.Information, "{Key}: {Action} by its agent, for {Uid}")]
@@ -21,6 +25,10 @@ internal static partial class Log
     [LoggerMessage(4205, LogLevel.Information, "{Key}: its agent cannot list the cluster's members: {Reason}")]
     public static partial void MembersUnknown(ILogger logger, InstanceKey key, string reason);
 
-    [LoggerMessage(4220, LogLevel.Warning, "The agent beside {Instance} is too old to hold a lock: upgrade it, or managers with separate stores may each promote a primary")]
+    [LoggerMessage(
+        4220,
+        LogLevel.Warning,
+        "The agent beside {Instance} is too old to hold a lock: upgrade it, or managers with separate stores may each promote a primary"
+    )]
     public static partial void NoLeases(ILogger logger, InstanceKey instance);
 }

@@ -30,7 +30,13 @@ public sealed class OpenGaussEngine : IDatabaseEngine
     /// <param name="options">Settings.</param>
     /// <param name="timeProvider">Clock of snapshots.</param>
     /// <param name="logger">Receives event ids 4200 to 4299.</param>
-    public OpenGaussEngine(AgentClient client, IAgentDirectory directory, OpenGaussEngineOptions options, TimeProvider timeProvider, ILogger<OpenGaussEngine> logger)
+    public OpenGaussEngine(
+        AgentClient client,
+        IAgentDirectory directory,
+        OpenGaussEngineOptions options,
+        TimeProvider timeProvider,
+        ILogger<OpenGaussEngine> logger
+    )
     {
         (_client, _options, _time, _logger) = (client, options, timeProvider, logger);
         _look = new InstanceLook(client, directory, options, timeProvider, logger);
@@ -63,7 +69,13 @@ public sealed class OpenGaussEngine : IDatabaseEngine
             var instance = await _look.DescribeAsync(key, timeout, cancellationToken);
             return _look.WhyNot(key, instance) is { } failure
                 ? new(null, failure)
-                : new(new SnapshotBuilder(_options, key, instance, _look.Memory(key)).Build(_time.GetUtcNow(), Stopwatch.GetElapsedTime(started)), null);
+                : new(
+                    new SnapshotBuilder(_options, key, instance, _look.Memory(key)).Build(
+                        _time.GetUtcNow(),
+                        Stopwatch.GetElapsedTime(started)
+                    ),
+                    null
+                );
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
@@ -78,8 +90,18 @@ public sealed class OpenGaussEngine : IDatabaseEngine
         try
         {
             var instance = await _look.DescribeLatelyAsync(key, timeout, cancellationToken);
-            if (_look.WhyNot(key, instance) is { } failure) return new(false, null, failure);
-            if (instance is { Fenced: true, Process: not { Alive: true } }) return new(false, null, new(ProbeFailureKind.Refused, $"{key} is down: {AgentStatus.Describe(instance)}."));
+            if (_look.WhyNot(key, instance) is { } failure)
+            {
+                return new(false, null, failure);
+            }
+            if (instance is { Fenced: true, Process: not { Alive: true } })
+            {
+                return new(
+                    false,
+                    null,
+                    new(ProbeFailureKind.Refused, $"{key} is down: {AgentStatus.Describe(instance)}.")
+                );
+            }
             return new(true, AgentStatus.IsPrimary(instance) && !(instance.HasReadOnly && instance.ReadOnly), null);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
@@ -100,7 +122,11 @@ public sealed class OpenGaussEngine : IDatabaseEngine
     }
 
     /// <inheritdoc/>
-    public async Task<IInstanceSession> OpenSessionAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<IInstanceSession> OpenSessionAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         await _look.DescribeLatelyAsync(key, timeout, cancellationToken);
         return new OpenGaussSession(key, _look, _client, _options, _time, _logger);
@@ -114,7 +140,9 @@ public sealed class OpenGaussEngine : IDatabaseEngine
     }
 
     private static ProbeFailure FailureOf(Exception exception) =>
-        exception is InstanceUnreachableException unreachable ? unreachable.Failure : new(ProbeFailureKind.Error, exception.Message);
+        exception is InstanceUnreachableException unreachable
+            ? unreachable.Failure
+            : new(ProbeFailureKind.Error, exception.Message);
 
     // It takes something away and gives nothing: it goes by the newest epoch that the agent has heard of.
     private async Task<bool> FenceAsync(InstanceKey key, TimeSpan timeout)

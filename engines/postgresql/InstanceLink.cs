@@ -7,7 +7,12 @@ using Microsoft.Extensions.Logging;
 namespace Ham4Db.Engines.PostgreSql;
 
 /// <summary>What is kept towards one instance: connections, and what was learnt of it.</summary>
-internal sealed class InstanceLink(InstanceKey key, ConnectionOpener opener, PostgreSqlEngineOptions options, ILogger logger) : IDisposable
+internal sealed class InstanceLink(
+    InstanceKey key,
+    ConnectionOpener opener,
+    PostgreSqlEngineOptions options,
+    ILogger logger
+) : IDisposable
 {
     private ServerConnection? _probe;
 
@@ -29,7 +34,10 @@ internal sealed class InstanceLink(InstanceKey key, ConnectionOpener opener, Pos
     /// <summary>Gives a connection back for the next probe.</summary>
     public void GiveProbe(ServerConnection connection)
     {
-        if (!connection.IsUsable || Interlocked.CompareExchange(ref _probe, connection, null) is not null) connection.Dispose();
+        if (!connection.IsUsable || Interlocked.CompareExchange(ref _probe, connection, null) is not null)
+        {
+            connection.Dispose();
+        }
     }
 
     /// <inheritdoc/>

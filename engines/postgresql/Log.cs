@@ -9,7 +9,11 @@ internal static partial class Log
     [LoggerMessage(4101, LogLevel.Warning, "{Key}: the read_only request timed out and is still pending")]
     public static partial void FencePending(ILogger logger, InstanceKey key);
 
-    [LoggerMessage(4102, LogLevel.Warning, "{Key}: became read-only as asked, {Milliseconds} ms after the request; {Killed} client connections ended")]
+    [LoggerMessage(
+        4102,
+        LogLevel.Warning,
+        "{Key}: became read-only as asked, {Milliseconds} ms after the request; {Killed} client connections ended"
+    )]
     public static partial void Fenced(ILogger logger, InstanceKey key, long milliseconds, int killed);
 
     [LoggerMessage(4103, LogLevel.Warning, "{Key}: did not become read-only: {Reason}")]
@@ -18,12 +22,24 @@ internal static partial class Log
     [LoggerMessage(4104, LogLevel.Warning, "{Key}: is read-only, and these may go on writing: {Clients}")]
     public static partial void ClientsLeft(ILogger logger, InstanceKey key, string clients);
 
-    [LoggerMessage(4105, LogLevel.Information, "{Key}: the replication slot '{Slot}' was dropped; its standby streams from another source")]
+    [LoggerMessage(
+        4105,
+        LogLevel.Information,
+        "{Key}: the replication slot '{Slot}' was dropped; its standby streams from another source"
+    )]
     public static partial void SlotDropped(ILogger logger, InstanceKey key, string slot);
 
-    [LoggerMessage(4106, LogLevel.Information, "{Key}: the replication slot '{Slot}' of a standby that has moved may still be there: {Reason}")]
+    [LoggerMessage(
+        4106,
+        LogLevel.Information,
+        "{Key}: the replication slot '{Slot}' of a standby that has moved may still be there: {Reason}"
+    )]
     public static partial void SlotLeft(ILogger logger, InstanceKey key, string slot, string reason);
 
-    [LoggerMessage(4107, LogLevel.Warning, "{Key}: subscribers may wait for standbys that are not there, as synchronized_standby_slots cannot be changed: {Reason}")]
+    [LoggerMessage(
+        4107,
+        LogLevel.Warning,
+        "{Key}: subscribers may wait for standbys that are not there, as synchronized_standby_slots cannot be changed: {Reason}"
+    )]
     public static partial void SubscribersWait(ILogger logger, InstanceKey key, string reason);
 }

@@ -17,7 +17,13 @@ namespace Ham4Db.Engines.PostgreSql;
 /// <param name="logger">Receives event ids 4100 to 4199.</param>
 /// <param name="setBack">Sets former primaries back; null where nothing can.</param>
 /// <param name="control">Starts and stops whole instances; null where no agents are known.</param>
-public sealed class PostgreSqlEngine(PostgreSqlEngineOptions options, TimeProvider timeProvider, ILogger<PostgreSqlEngine> logger, IStandbyRebuilder? setBack = null, IInstanceControl? control = null) : IDatabaseEngine, IDisposable
+public sealed class PostgreSqlEngine(
+    PostgreSqlEngineOptions options,
+    TimeProvider timeProvider,
+    ILogger<PostgreSqlEngine> logger,
+    IStandbyRebuilder? setBack = null,
+    IInstanceControl? control = null
+) : IDatabaseEngine, IDisposable
 {
     /// <summary>Port where an address names none.</summary>
     public const int StandardPort = 5432;
@@ -38,7 +44,10 @@ public sealed class PostgreSqlEngine(PostgreSqlEngineOptions options, TimeProvid
     {
         get
         {
-            if (setBack is PostgreSqlSetBack { AdmitAsync: null } own) own.AdmitAsync = AdmitAsync;
+            if (setBack is PostgreSqlSetBack { AdmitAsync: null } own)
+            {
+                own.AdmitAsync = AdmitAsync;
+            }
             return setBack;
         }
     }
@@ -61,7 +70,8 @@ public sealed class PostgreSqlEngine(PostgreSqlEngineOptions options, TimeProvid
                 {
                     return new(await ProbeOverAsync(kept, link, Left(), cancellationToken), null);
                 }
-                catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Disconnected && Left() > TimeSpan.Zero)
+                catch (InstanceUnreachableException exception)
+                    when (exception.Failure.Kind == ProbeFailureKind.Disconnected && Left() > TimeSpan.Zero)
                 {
                     // A kept connection may have been ended by the server for reasons of its own; a new one tells whether the server lives.
                 }
@@ -77,33 +87,59 @@ public sealed class PostgreSqlEngine(PostgreSqlEngineOptions options, TimeProvid
     }
 
     /// <inheritdoc/>
-    public Task<LivenessOutcome> PingAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) => Link(key).Liveness.PingAsync(timeout, cancellationToken);
+    public Task<LivenessOutcome> PingAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Link(key).Liveness.PingAsync(timeout, cancellationToken);
 
     /// <inheritdoc/>
     public Task WhenDisconnected(InstanceKey key) => Link(key).Liveness.WhenDisconnected();
 
     /// <inheritdoc/>
-    public Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) => Link(key).Liveness.TryFenceAsync(timeout, cancellationToken);
+    public Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Link(key).Liveness.TryFenceAsync(timeout, cancellationToken);
 
     /// <inheritdoc/>
-    public async Task<IInstanceSession> OpenSessionAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) => await OpenAsync(key, timeout, cancellationToken);
+    public async Task<IInstanceSession> OpenSessionAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => await OpenAsync(key, timeout, cancellationToken);
 
     /// <inheritdoc/>
     public Task ForgetAsync(InstanceKey key)
     {
-        if (_links.TryRemove(key, out var link)) link.Dispose();
+        if (_links.TryRemove(key, out var link))
+        {
+            link.Dispose();
+        }
         return Task.CompletedTask;
     }
 
     /// <summary>Closes all connections.</summary>
     public void Dispose()
     {
-        foreach (var link in _links.Values) link.Dispose();
+        foreach (var link in _links.Values)
+        {
+            link.Dispose();
+        }
         _links.Clear();
     }
 
-    private async Task<PostgreSqlSession> OpenAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
-        new(key, await Link(key).Sessions.TakeAsync(timeout, cancellationToken), Link(key).Sessions, _opener, options, _probe, Link(key).Memory, new StandbyLookup(other => Link(other).Memory, _opener), _cleaner);
+    private async Task<PostgreSqlSession> OpenAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        new(
+            key,
+            await Link(key).Sessions.TakeAsync(timeout, cancellationToken),
+            Link(key).Sessions,
+            _opener,
+            options,
+            _probe,
+            Link(key).Memory,
+            new StandbyLookup(other => Link(other).Memory, _opener),
+            _cleaner
+        );
 
     private async Task AdmitAsync(InstanceKey source, string standby, CancellationToken cancellationToken)
     {
@@ -114,14 +150,28 @@ public sealed class PostgreSqlEngine(PostgreSqlEngineOptions options, TimeProvid
     // A source that was down is back with slots of standbys that have moved meanwhile.
     private void CleanSlotsAt(InstanceMemory source)
     {
-        if (source.IdleSlots.Count == 0) return;
+        if (source.IdleSlots.Count == 0)
+        {
+            return;
+        }
         foreach (var link in _links.Values)
-            if (link.Memory.SlotsLeft.Open.Any(slot => source.IdleSlots.Contains(slot.Name))) _cleaner.Begin(link.Memory.SlotsLeft);
+        {
+            if (link.Memory.SlotsLeft.Open.Any(slot => source.IdleSlots.Contains(slot.Name)))
+            {
+                _cleaner.Begin(link.Memory.SlotsLeft);
+            }
+        }
     }
 
-    private InstanceLink Link(InstanceKey key) => _links.GetOrAdd(key, _ => new InstanceLink(key, _opener, options, logger));
+    private InstanceLink Link(InstanceKey key) =>
+        _links.GetOrAdd(key, _ => new InstanceLink(key, _opener, options, logger));
 
-    private async Task<InstanceSnapshot> ProbeOverAsync(ServerConnection connection, InstanceLink link, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<InstanceSnapshot> ProbeOverAsync(
+        ServerConnection connection,
+        InstanceLink link,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

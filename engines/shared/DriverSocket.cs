@@ -10,11 +10,13 @@ namespace Ham4Db.Engines.Shared;
 internal static class DriverSocket
 {
     /// <summary>Follows private fields and properties from a connection.</summary>
-    public static Socket? Find(object connection, params string[] path) => path.Aggregate<string, object?>(connection, Read) as Socket;
+    public static Socket? Find(object connection, params string[] path) =>
+        path.Aggregate<string, object?>(connection, Read) as Socket;
 
     private static object? Read(object? owner, string name)
     {
         const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;
-        return owner?.GetType().GetField(name, Hidden)?.GetValue(owner) ?? owner?.GetType().GetProperty(name, Hidden)?.GetValue(owner);
+        return owner?.GetType().GetField(name, Hidden)?.GetValue(owner)
+            ?? owner?.GetType().GetProperty(name, Hidden)?.GetValue(owner);
     }
 }

@@ -33,7 +33,10 @@ internal sealed class KeptConnections<T>(Func<Task<T>> openSpare) : IDisposable
     {
         lock (_lock)
         {
-            if (_idle.First is not { } first) return null;
+            if (_idle.First is not { } first)
+            {
+                return null;
+            }
             _idle.Remove(first);
             return first.Value;
         }
@@ -58,8 +61,14 @@ internal sealed class KeptConnections<T>(Func<Task<T>> openSpare) : IDisposable
     /// <summary>Takes note of a failed ping: the others hang too, or are broken too.</summary>
     public void Failed(ProbeFailure failure)
     {
-        if (failure.Kind == ProbeFailureKind.Timeout) _isSuspect = true;
-        else DropAll();
+        if (failure.Kind == ProbeFailureKind.Timeout)
+        {
+            _isSuspect = true;
+        }
+        else
+        {
+            DropAll();
+        }
     }
 
     /// <summary>Opens the second one, unless it is there.</summary>
@@ -67,7 +76,10 @@ internal sealed class KeptConnections<T>(Func<Task<T>> openSpare) : IDisposable
     {
         lock (_lock)
         {
-            if (_isOpeningSpare || _isClosed || _idle.Count >= Pair) return;
+            if (_isOpeningSpare || _isClosed || _idle.Count >= Pair)
+            {
+                return;
+            }
             _isOpeningSpare = true;
         }
 
@@ -79,8 +91,14 @@ internal sealed class KeptConnections<T>(Func<Task<T>> openSpare) : IDisposable
     {
         lock (_lock)
         {
-            if (_disconnected is null or { Task.IsCompleted: true }) _disconnected = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            if (_watched?.List is null && _idle.Last is { Value.Socket: { } socket } last) _ = WatchAsync(_watched = last, socket);
+            if (_disconnected is null or { Task.IsCompleted: true })
+            {
+                _disconnected = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            }
+            if (_watched?.List is null && _idle.Last is { Value.Socket: { } socket } last)
+            {
+                _ = WatchAsync(_watched = last, socket);
+            }
             return _disconnected.Task;
         }
     }
@@ -105,12 +123,20 @@ internal sealed class KeptConnections<T>(Func<Task<T>> openSpare) : IDisposable
         }
 
         lock (_lock)
-            if (idle.List is not null) _disconnected!.TrySetResult();
+        {
+            if (idle.List is not null)
+            {
+                _disconnected!.TrySetResult();
+            }
+        }
     }
 
     private void DropAll()
     {
-        while (Take() is { } connection) connection.Dispose();
+        while (Take() is { } connection)
+        {
+            connection.Dispose();
+        }
     }
 
     private async Task OpenSpareAsync()

@@ -11,7 +11,11 @@ namespace Ham4Db.Engines.Shared;
 /// <param name="open">Connects within a time.</param>
 /// <param name="timedOut">Says that a time was not enough.</param>
 /// <param name="connectTimeout">The least time that an attempt gets.</param>
-internal sealed class OpeningAttempt<T>(Func<TimeSpan, Task<T>> open, Func<TimeSpan, ProbeFailure> timedOut, TimeSpan connectTimeout)
+internal sealed class OpeningAttempt<T>(
+    Func<TimeSpan, Task<T>> open,
+    Func<TimeSpan, ProbeFailure> timedOut,
+    TimeSpan connectTimeout
+)
 {
     private static readonly TimeSpan LongestAttempt = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(10);
@@ -27,8 +31,16 @@ internal sealed class OpeningAttempt<T>(Func<TimeSpan, Task<T>> open, Func<TimeS
     /// <summary>What is left of a time-out. An attempt that has gone unanswered all along counts: each step of a failover need not wait for a hung server anew.</summary>
     public TimeSpan Left(TimeSpan timeout)
     {
-        if (timeout <= ShortestWait) return timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero;
-        lock (_lock) return timeout < Patient && _current is { IsCompleted: false } && Stopwatch.GetElapsedTime(_begun) > Patient ? ShortestWait : timeout;
+        if (timeout <= ShortestWait)
+        {
+            return timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero;
+        }
+        lock (_lock)
+        {
+            return timeout < Patient && _current is { IsCompleted: false } && Stopwatch.GetElapsedTime(_begun) > Patient
+                ? ShortestWait
+                : timeout;
+        }
     }
 
     /// <summary>Waits for the attempt under way, or for a new one; the attempt outlives the wait.</summary>
@@ -54,7 +66,10 @@ internal sealed class OpeningAttempt<T>(Func<TimeSpan, Task<T>> open, Func<TimeS
                 throw;
             }
 
-            if (Take(attempt)) return await attempt;
+            if (Take(attempt))
+            {
+                return await attempt;
+            }
         }
     }
 
@@ -63,8 +78,14 @@ internal sealed class OpeningAttempt<T>(Func<TimeSpan, Task<T>> open, Func<TimeS
         lock (_lock)
         {
             // A failure that nobody waited for is old news.
-            if (_current is { IsCompleted: true, IsCompletedSuccessfully: false }) Count(_current);
-            else if (_current is not null) return _current;
+            if (_current is { IsCompleted: true, IsCompletedSuccessfully: false })
+            {
+                Count(_current);
+            }
+            else if (_current is not null)
+            {
+                return _current;
+            }
             _begun = Stopwatch.GetTimestamp();
             return _current = open(Lifetime(timeout));
         }
@@ -74,7 +95,10 @@ internal sealed class OpeningAttempt<T>(Func<TimeSpan, Task<T>> open, Func<TimeS
     {
         lock (_lock)
         {
-            if (_current != attempt) return false;
+            if (_current != attempt)
+            {
+                return false;
+            }
             Count(attempt);
             _current = null;
             return true;
@@ -82,7 +106,10 @@ internal sealed class OpeningAttempt<T>(Func<TimeSpan, Task<T>> open, Func<TimeS
     }
 
     private void Count(Task<T> attempt) =>
-        _timeouts = attempt.Exception?.InnerException is InstanceUnreachableException { Failure.Kind: ProbeFailureKind.Timeout } ? _timeouts + 1 : 0;
+        _timeouts = attempt.Exception?.InnerException
+            is InstanceUnreachableException { Failure.Kind: ProbeFailureKind.Timeout }
+            ? _timeouts + 1
+            : 0;
 
     private TimeSpan Lifetime(TimeSpan timeout)
     {

@@ -20,10 +20,11 @@ public sealed class RowConflictException(string table, string partitionKey, stri
     /// <summary>What was found.</summary>
     public ConflictReason Reason { get; } = reason;
 
-    private static string Explain(ConflictReason reason) => reason switch
-    {
-        ConflictReason.AlreadyExists => "exists already, so it was not inserted.",
-        ConflictReason.Missing => "does not exist, so it was not changed.",
-        _ => "was changed by another writer since it was read, so it was not written.",
-    };
+    private static string Explain(ConflictReason reason) =>
+        reason switch
+        {
+            ConflictReason.AlreadyExists => "exists already, so it was not inserted.",
+            ConflictReason.Missing => "does not exist, so it was not changed.",
+            _ => "was changed by another writer since it was read, so it was not written.",
+        };
 }

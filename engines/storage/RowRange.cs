@@ -16,7 +16,8 @@ public sealed record RowRange(
     string? ToRowKey = null,
     int? Limit = null,
     string? FromPartitionKey = null,
-    string? ToPartitionKey = null)
+    string? ToPartitionKey = null
+)
 {
     /// <summary>The rows of one partition whose row keys start with a prefix.</summary>
     /// <param name="partitionKey">The partition.</param>

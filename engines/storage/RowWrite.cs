@@ -12,7 +12,13 @@ namespace Ham4Db.Storage;
 /// <param name="IfMatch">
 /// The ETag that the row must be at, for <see cref="WriteKind.Replace"/> and <see cref="WriteKind.Delete"/>; null is unconditional.
 /// </param>
-public sealed record RowWrite(WriteKind Kind, string PartitionKey, string RowKey, string? Json = null, string? IfMatch = null)
+public sealed record RowWrite(
+    WriteKind Kind,
+    string PartitionKey,
+    string RowKey,
+    string? Json = null,
+    string? IfMatch = null
+)
 {
     /// <summary>A write whose content is a value, serialized as <see cref="StoreJson"/> does.</summary>
     /// <param name="kind">Any kind but <see cref="WriteKind.Delete"/>.</param>

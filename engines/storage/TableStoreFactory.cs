@@ -25,15 +25,27 @@ public static class TableStoreFactory
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(connection);
         if (connection.StartsWith(SqlitePrefix, StringComparison.OrdinalIgnoreCase))
+        {
             return new SqliteTableStore(connection[SqlitePrefix.Length..]);
+        }
         if (StoreAddress.IsOne(connection))
+        {
             return new SqlTableStore(Address(connection));
+        }
         try
         {
-            if (Uri.TryCreate(connection, UriKind.Absolute, out var uri) && uri.Scheme == Uri.UriSchemeHttps && uri.Query.Length == 0)
+            if (
+                Uri.TryCreate(connection, UriKind.Absolute, out var uri)
+                && uri.Scheme == Uri.UriSchemeHttps
+                && uri.Query.Length == 0
+            )
+            {
                 return new AzureTableStore(new TableServiceClient(uri, new DefaultAzureCredential(), ClientOptions()));
+            }
             if (connection.Contains('=', StringComparison.Ordinal))
+            {
                 return new AzureTableStore(new TableServiceClient(connection, ClientOptions()));
+            }
         }
         catch (Exception e) when (e is FormatException or ArgumentException or InvalidOperationException)
         {
@@ -59,15 +71,16 @@ public static class TableStoreFactory
     /// Throttling (429), server errors and time-outs are tried again for about three seconds: longer than a partition takes to
     /// move, shorter than a caller that has a decision to make would wait.
     /// </summary>
-    internal static TableClientOptions ClientOptions() => new()
-    {
-        Retry =
+    internal static TableClientOptions ClientOptions() =>
+        new()
         {
-            Mode = RetryMode.Exponential,
-            MaxRetries = 4,
-            Delay = TimeSpan.FromMilliseconds(200),
-            MaxDelay = TimeSpan.FromSeconds(2),
-            NetworkTimeout = TimeSpan.FromSeconds(10),
-        },
-    };
+            Retry =
+            {
+                Mode = RetryMode.Exponential,
+                MaxRetries = 4,
+                Delay = TimeSpan.FromMilliseconds(200),
+                MaxDelay = TimeSpan.FromSeconds(2),
+                NetworkTimeout = TimeSpan.FromSeconds(10),
+            },
+        };
 }

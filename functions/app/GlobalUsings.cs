@@ -1,7 +1,7 @@
 global using Ham4Db.Core.Model;
 global using Ham4Db.Functions.Hosting;
 global using Microsoft.Azure.Functions.Worker;
+global using Microsoft.DurableTask;
 global using Microsoft.DurableTask.Client;
 global using Microsoft.DurableTask.Entities;
-global using Microsoft.DurableTask;
 global using Microsoft.Extensions.Logging;

@@ -4,5 +4,6 @@ namespace Ham4Db.Functions;
 internal static class SteadyTime
 {
     /// <summary>A time that goes on evenly whatever the clock is set to. It can be compared with others of its kind in the same process, and is neither written down nor shown.</summary>
-    public static DateTimeOffset GetSteadyNow(this TimeProvider time) => DateTimeOffset.UnixEpoch + time.GetElapsedTime(0);
+    public static DateTimeOffset GetSteadyNow(this TimeProvider time) =>
+        DateTimeOffset.UnixEpoch + time.GetElapsedTime(0);
 }

@@ -14,12 +14,19 @@ public static class AzureMonitorExport
     /// <summary>Registers the export where the settings name an Application Insights resource, and nothing elsewhere. It is entered with the identity that the process runs under.</summary>
     /// <param name="services">The services.</param>
     /// <param name="configuration">The app's settings.</param>
-    public static IServiceCollection AddAzureMonitorExport(this IServiceCollection services, IConfiguration configuration)
+    public static IServiceCollection AddAzureMonitorExport(
+        this IServiceCollection services,
+        IConfiguration configuration
+    )
     {
         var connection = configuration[ConnectionString];
-        if (string.IsNullOrEmpty(connection)) return services;
+        if (string.IsNullOrEmpty(connection))
+        {
+            return services;
+        }
         // Not the logs: the host sends those itself.
-        services.AddInstruments(configuration)
+        services
+            .AddInstruments(configuration)
             .WithMetrics(metrics => metrics.AddAzureMonitorMetricExporter(Configure))
             .WithTracing(traces => traces.AddAzureMonitorTraceExporter(Configure));
         return services;

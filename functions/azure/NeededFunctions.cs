@@ -17,8 +17,13 @@ internal sealed class NeededFunctions(IFunctionMetadataProvider all, Ham4DbOptio
     {
         var registered = services.Last(service => service.ServiceType == typeof(IFunctionMetadataProvider));
         services.AddSingleton<IFunctionMetadataProvider>(provider => new NeededFunctions(
-            (IFunctionMetadataProvider)(registered.ImplementationInstance ?? registered.ImplementationFactory?.Invoke(provider) ?? ActivatorUtilities.CreateInstance(provider, registered.ImplementationType!)),
-            provider.GetRequiredService<Ham4DbOptions>()));
+            (IFunctionMetadataProvider)(
+                registered.ImplementationInstance
+                ?? registered.ImplementationFactory?.Invoke(provider)
+                ?? ActivatorUtilities.CreateInstance(provider, registered.ImplementationType!)
+            ),
+            provider.GetRequiredService<Ham4DbOptions>()
+        ));
     }
 
     /// <inheritdoc/>

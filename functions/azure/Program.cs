@@ -8,8 +8,12 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 var builder = FunctionsApplication.CreateBuilder(args);
-if (StartConfiguration.Load(builder.Configuration, Console.Error) is not { } configuration) return StartConfiguration.Unusable;
+if (StartConfiguration.Load(builder.Configuration, Console.Error) is not { } configuration)
+{
+    return StartConfiguration.Unusable;
+}
 builder.ConfigureFunctionsWebApplication();
+
 // The framework tells of each request and of each orchestration that is started.
 builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
 builder.Services.AddSingleton<IShardQueue, StorageShardQueue>();

@@ -21,7 +21,10 @@ internal static class StartConfiguration
         try
         {
             var configuration = ConfigurationState.Load(new OptionsLoader(), file: null, settings);
-            foreach (var note in configuration.Notes.Where(note => note.Level == ConfigurationNoteLevel.Warning)) Tell(error, $"Warning: {note}");
+            foreach (var note in configuration.Notes.Where(note => note.Level == ConfigurationNoteLevel.Warning))
+            {
+                Tell(error, $"Warning: {note}");
+            }
             return configuration;
         }
         catch (ConfigurationException exception)
@@ -32,5 +35,11 @@ internal static class StartConfiguration
     }
 
     private static void Tell(TextWriter error, string text) =>
-        error.WriteLine(ShownAtOnce + string.Join(' ', text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)));
+        error.WriteLine(
+            ShownAtOnce
+                + string.Join(
+                    ' ',
+                    text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                )
+        );
 }

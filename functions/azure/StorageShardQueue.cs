@@ -26,11 +26,18 @@ internal sealed class StorageShardQueue(IConfiguration configuration) : IShardQu
         var options = new QueueClientOptions { MessageEncoding = QueueMessageEncoding.Base64 };
         var queue = configuration[Storage] is { Length: > 0 } connection
             ? new QueueClient(connection, IShardQueue.Name, options)
-            : new QueueClient(new Uri($"{Address(configuration).TrimEnd('/')}/{IShardQueue.Name}"), new DefaultAzureCredential(), options);
+            : new QueueClient(
+                new Uri($"{Address(configuration).TrimEnd('/')}/{IShardQueue.Name}"),
+                new DefaultAzureCredential(),
+                options
+            );
         await queue.CreateIfNotExistsAsync();
         return queue;
     }
 
     private static string Address(IConfiguration configuration) =>
-        configuration[$"{Storage}:queueServiceUri"] ?? throw new InvalidOperationException($"Neither {Storage} nor {Storage}__queueServiceUri is set; the queue of shards is in that account.");
+        configuration[$"{Storage}:queueServiceUri"]
+        ?? throw new InvalidOperationException(
+            $"Neither {Storage} nor {Storage}__queueServiceUri is set; the queue of shards is in that account."
+        );
 }

@@ -16,11 +16,13 @@ internal sealed record CliEnvironment
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>This process.</summary>
-    public static CliEnvironment OfProcess() => new()
-    {
-        Output = Console.Out,
-        Error = Console.Error,
-        IsTerminal = !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb"),
-        Variable = Environment.GetEnvironmentVariable,
-    };
+    public static CliEnvironment OfProcess() =>
+        new()
+        {
+            Output = Console.Out,
+            Error = Console.Error,
+            IsTerminal =
+                !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb"),
+            Variable = Environment.GetEnvironmentVariable,
+        };
 }

@@ -7,15 +7,44 @@ namespace Ham4Db.Cli;
 internal static class CommandGroups
 {
     // Rules that move replicas come first among the operations.
-    private static readonly string[] Moves = [.. OperationRules.All.Select(rule => rule.Kind).TakeWhile(kind => kind != "start-replica")];
+    private static readonly string[] Moves =
+    [
+        .. OperationRules.All.Select(rule => rule.Kind).TakeWhile(kind => kind != "start-replica"),
+    ];
 
     private static readonly (string Title, string[] Names)[] Groups =
     [
-        ("Most used", ["status", "topology", "analysis", "plan", "recover", "takeover", "ack", "relocate", "discover", "up"]),
-        ("Look", ["clusters", "problems", "history", "snapshot-topologies", "audit", "detections", "changelog", "osc-replicas", "operations", "snapshot"]),
+        (
+            "Most used",
+            ["status", "topology", "analysis", "plan", "recover", "takeover", "ack", "relocate", "discover", "up"]
+        ),
+        (
+            "Look",
+            [
+                "clusters",
+                "problems",
+                "history",
+                "snapshot-topologies",
+                "audit",
+                "detections",
+                "changelog",
+                "osc-replicas",
+                "operations",
+                "snapshot",
+            ]
+        ),
         ("Recover", ["runbook", "recoveries", "rejoin", "candidates"]),
         ("Move replicas", [.. Moves, "can-replicate-from"]),
-        ("One instance", [.. OperationRules.All.Select(rule => rule.Kind), "errant", "locate-gtid-errant", "restart-replica-statements", "forget"]),
+        (
+            "One instance",
+            [
+                .. OperationRules.All.Select(rule => rule.Kind),
+                "errant",
+                "locate-gtid-errant",
+                "restart-replica-statements",
+                "forget",
+            ]
+        ),
         ("People and maintenance", ["downtime", "maintenance", "alias", "pool", "tags", "tagged", "tag", "untag"]),
     ];
 
@@ -27,24 +56,46 @@ internal static class CommandGroups
         var left = root.Subcommands.Where(command => !command.Hidden).ToList();
         foreach (var (title, names) in Groups)
         {
-            var commands = left.Where(command => names.Contains(command.Name)).OrderBy(command => Array.IndexOf(names, command.Name)).ToList();
+            var commands = left.Where(command => names.Contains(command.Name))
+                .OrderBy(command => Array.IndexOf(names, command.Name))
+                .ToList();
             left.RemoveAll(commands.Contains);
             Section(output, title, Columns([.. commands.Select(Row)]));
         }
 
         Section(output, "Service", Columns([.. left.Select(Row)]));
-        Section(output, "Options", Columns([.. root.Options.Select(option => (string.Join(", ", option.Aliases.Where(alias => alias[0] == '-').Append(option.Name)), option.Description))]));
+        Section(
+            output,
+            "Options",
+            Columns([
+                .. root.Options.Select(option =>
+                    (
+                        string.Join(", ", option.Aliases.Where(alias => alias[0] == '-').Append(option.Name)),
+                        option.Description
+                    )
+                ),
+            ])
+        );
     }
 
     private static (string Name, string? Text) Row(Command command) =>
-        (command.Name, command.Aliases.Count == 0 ? command.Description : $"{command.Description} Also: {string.Join(", ", command.Aliases)}.");
+        (
+            command.Name,
+            command.Aliases.Count == 0
+                ? command.Description
+                : $"{command.Description} Also: {string.Join(", ", command.Aliases)}."
+        );
 
-    private static IEnumerable<string> Columns(IReadOnlyList<(string Name, string? Text)> rows) => rows.Select(row => $"{row.Name.PadRight(rows.Max(r => r.Name.Length))}  {row.Text}");
+    private static IEnumerable<string> Columns(IReadOnlyList<(string Name, string? Text)> rows) =>
+        rows.Select(row => $"{row.Name.PadRight(rows.Max(r => r.Name.Length))}  {row.Text}");
 
     private static void Section(TextWriter output, string title, IEnumerable<string> lines)
     {
         output.WriteLine($"{title}:");
-        foreach (var line in lines) output.WriteLine($"  {line}".TrimEnd());
+        foreach (var line in lines)
+        {
+            output.WriteLine($"  {line}".TrimEnd());
+        }
         output.WriteLine();
     }
 }

@@ -16,22 +16,34 @@ internal static class CommandLine
 
     /// <summary>Runs one command.</summary>
     /// <returns>One of <see cref="ExitCodes"/>.</returns>
-    public static async Task<int> RunAsync(IReadOnlyList<string> args, CliEnvironment environment, CancellationToken cancellationToken = default)
+    public static async Task<int> RunAsync(
+        IReadOnlyList<string> args,
+        CliEnvironment environment,
+        CancellationToken cancellationToken = default
+    )
     {
         if (args.Count == 0)
         {
             var code = await RunAsync([StatusCommand.Name], environment, cancellationToken);
-            await (code == ExitCodes.Ok ? environment.Output : environment.Error).WriteLineAsync("\nAll commands: ham4db --help");
+            await (code == ExitCodes.Ok ? environment.Output : environment.Error).WriteLineAsync(
+                "\nAll commands: ham4db --help"
+            );
             return code;
         }
 
-        if (OldOptions.AreMeant(args)) return await GuardedAsync(() => OldCommandLine.RunAsync(args, environment, cancellationToken), environment);
+        if (OldOptions.AreMeant(args))
+        {
+            return await GuardedAsync(() => OldCommandLine.RunAsync(args, environment, cancellationToken), environment);
+        }
         var root = Create(environment);
         var parsed = root.Parse(args);
         // Help is given whatever else is wrong.
         if (parsed is { Errors.Count: > 0, Action: ParseErrorAction or null })
         {
-            foreach (var error in parsed.Errors) await environment.Error.WriteLineAsync(error.Message);
+            foreach (var error in parsed.Errors)
+            {
+                await environment.Error.WriteLineAsync(error.Message);
+            }
             var path = CommandPath(parsed.CommandResult);
             await environment.Error.WriteLineAsync($"'{path} --help' tells how it is used.");
             return ExitCodes.Usage;
@@ -65,7 +77,9 @@ internal static class CommandLine
         catch (Exception exception)
         {
             // Nobody foresaw it: whoever reports it has more from the whole than from a sentence.
-            await environment.Error.WriteLineAsync($"This is a bug of ham4db: {SafeText.Clean(exception.ToString(), keepLines: true)}");
+            await environment.Error.WriteLineAsync(
+                $"This is a bug of ham4db: {SafeText.Clean(exception.ToString(), keepLines: true)}"
+            );
             return ExitCodes.Failed;
         }
     }
@@ -73,12 +87,14 @@ internal static class CommandLine
     /// <summary>All commands.</summary>
     internal static RootCommand Create(CliEnvironment environment)
     {
-        var root = new RootCommand($"""
+        var root = new RootCommand(
+            $"""
             Ham4Db finds database topologies, watches them, and replaces primaries that die.
 
             'up' serves the API; the other commands ask it. Its address is --api, else HAM4DB_API, else {ClientCommand.DefaultApi}.
             With -c, commands and options are those of orchestrator-client: 'ham4db -c topology -i db1:3306'; '-c help' lists them.
-            """)
+            """
+        )
         {
             StatusCommand.Create(environment),
             RunbookCommand.Create(environment),
@@ -120,8 +136,14 @@ internal static class CommandLine
             .. HistoryCommands.Create(environment),
             .. OperationCommand.CreateAll(environment),
         ];
-        foreach (var command in further) root.Add(command);
-        foreach (var help in root.Options.OfType<HelpOption>()) help.Action = new HelpWithExitCodes((HelpAction)help.Action!);
+        foreach (var command in further)
+        {
+            root.Add(command);
+        }
+        foreach (var help in root.Options.OfType<HelpOption>())
+        {
+            help.Action = new HelpWithExitCodes((HelpAction)help.Action!);
+        }
         return root;
     }
 
@@ -129,7 +151,9 @@ internal static class CommandLine
     {
         var names = new List<string>();
         for (SymbolResult? at = result; at is CommandResult command; at = at.Parent)
+        {
             names.Add(command.Command is RootCommand ? "ham4db" : command.Command.Name);
+        }
         return string.Join(' ', names.AsEnumerable().Reverse());
     }
 }

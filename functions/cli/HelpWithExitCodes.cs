@@ -10,8 +10,14 @@ internal sealed class HelpWithExitCodes(HelpAction usual) : SynchronousCommandLi
     public override int Invoke(ParseResult parseResult)
     {
         var code = ExitCodes.Ok;
-        if (parseResult.CommandResult.Command is RootCommand root) CommandGroups.WriteHelp(root, parseResult.InvocationConfiguration.Output);
-        else code = usual.Invoke(parseResult);
+        if (parseResult.CommandResult.Command is RootCommand root)
+        {
+            CommandGroups.WriteHelp(root, parseResult.InvocationConfiguration.Output);
+        }
+        else
+        {
+            code = usual.Invoke(parseResult);
+        }
         parseResult.InvocationConfiguration.Output.WriteLine(ExitCodes.Help);
         return code;
     }

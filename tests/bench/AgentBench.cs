@@ -22,16 +22,28 @@ internal static class AgentBench
         await using var topology = await PostgreSqlTopology.StartAsync(new() { Layout = new([-1, 0, 0, 0]) });
         var folder = Directory.CreateTempSubdirectory("ham4db-agent-bench-").FullName;
         var passwords = Path.Combine(topology.Primary.Folder, "passwords");
-        await File.WriteAllTextAsync(passwords, $"*:*:*:{PostgreSqlAccounts.ManagerUser}:{PostgreSqlAccounts.ManagerPassword}\n");
+        await File.WriteAllTextAsync(
+            passwords,
+            $"*:*:*:{PostgreSqlAccounts.ManagerUser}:{PostgreSqlAccounts.ManagerPassword}\n"
+        );
         topology.GiveToServers(passwords);
         const int Port = 31_415;
         var configuration = Path.Combine(folder, "agent.json");
-        await File.WriteAllTextAsync(configuration, $$"""
+        await File.WriteAllTextAsync(
+            configuration,
+            $$"""
             { "ListenAddress": "127.0.0.1", "Port": {{Port}}, "StateFolder": "{{folder}}/state", "ClusterName": "bench", "Access": { "Token": "a-token-of-the-bench" },
               "Database": { "Engine": "postgresql", "DataFolder": "{{topology.Primary.DataFolder}}", "BinFolder": "{{topology.BinFolder}}", "Port": {{topology.Primary.Port}},
                 "ManagerUser": "{{PostgreSqlAccounts.ManagerUser}}", "ReplicationUser": "{{PostgreSqlAccounts.ReplicationUser}}", "PassFile": "{{passwords}}" } }
-            """);
-        using var agent = Process.Start(new ProcessStartInfo(program, ["--config", configuration]) { UseShellExecute = false, RedirectStandardOutput = true })!;
+            """
+        );
+        using var agent = Process.Start(
+            new ProcessStartInfo(program, ["--config", configuration])
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+            }
+        )!;
         try
         {
             using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{Port + 1}") };
@@ -39,7 +51,9 @@ internal static class AgentBench
             while (!await AnswersAsync(http))
             {
                 if (agent.HasExited || started.Elapsed > TimeSpan.FromMinutes(1))
+                {
                     throw new InvalidOperationException("The agent did not start.");
+                }
                 await Task.Delay(20);
             }
 
@@ -51,17 +65,24 @@ internal static class AgentBench
             for (var i = 0; i < rounds; i++)
             {
                 var watch = Stopwatch.StartNew();
-                var instance = await client.DescribeAsync(new(), new Grpc.Core.Metadata { { "authorization", "Bearer a-token-of-the-bench" } });
+                var instance = await client.DescribeAsync(
+                    new(),
+                    new Grpc.Core.Metadata { { "authorization", "Bearer a-token-of-the-bench" } }
+                );
                 times.Add(watch.Elapsed.TotalMilliseconds);
                 if (!instance.Healthy || instance.Senders.Count != 3)
+                {
                     throw new InvalidOperationException($"The agent does not see what is there: {instance}");
+                }
             }
 
             times.Sort();
             Console.WriteLine($"binary                {new FileInfo(program).Length / 1048576.0:0.0} MB");
             Console.WriteLine($"resident, idle        {idle:0.0} MB");
             Console.WriteLine($"resident, afterwards  {ResidentMegabytes(agent.Id):0.0} MB");
-            Console.WriteLine($"collection            median {times[times.Count / 2]:0} ms, 95% {times[times.Count * 95 / 100]:0} ms, longest {times[^1]:0} ms");
+            Console.WriteLine(
+                $"collection            median {times[times.Count / 2]:0} ms, 95% {times[times.Count * 95 / 100]:0} ms, longest {times[^1]:0} ms"
+            );
             return 0;
         }
         finally
@@ -85,16 +106,42 @@ internal static class AgentBench
     }
 
     private static double ResidentMegabytes(int pid) =>
-        File.ReadLines($"/proc/{pid}/status").First(line => line.StartsWith("VmRSS:", StringComparison.Ordinal)).Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)[1] is var kilobytes
-            ? double.Parse(kilobytes, CultureInfo.InvariantCulture) / 1024 : 0;
+        File.ReadLines($"/proc/{pid}/status")
+            .First(line => line.StartsWith("VmRSS:", StringComparison.Ordinal))
+            .Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)[1]
+            is var kilobytes
+            ? double.Parse(kilobytes, CultureInfo.InvariantCulture) / 1024
+            : 0;
 
     private static async Task<string> PublishAsync()
     {
         var target = Path.GetFullPath("artifacts/agent");
         var gcc = File.Exists("/usr/bin/clang") ? [] : new[] { "-p:CppCompilerAndLinker=gcc" };
-        using var publish = Process.Start(new ProcessStartInfo(
-            "dotnet", ["publish", "engines/agent", "-c", "Release", "-r", "linux-x64", "-p:Native=true", .. gcc, "-o", target, "-v", "quiet", "--disable-build-servers"]))!;
+        using var publish = Process.Start(
+            new ProcessStartInfo(
+                "dotnet",
+                [
+                    "publish",
+                    "engines/agent",
+                    "-c",
+                    "Release",
+                    "-r",
+                    "linux-x64",
+                    "-p:Native=true",
+                    .. gcc,
+                    "-o",
+                    target,
+                    "-v",
+                    "quiet",
+                    "--disable-build-servers",
+                ]
+            )
+        )!;
         await publish.WaitForExitAsync();
-        return publish.ExitCode == 0 ? Path.Combine(target, "ham4db-agent") : throw new InvalidOperationException("Publishing the native agent failed; it needs clang or gcc, and zlib1g-dev.");
+        return publish.ExitCode == 0
+            ? Path.Combine(target, "ham4db-agent")
+            : throw new InvalidOperationException(
+                "Publishing the native agent failed; it needs clang or gcc, and zlib1g-dev."
+            );
     }
 }

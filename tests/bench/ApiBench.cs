@@ -29,33 +29,80 @@ internal static class ApiBench
         var only = BenchArguments.Find(args, "--only") ?? "";
         var clusters = BenchArguments.Find(args, "--clusters") is { } count ? int.Parse(count) : ApiServer.Clusters;
         var memory = BenchArguments.Find(args, "--memory") is { } megabytes ? int.Parse(megabytes) : (int?)null;
-        await RunAsync([.. Calls.Where(call => call.What.Contains(only, StringComparison.Ordinal))], hasProblems: false, seconds, clusters, memory);
-        var troubled = Calls.Where(call => call.What.StartsWith("analysis", StringComparison.Ordinal)).Select(call => (What: call.What + ", problems everywhere", call.Path));
-        await RunAsync([.. troubled.Where(call => call.What.Contains(only, StringComparison.Ordinal))], hasProblems: true, seconds, clusters, memory);
+        await RunAsync(
+            [.. Calls.Where(call => call.What.Contains(only, StringComparison.Ordinal))],
+            hasProblems: false,
+            seconds,
+            clusters,
+            memory
+        );
+        var troubled = Calls
+            .Where(call => call.What.StartsWith("analysis", StringComparison.Ordinal))
+            .Select(call => (What: call.What + ", problems everywhere", call.Path));
+        await RunAsync(
+            [.. troubled.Where(call => call.What.Contains(only, StringComparison.Ordinal))],
+            hasProblems: true,
+            seconds,
+            clusters,
+            memory
+        );
         return 0;
     }
 
-    private static async Task RunAsync(IReadOnlyList<(string What, string Path)> calls, bool hasProblems, double seconds, int clusters, int? memory)
+    private static async Task RunAsync(
+        IReadOnlyList<(string What, string Path)> calls,
+        bool hasProblems,
+        double seconds,
+        int clusters,
+        int? memory
+    )
     {
-        if (calls.Count == 0) return;
+        if (calls.Count == 0)
+        {
+            return;
+        }
         var folder = Directory.CreateTempSubdirectory("ham4db-bench-api-").FullName;
-        var start = new ProcessStartInfo(Environment.ProcessPath!, [.. Host(), ApiServer.Argument, folder, $"{clusters}", "0", $"{hasProblems}"]) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo(
+            Environment.ProcessPath!,
+            [.. Host(), ApiServer.Argument, folder, $"{clusters}", "0", $"{hasProblems}"]
+        )
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
         // Of the heap, in hexadecimal: what does not fit ends the service.
-        if (memory is { } most) start.Environment["DOTNET_GCHeapHardLimit"] = $"{(long)most << 20:X}";
+        if (memory is { } most)
+        {
+            start.Environment["DOTNET_GCHeapHardLimit"] = $"{(long)most << 20:X}";
+        }
         using var server = Process.Start(start)!;
         try
         {
-            var address = new Uri(await server.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("The server did not start."));
+            var address = new Uri(
+                await server.StandardOutput.ReadLineAsync()
+                    ?? throw new InvalidOperationException("The server did not start.")
+            );
             foreach (var (what, path) in calls)
             {
                 await MeasureAsync(address, what, path, tag: null, 1, 1);
-                foreach (var connections in new[] { 1, 8 }) Print(await MeasureAsync(address, what, path, tag: null, connections, seconds));
+                foreach (var connections in new[] { 1, 8 })
+                {
+                    Print(await MeasureAsync(address, what, path, tag: null, connections, seconds));
+                }
                 var tag = await TagAsync(address, path);
-                if (tag is not null) Print(await MeasureAsync(address, what + ", unchanged", path, tag, 1, seconds));
+                if (tag is not null)
+                {
+                    Print(await MeasureAsync(address, what + ", unchanged", path, tag, 1, seconds));
+                }
             }
 
             server.StandardInput.WriteLine("peak");
-            Console.WriteLine(JsonSerializer.Serialize(new { What = "peak memory of the service", Size = await server.StandardOutput.ReadLineAsync() }));
+            Console.WriteLine(
+                JsonSerializer.Serialize(
+                    new { What = "peak memory of the service", Size = await server.StandardOutput.ReadLineAsync() }
+                )
+            );
         }
         finally
         {
@@ -66,7 +113,10 @@ internal static class ApiBench
     }
 
     // The test host of the SDK starts a library; a program of its own starts itself.
-    private static string[] Host() => Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet" ? [typeof(ApiBench).Assembly.Location] : [];
+    private static string[] Host() =>
+        Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
+            ? [typeof(ApiBench).Assembly.Location]
+            : [];
 
     private static async Task<string?> TagAsync(Uri address, string path)
     {
@@ -75,26 +125,48 @@ internal static class ApiBench
         return response.Headers.ETag?.ToString();
     }
 
-    private static async Task<ApiResult> MeasureAsync(Uri address, string what, string path, string? tag, int connections, double seconds)
+    private static async Task<ApiResult> MeasureAsync(
+        Uri address,
+        string what,
+        string path,
+        string? tag,
+        int connections,
+        double seconds
+    )
     {
         var start = Stopwatch.GetTimestamp();
-        var runs = await Task.WhenAll(Enumerable.Range(0, connections).Select(_ => Task.Run(() =>
-        {
-            using var connection = new RawConnection(address, path, tag);
-            var times = new List<double>();
-            while (Stopwatch.GetElapsedTime(start).TotalSeconds < seconds)
-            {
-                var begin = Stopwatch.GetTimestamp();
-                connection.Ask();
-                times.Add(Stopwatch.GetElapsedTime(begin).TotalMilliseconds);
-            }
+        var runs = await Task.WhenAll(
+            Enumerable
+                .Range(0, connections)
+                .Select(_ =>
+                    Task.Run(() =>
+                    {
+                        using var connection = new RawConnection(address, path, tag);
+                        var times = new List<double>();
+                        while (Stopwatch.GetElapsedTime(start).TotalSeconds < seconds)
+                        {
+                            var begin = Stopwatch.GetTimestamp();
+                            connection.Ask();
+                            times.Add(Stopwatch.GetElapsedTime(begin).TotalMilliseconds);
+                        }
 
-            return (Times: times, connection.Status, connection.Length);
-        })));
+                        return (Times: times, connection.Status, connection.Length);
+                    })
+                )
+        );
         var took = Stopwatch.GetElapsedTime(start).TotalSeconds;
         var sorted = runs.SelectMany(run => run.Times).Order().ToArray();
         double At(double part) => Math.Round(sorted[Math.Min(sorted.Length - 1, (int)(sorted.Length * part))], 3);
-        return new ApiResult(what, connections, tag is null ? runs[0].Status : 304, runs[0].Length, At(0.50), At(0.95), At(0.99), Math.Round(sorted.Length / took));
+        return new ApiResult(
+            what,
+            connections,
+            tag is null ? runs[0].Status : 304,
+            runs[0].Length,
+            At(0.50),
+            At(0.95),
+            At(0.99),
+            Math.Round(sorted.Length / took)
+        );
     }
 
     private static void Print(ApiResult result) => Console.WriteLine(JsonSerializer.Serialize(result));

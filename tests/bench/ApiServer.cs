@@ -31,21 +31,35 @@ internal static class ApiServer
     public static async Task<int> RunAsync(string folder, bool hasProblems, int clusters = Clusters, int large = 0)
     {
         var options = new Ham4DbOptions { DataFolder = folder };
-        await using (var tables = new SqliteTableStore(Path.Combine(folder, "fleet.db"))) await FillAsync(new FleetStore(tables), hasProblems, clusters, large);
+        await using (var tables = new SqliteTableStore(Path.Combine(folder, "fleet.db")))
+        {
+            await FillAsync(new FleetStore(tables), hasProblems, clusters, large);
+        }
         var builder = FunctionsApplication.CreateBuilder([]).ConfigureFunctionsWebApplication();
         builder.DataFolder = Path.Combine(folder, "durable");
         builder.Urls.Clear();
         builder.Urls.Add("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
-        builder.AddFunctions([.. typeof(ApiFunction).Assembly.GetExportedTypes().Where(t => t != typeof(ProbeTimer) && t != typeof(UpkeepTimer))]);
+        builder.AddFunctions([
+            .. typeof(ApiFunction)
+                .Assembly.GetExportedTypes()
+                .Where(t => t != typeof(ProbeTimer) && t != typeof(UpkeepTimer)),
+        ]);
         builder.Services.AddHam4Db(options);
         using var host = builder.Build();
         await host.StartAsync();
         Console.WriteLine(host.ListeningUrls()[0]);
         using var stop = new CancellationTokenSource();
-        var beating = BeatAsync(folder, [.. Enumerable.Range(0, clusters).Select(Name), .. large > 0 ? [Large] : Array.Empty<string>()], stop.Token);
+        var beating = BeatAsync(
+            folder,
+            [.. Enumerable.Range(0, clusters).Select(Name), .. large > 0 ? [Large] : Array.Empty<string>()],
+            stop.Token
+        );
         // The input ends with the process that measures.
-        while (await Console.In.ReadLineAsync() is not null) Console.WriteLine(Peak());
+        while (await Console.In.ReadLineAsync() is not null)
+        {
+            Console.WriteLine(Peak());
+        }
         await stop.CancelAsync();
         await beating;
         await host.StopAsync();
@@ -57,16 +71,41 @@ internal static class ApiServer
     private static async Task FillAsync(FleetStore store, bool hasProblems, int clusters, int large)
     {
         var now = DateTimeOffset.UtcNow;
-        var sizes = Enumerable.Range(0, clusters).Select(i => (Id: Name(i), Size: Instances)).Concat(large > 0 ? [(Large, large)] : []);
+        var sizes = Enumerable
+            .Range(0, clusters)
+            .Select(i => (Id: Name(i), Size: Instances))
+            .Concat(large > 0 ? [(Large, large)] : []);
         foreach (var (cluster, (id, size)) in sizes.Index())
         {
-            List<ClusterMember> members = [.. BenchFleet.Cluster(id, size, intermediates: 1).Select(m => m with { LastChecked = now, Snapshot = m.Snapshot with { SeenAt = now } })];
-            if (hasProblems) members = [.. members.Select((member, index) => BenchFleet.Harm(member, index, cluster))];
-            foreach (var member in members) await store.Directory.SaveAsync(new DirectoryEntry(member.Key, id, member.Snapshot.ServerId, now), CancellationToken.None);
+            List<ClusterMember> members =
+            [
+                .. BenchFleet
+                    .Cluster(id, size, intermediates: 1)
+                    .Select(m => m with { LastChecked = now, Snapshot = m.Snapshot with { SeenAt = now } }),
+            ];
+            if (hasProblems)
+            {
+                members = [.. members.Select((member, index) => BenchFleet.Harm(member, index, cluster))];
+            }
+            foreach (var member in members)
+            {
+                await store.Directory.SaveAsync(
+                    new DirectoryEntry(member.Key, id, member.Snapshot.ServerId, now),
+                    CancellationToken.None
+                );
+            }
             await store.Members.SaveAsync(id, members, CancellationToken.None);
             await store.Clusters.SaveHeartbeatAsync(id, new Heartbeat(now, "bench"), CancellationToken.None);
             await store.Clusters.SaveAsync(
-                new ClusterRecord { ClusterId = id, Name = members[0].Key.ToString(), Alias = $"alias-{id}", Primary = members[0].Key }, CancellationToken.None);
+                new ClusterRecord
+                {
+                    ClusterId = id,
+                    Name = members[0].Key.ToString(),
+                    Alias = $"alias-{id}",
+                    Primary = members[0].Key,
+                },
+                CancellationToken.None
+            );
         }
     }
 
@@ -79,7 +118,11 @@ internal static class ApiServer
         {
             for (var i = 0; ; i = (i + 1) % clusters.Length)
             {
-                await store.Clusters.SaveHeartbeatAsync(clusters[i], new Heartbeat(DateTimeOffset.UtcNow, "bench"), stop);
+                await store.Clusters.SaveHeartbeatAsync(
+                    clusters[i],
+                    new Heartbeat(DateTimeOffset.UtcNow, "bench"),
+                    stop
+                );
                 await Task.Delay(TimeSpan.FromSeconds(5) / clusters.Length, stop);
             }
         }
@@ -89,5 +132,9 @@ internal static class ApiServer
         }
     }
 
-    private static string Peak() => File.ReadLines("/proc/self/status").First(line => line.StartsWith("VmHWM", StringComparison.Ordinal)).Split(':')[1].Trim();
+    private static string Peak() =>
+        File.ReadLines("/proc/self/status")
+            .First(line => line.StartsWith("VmHWM", StringComparison.Ordinal))
+            .Split(':')[1]
+            .Trim();
 }

@@ -23,11 +23,19 @@ internal static class CostBench
 
     public static async Task<int> RunAsync(string[] args)
     {
-        var sizes = (BenchArguments.Find(args, "--instances") ?? "100,1000").Split(',').Select(text => int.Parse(text, CultureInfo.InvariantCulture)).ToList();
+        var sizes = (BenchArguments.Find(args, "--instances") ?? "100,1000")
+            .Split(',')
+            .Select(text => int.Parse(text, CultureInfo.InvariantCulture))
+            .ToList();
         var seconds = int.Parse(BenchArguments.Find(args, "--seconds") ?? "120", CultureInfo.InvariantCulture);
-        var writes = (BenchArguments.Find(args, "--writes") ?? "0,10").Split(',').Select(text => int.Parse(text, CultureInfo.InvariantCulture)).ToList();
+        var writes = (BenchArguments.Find(args, "--writes") ?? "0,10")
+            .Split(',')
+            .Select(text => int.Parse(text, CultureInfo.InvariantCulture))
+            .ToList();
         foreach (var (size, rate) in sizes.SelectMany(size => writes.Select(rate => (size, rate))))
+        {
             Console.WriteLine(JsonSerializer.Serialize(await MeasureAsync(size, rate, TimeSpan.FromSeconds(seconds))));
+        }
         return 0;
     }
 
@@ -35,20 +43,27 @@ internal static class CostBench
     {
         await using var tables = await CountedTables.StartAsync();
         await using var fleet = await SimulationProcess.StartAsync(instances, ClusterSize, writes);
-        await using var service = await ServiceProcess.StartAsync(new()
-        {
-            ["Storage"] = tables.ConnectionString,
-            ["MySQLTopologyUser"] = "manager",
-            ["MySQLTopologyPassword"] = "manager",
-            ["DiscoveryAllowedHosts"] = new[] { "127.0.0.0/8" },
-            ["DiscoverySeeds"] = fleet.Seeds.Select(host => $"{host}:{fleet.Port}"),
-            ["RecoverMasterClusterFilters"] = new[] { "*" },
-        });
+        await using var service = await ServiceProcess.StartAsync(
+            new()
+            {
+                ["Storage"] = tables.ConnectionString,
+                ["MySQLTopologyUser"] = "manager",
+                ["MySQLTopologyPassword"] = "manager",
+                ["DiscoveryAllowedHosts"] = new[] { "127.0.0.0/8" },
+                ["DiscoverySeeds"] = fleet.Seeds.Select(host => $"{host}:{fleet.Port}"),
+                ["RecoverMasterClusterFilters"] = new[] { "*" },
+            }
+        );
         var watch = Stopwatch.StartNew();
         // To ask costs requests itself: seldom, and never while it is counted.
         while ((await service.ReadMetricsAsync()).Sum("ham4db_instances") < instances)
         {
-            if (watch.Elapsed > FoundWithin) throw new InvalidOperationException($"Of {instances} instances {(await service.ReadMetricsAsync()).Sum("ham4db_instances")} were found within {FoundWithin.TotalMinutes} min.");
+            if (watch.Elapsed > FoundWithin)
+            {
+                throw new InvalidOperationException(
+                    $"Of {instances} instances {(await service.ReadMetricsAsync()).Sum("ham4db_instances")} were found within {FoundWithin.TotalMinutes} min."
+                );
+            }
             await Task.Delay(TimeSpan.FromSeconds(5));
         }
 
@@ -59,10 +74,20 @@ internal static class CostBench
         watch.Restart();
         await Task.Delay(duration);
         var (after, took) = (tables.Requests, watch.Elapsed.TotalSeconds);
-        var (page, operations, covered) = (await service.ReadMetricsAsync(), service.CountDurableOperations() - durable, watch.Elapsed.TotalSeconds + 2);
-        var rates = after.Select(kind => (kind.Key, Rate: (kind.Value - requests.GetValueOrDefault(kind.Key)) / took)).Where(kind => kind.Rate > 0)
-            .OrderByDescending(kind => kind.Rate).ToDictionary(kind => kind.Key, kind => Math.Round(kind.Rate, 3));
-        var (all, written) = (rates.Values.Sum(), rates.Where(kind => kind.Key.StartsWith("write", StringComparison.Ordinal)).Sum(kind => kind.Value));
+        var (page, operations, covered) = (
+            await service.ReadMetricsAsync(),
+            service.CountDurableOperations() - durable,
+            watch.Elapsed.TotalSeconds + 2
+        );
+        var rates = after
+            .Select(kind => (kind.Key, Rate: (kind.Value - requests.GetValueOrDefault(kind.Key)) / took))
+            .Where(kind => kind.Rate > 0)
+            .OrderByDescending(kind => kind.Rate)
+            .ToDictionary(kind => kind.Key, kind => Math.Round(kind.Rate, 3));
+        var (all, written) = (
+            rates.Values.Sum(),
+            rates.Where(kind => kind.Key.StartsWith("write", StringComparison.Ordinal)).Sum(kind => kind.Value)
+        );
         var clusters = (instances + ClusterSize - 1) / ClusterSize;
         return new CostResult
         {

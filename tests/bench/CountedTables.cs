@@ -26,10 +26,24 @@ internal sealed partial class CountedTables : IAsyncDisposable
     {
         _shell = new Process
         {
-            StartInfo = new ProcessStartInfo("sh",
-            [
-                "-c", Script, "sh", _data, "node", server, "--tableHost", "127.0.0.1", "--tablePort", $"{_port}", "--skipApiVersionCheck", "--disableTelemetry", "--inMemoryPersistence",
-            ])
+            StartInfo = new ProcessStartInfo(
+                "sh",
+                [
+                    "-c",
+                    Script,
+                    "sh",
+                    _data,
+                    "node",
+                    server,
+                    "--tableHost",
+                    "127.0.0.1",
+                    "--tablePort",
+                    $"{_port}",
+                    "--skipApiVersionCheck",
+                    "--disableTelemetry",
+                    "--inMemoryPersistence",
+                ]
+            )
             {
                 UseShellExecute = false,
                 RedirectStandardInput = true,
@@ -45,7 +59,8 @@ internal sealed partial class CountedTables : IAsyncDisposable
         _shell.BeginErrorReadLine();
     }
 
-    public string ConnectionString => $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={_key};TableEndpoint=http://127.0.0.1:{_port}/{Account}";
+    public string ConnectionString =>
+        $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={_key};TableEndpoint=http://127.0.0.1:{_port}/{Account}";
 
     /// <summary>Requests since the start, by what they did with which table.</summary>
     public IReadOnlyDictionary<string, int> Requests => _requests.ToDictionary();
@@ -55,9 +70,18 @@ internal sealed partial class CountedTables : IAsyncDisposable
         var server = Path.Combine(Folder, "node_modules/azurite/dist/src/table/main.js");
         if (!File.Exists(server))
         {
-            using var npm = Process.Start(new ProcessStartInfo("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--silent"]) { WorkingDirectory = Folder, UseShellExecute = false })!;
+            using var npm = Process.Start(
+                new ProcessStartInfo("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--silent"])
+                {
+                    WorkingDirectory = Folder,
+                    UseShellExecute = false,
+                }
+            )!;
             await npm.WaitForExitAsync();
-            if (npm.ExitCode != 0) throw new InvalidOperationException($"The emulator could not be installed: npm ci failed in {Folder}.");
+            if (npm.ExitCode != 0)
+            {
+                throw new InvalidOperationException($"The emulator could not be installed: npm ci failed in {Folder}.");
+            }
         }
 
         var tables = new CountedTables(server);
@@ -83,14 +107,28 @@ internal sealed partial class CountedTables : IAsyncDisposable
 
     private void Read(string? line)
     {
-        if (line is null) return;
-        if (line.Contains("successfully started", StringComparison.Ordinal)) _started.TrySetResult();
-        if (RequestPattern().Match(line) is { Success: true } request) _requests.AddOrUpdate(Kind(request.Groups["method"].Value, request.Groups["path"].Value), 1, (_, count) => count + 1);
+        if (line is null)
+        {
+            return;
+        }
+        if (line.Contains("successfully started", StringComparison.Ordinal))
+        {
+            _started.TrySetResult();
+        }
+        if (RequestPattern().Match(line) is { Success: true } request)
+        {
+            _requests.AddOrUpdate(Kind(request.Groups["method"].Value, request.Groups["path"].Value), 1, (_, count) =>
+                count + 1
+            );
+        }
     }
 
     private void Complain(string? line)
     {
-        if (line?.Contains("unhandled error", StringComparison.Ordinal) == true) _started.TrySetException(new InvalidOperationException($"The emulator did not start: {line}"));
+        if (line?.Contains("unhandled error", StringComparison.Ordinal) == true)
+        {
+            _started.TrySetException(new InvalidOperationException($"The emulator did not start: {line}"));
+        }
     }
 
     private static string Kind(string method, string path)
@@ -106,6 +144,10 @@ internal sealed partial class CountedTables : IAsyncDisposable
         };
     }
 
-    [GeneratedRegex("\"(?<method>GET|POST|PUT|PATCH|MERGE|DELETE) /ham4db/(?<path>[^ ?]+)[^\"]*HTTP", RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        "\"(?<method>GET|POST|PUT|PATCH|MERGE|DELETE) /ham4db/(?<path>[^ ?]+)[^\"]*HTTP",
+        RegexOptions.CultureInvariant,
+        1000
+    )]
     private static partial Regex RequestPattern();
 }

@@ -45,8 +45,19 @@ internal sealed class CountingRelay : IAsyncDisposable
             await server.ConnectAsync(host, port, _stop.Token);
             client.NoDelay = server.NoDelay = true;
             var answered = new Turn();
-            _ = PumpAsync(client, server, count => { Interlocked.Add(ref _sent, count); if (answered.Take()) Interlocked.Increment(ref _requests); });
-            _ = PumpAsync(server, client, count => { Interlocked.Add(ref _received, count); answered.Give(); });
+            _ = PumpAsync(client, server, count =>
+            {
+                Interlocked.Add(ref _sent, count);
+                if (answered.Take())
+                {
+                    Interlocked.Increment(ref _requests);
+                }
+            });
+            _ = PumpAsync(server, client, count =>
+            {
+                Interlocked.Add(ref _received, count);
+                answered.Give();
+            });
         }
     }
 
@@ -55,13 +66,14 @@ internal sealed class CountingRelay : IAsyncDisposable
         var buffer = new byte[65536];
         try
         {
-            for (int read; (read = await from.GetStream().ReadAsync(buffer, _stop.Token)) > 0;)
+            for (int read; (read = await from.GetStream().ReadAsync(buffer, _stop.Token)) > 0; )
             {
                 count(read);
                 await to.GetStream().WriteAsync(buffer.AsMemory(0, read), _stop.Token);
             }
         }
-        catch (Exception exception) when (exception is IOException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception exception)
+            when (exception is IOException or OperationCanceledException or ObjectDisposedException)
         {
             // One side has gone.
         }

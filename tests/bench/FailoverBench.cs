@@ -10,14 +10,27 @@ internal static class FailoverBench
     public static async Task<int> RunAsync(string[] args)
     {
         var rounds = int.Parse(BenchArguments.Find(args, "--rounds") ?? "5");
-        string[] engines = BenchArguments.Find(args, "--engine") is { } engine ? [engine] : ["mariadb", "mysql", "postgresql", "opengauss"];
+        string[] engines = BenchArguments.Find(args, "--engine") is { } engine
+            ? [engine]
+            : ["mariadb", "mysql", "postgresql", "opengauss"];
         string[] faults = BenchArguments.Find(args, "--fault") is { } fault ? [fault] : ["kill", "hang", "takeover"];
-        var (rival, managers) = (BenchArguments.Find(args, "--rival"), int.Parse(BenchArguments.Find(args, "--managers") ?? "1"));
-        if (BenchArguments.Find(args, "--settle") is { } seconds) RivalBench.Settling = TimeSpan.FromSeconds(int.Parse(seconds));
+        var (rival, managers) = (
+            BenchArguments.Find(args, "--rival"),
+            int.Parse(BenchArguments.Find(args, "--managers") ?? "1")
+        );
+        if (BenchArguments.Find(args, "--settle") is { } seconds)
+        {
+            RivalBench.Settling = TimeSpan.FromSeconds(int.Parse(seconds));
+        }
         var code = 0;
         // A rival speaks orchestrator's API, which knows MySQL and MariaDB only.
         foreach (var one in engines)
-            code |= one == "opengauss" ? await RunOpenGaussAsync(faults, rounds) : await RivalBench.RunAsync(one == "postgresql" ? null : rival, one, faults, managers, rounds);
+        {
+            code |=
+                one == "opengauss"
+                    ? await RunOpenGaussAsync(faults, rounds)
+                    : await RivalBench.RunAsync(one == "postgresql" ? null : rival, one, faults, managers, rounds);
+        }
         return code;
     }
 
@@ -26,7 +39,10 @@ internal static class FailoverBench
         List<RoundResult> results = [];
         foreach (var fault in faults)
         {
-            for (var round = 1; round <= rounds; round++) results.Add(await RoundAsync(fault));
+            for (var round = 1; round <= rounds; round++)
+            {
+                results.Add(await RoundAsync(fault));
+            }
             Print("opengauss", fault, [.. results.Where(r => r.Fault == fault)]);
         }
 
@@ -35,11 +51,16 @@ internal static class FailoverBench
 
     private static async Task<RoundResult> RoundAsync(string fault)
     {
-        using var child = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, [typeof(FailoverBench).Assembly.Location, "failover-round", fault])
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-        })!;
+        using var child = Process.Start(
+            new ProcessStartInfo(
+                Environment.ProcessPath!,
+                [typeof(FailoverBench).Assembly.Location, "failover-round", fault]
+            )
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+            }
+        )!;
         var output = await child.StandardOutput.ReadToEndAsync();
         await child.WaitForExitAsync();
         return JsonSerializer.Deserialize<RoundResult>(output.Trim().Split('\n')[^1])!;
@@ -47,13 +68,22 @@ internal static class FailoverBench
 
     private static void Print(string engine, string fault, IReadOnlyList<RoundResult> rounds)
     {
-        Console.WriteLine($"{engine}, {fault}: {rounds.Count} rounds, {rounds.Count(r => r.Error.Length > 0)} failed, lost rows {rounds.Sum(r => r.LostRows)}, most writable at once {rounds.Max(r => r.MostWritable)?.ToString() ?? "not measured"}");
-        foreach (var error in rounds.Where(r => r.Error.Length > 0)) Console.WriteLine($"  failed: {error.Error}");
+        Console.WriteLine(
+            $"{engine}, {fault}: {rounds.Count} rounds, {rounds.Count(r => r.Error.Length > 0)} failed, lost rows {rounds.Sum(r => r.LostRows)}, most writable at once {rounds.Max(r => r.MostWritable)?.ToString() ?? "not measured"}"
+        );
+        foreach (var error in rounds.Where(r => r.Error.Length > 0))
+        {
+            Console.WriteLine($"  failed: {error.Error}");
+        }
         var phases = rounds.SelectMany(r => r.Milliseconds.Keys).Distinct();
         foreach (var phase in phases)
         {
-            var figures = Statistics.Of(rounds.Where(r => r.Milliseconds.ContainsKey(phase)).Select(r => r.Milliseconds[phase]));
-            Console.WriteLine($"  {phase,-36} min {figures.Min,7:F0}  median {figures.Median,7:F0}  max {figures.Max,7:F0} ms");
+            var figures = Statistics.Of(
+                rounds.Where(r => r.Milliseconds.ContainsKey(phase)).Select(r => r.Milliseconds[phase])
+            );
+            Console.WriteLine(
+                $"  {phase, -36} min {figures.Min, 7:F0}  median {figures.Median, 7:F0}  max {figures.Max, 7:F0} ms"
+            );
         }
     }
 }

@@ -16,23 +16,34 @@ internal static class ProbeBench
     public static async Task<int> RunAsync(string[] args)
     {
         var seconds = args is ["--seconds", var text] ? int.Parse(text) : 10;
-        foreach (var flavor in new[] { ServerFlavor.MariaDb, ServerFlavor.MySql }) await MeasureAsync(flavor, seconds);
+        foreach (var flavor in new[] { ServerFlavor.MariaDb, ServerFlavor.MySql })
+        {
+            await MeasureAsync(flavor, seconds);
+        }
         await MeasureMemoryAsync();
         return 0;
     }
 
     private static async Task MeasureAsync(ServerFlavor flavor, int seconds)
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes });
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes }
+        );
         await fleet.StopHostAsync();
         var engine = fleet.Services.GetRequiredService<EngineRegistry>().For(DatabaseEngine.MySql);
         var replica = fleet.Key(1);
         await using var relay = await CountingRelay.StartAsync(replica.Host, replica.Port);
         var counted = replica with { Port = relay.Port };
-        for (var i = 0; i < 50; i++) await ProbeAsync(engine, counted);
+        for (var i = 0; i < 50; i++)
+        {
+            await ProbeAsync(engine, counted);
+        }
         var (trips, sent, received) = (relay.Requests, relay.BytesSent, relay.BytesReceived);
         var questions = await QuestionsAsync(fleet.Server(replica));
-        for (var i = 0; i < 100; i++) await ProbeAsync(engine, counted);
+        for (var i = 0; i < 100; i++)
+        {
+            await ProbeAsync(engine, counted);
+        }
         var asked = await QuestionsAsync(fleet.Server(replica)) - questions - 1;
         var perProbe = new
         {
@@ -44,7 +55,12 @@ internal static class ProbeBench
 
         using var self = Process.GetCurrentProcess();
         using var server = Process.GetProcessById(fleet.Server(replica).Pid);
-        var (mine, theirs, watch, probes) = (self.TotalProcessorTime, server.TotalProcessorTime, Stopwatch.StartNew(), 0);
+        var (mine, theirs, watch, probes) = (
+            self.TotalProcessorTime,
+            server.TotalProcessorTime,
+            Stopwatch.StartNew(),
+            0
+        );
         while (watch.Elapsed.TotalSeconds < seconds)
         {
             await ProbeAsync(engine, replica);
@@ -70,25 +86,35 @@ internal static class ProbeBench
     private static async Task MeasureMemoryAsync()
     {
         var sources = Enumerable.Range(0, 20).Select(i => i == 0 ? -1 : 0).ToArray();
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = new TopologyLayout(sources) });
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = new TopologyLayout(sources) }
+        );
         await Task.Delay(TimeSpan.FromSeconds(20));
         using var self = Process.GetCurrentProcess();
         var cpu = self.TotalProcessorTime;
         await Task.Delay(TimeSpan.FromSeconds(10));
         self.Refresh();
-        Console.WriteLine(JsonSerializer.Serialize(new
-        {
-            Instances = 20,
-            ResidentMegabytes = self.WorkingSet64 / 1048576.0,
-            CpuPercentOfOneCore = (self.TotalProcessorTime - cpu).TotalSeconds * 10,
-        }));
+        Console.WriteLine(
+            JsonSerializer.Serialize(
+                new
+                {
+                    Instances = 20,
+                    ResidentMegabytes = self.WorkingSet64 / 1048576.0,
+                    CpuPercentOfOneCore = (self.TotalProcessorTime - cpu).TotalSeconds * 10,
+                }
+            )
+        );
     }
 
     private static async Task ProbeAsync(IDatabaseEngine engine, InstanceKey key)
     {
         var outcome = await engine.ProbeAsync(key, TimeSpan.FromSeconds(5), CancellationToken.None);
-        if (outcome.Failure is { } failure) throw new InvalidOperationException(failure.Message);
+        if (outcome.Failure is { } failure)
+        {
+            throw new InvalidOperationException(failure.Message);
+        }
     }
 
-    private static Task<long> QuestionsAsync(DatabaseServer server) => server.QueryAsync<long>("SHOW GLOBAL STATUS LIKE 'Questions'");
+    private static Task<long> QuestionsAsync(DatabaseServer server) =>
+        server.QueryAsync<long>("SHOW GLOBAL STATUS LIKE 'Questions'");
 }

@@ -1,7 +1,10 @@
 using Ham4Db.Bench;
 using Ham4Db.Bench.Rivals;
 
-if (BenchArguments.Find(args, "--service") is { } service) Contender.Service = [service];
+if (BenchArguments.Find(args, "--service") is { } service)
+{
+    Contender.Service = [service];
+}
 return args switch
 {
     ["failover", .. var rest] => await FailoverBench.RunAsync(rest),
@@ -15,12 +18,19 @@ return args switch
     ["cost", .. var rest] => await CostBench.RunAsync(rest),
     ["storage", .. var rest] => await StorageBench.RunAsync(rest),
     ["web", .. var rest] => await WebBench.RunAsync(rest),
-    [ApiServer.Argument, var folder, var clusters, var large, var hasProblems] => await ApiServer.RunAsync(folder, bool.Parse(hasProblems), int.Parse(clusters), int.Parse(large)),
+    [ApiServer.Argument, var folder, var clusters, var large, var hasProblems] => await ApiServer.RunAsync(
+        folder,
+        bool.Parse(hasProblems),
+        int.Parse(clusters),
+        int.Parse(large)
+    ),
     _ => Usage(),
 };
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|takeover] [--rival 'COMMAND {config}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql]");
+    Console.Error.WriteLine(
+        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|takeover] [--rival 'COMMAND {config}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql]"
+    );
     return 2;
 }

@@ -41,11 +41,16 @@ internal sealed class RawConnection : IDisposable
         Status = Number(head[9..]);
         // What was asked for has changed: from now on the new version is the known one.
         if (_follows && Status == 200 && head.IndexOf("ETag: "u8) is >= 0 and var mark)
+        {
             _request = Request(Encoding.ASCII.GetString(head[(mark + 6)..]).Split('\r')[0]);
+        }
         if (head.IndexOf("Content-Length: "u8) is >= 0 and var at)
         {
             var length = Length = Number(head[(at + 16)..]);
-            for (var left = length - (filled - end - 4); left > 0;) left -= Receive(0);
+            for (var left = length - (filled - end - 4); left > 0; )
+            {
+                left -= Receive(0);
+            }
         }
         else if (head.IndexOf("chunked"u8) >= 0)
         {
@@ -57,7 +62,10 @@ internal sealed class RawConnection : IDisposable
             {
                 var got = Receive(0);
                 body += got;
-                if (got >= 5) _buffer.AsSpan(got - 5, 5).CopyTo(tail);
+                if (got >= 5)
+                {
+                    _buffer.AsSpan(got - 5, 5).CopyTo(tail);
+                }
                 else
                 {
                     tail[got..].CopyTo(tail);
@@ -75,9 +83,14 @@ internal sealed class RawConnection : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private byte[] Request(string? tag) => Encoding.ASCII.GetBytes(_head + (tag is null ? "" : $"If-None-Match: {tag}\r\n") + "\r\n");
+    private byte[] Request(string? tag) =>
+        Encoding.ASCII.GetBytes(_head + (tag is null ? "" : $"If-None-Match: {tag}\r\n") + "\r\n");
 
-    private static int Number(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out int number, out _) ? number : throw new FormatException("The answer is not HTTP.");
+    private static int Number(ReadOnlySpan<byte> text) =>
+        Utf8Parser.TryParse(text, out int number, out _)
+            ? number
+            : throw new FormatException("The answer is not HTTP.");
 
-    private int Receive(int at) => _socket.Receive(_buffer.AsSpan(at)) is > 0 and var got ? got : throw new EndOfStreamException();
+    private int Receive(int at) =>
+        _socket.Receive(_buffer.AsSpan(at)) is > 0 and var got ? got : throw new EndOfStreamException();
 }

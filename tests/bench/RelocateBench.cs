@@ -20,15 +20,26 @@ internal static class RelocateBench
         {
             switch (args[i])
             {
-                case "--rounds": rounds = int.Parse(args[i + 1]); break;
-                case "--replicas": replicas = int.Parse(args[i + 1]); break;
-                case "--engine": flavor = args[i + 1] == "mysql" ? ServerFlavor.MySql : ServerFlavor.MariaDb; break;
-                case "--parallel": bounds = [.. args[i + 1].Split(',').Select(int.Parse)]; break;
+                case "--rounds":
+                    rounds = int.Parse(args[i + 1]);
+                    break;
+                case "--replicas":
+                    replicas = int.Parse(args[i + 1]);
+                    break;
+                case "--engine":
+                    flavor = args[i + 1] == "mysql" ? ServerFlavor.MySql : ServerFlavor.MariaDb;
+                    break;
+                case "--parallel":
+                    bounds = [.. args[i + 1].Split(',').Select(int.Parse)];
+                    break;
             }
         }
 
         List<RelocateResult> results = [];
-        foreach (var bound in bounds) results.Add(await MeasureAsync(flavor, replicas, rounds, bound));
+        foreach (var bound in bounds)
+        {
+            results.Add(await MeasureAsync(flavor, replicas, rounds, bound));
+        }
         Console.WriteLine(JsonSerializer.Serialize(results));
         return 0;
     }
@@ -38,7 +49,14 @@ internal static class RelocateBench
         // The primary, the two between which the others move to and fro, and the others.
         var layout = new TopologyLayout([-1, 0, 0, .. Enumerable.Repeat(1, replicas)]);
         await using var fleet = await Fleet.StartAsync(
-            new TopologyOptions { Flavor = flavor, Layout = layout, SemiSync = false }, o => o with { MaxConcurrentReplicaOperations = bound });
+            new TopologyOptions
+            {
+                Flavor = flavor,
+                Layout = layout,
+                SemiSync = false,
+            },
+            o => o with { MaxConcurrentReplicaOperations = bound }
+        );
         await using var writer = new WriterProbe(fleet.FindPrimaryAsync);
         List<double> times = [];
         for (var round = 0; round < rounds; round++)
@@ -48,23 +66,44 @@ internal static class RelocateBench
         }
 
         await writer.StopAsync();
-        await fleet.WaitForAsync("all have every row", async () => (await Task.WhenAll(fleet.Topology.Servers.Select(s => writer.VerifyNoneLostAsync(s)))).All(lost => lost.Count == 0));
+        await fleet.WaitForAsync("all have every row", async () =>
+            (await Task.WhenAll(fleet.Topology.Servers.Select(s => writer.VerifyNoneLostAsync(s)))).All(lost =>
+                lost.Count == 0
+            )
+        );
         var figures = Statistics.Of(times);
-        Console.WriteLine($"{flavor}, {replicas} replicas, {bound,2} at once: min {figures.Min,6:F0}  median {figures.Median,6:F0}  max {figures.Max,6:F0} ms of {figures.Count} moves");
+        Console.WriteLine(
+            $"{flavor}, {replicas} replicas, {bound, 2} at once: min {figures.Min, 6:F0}  median {figures.Median, 6:F0}  max {figures.Max, 6:F0} ms of {figures.Count} moves"
+        );
         return new RelocateResult($"{flavor}", replicas, bound, figures.Min, figures.Median, figures.Max, times);
     }
 
     private static async Task<double> MoveAsync(Fleet fleet, int from, int to)
     {
-        var request = new OperationRequest { Kind = "relocate-replicas", ClusterId = fleet.ClusterId, Instance = fleet.Key(from), Target = fleet.Key(to) };
+        var request = new OperationRequest
+        {
+            Kind = "relocate-replicas",
+            ClusterId = fleet.ClusterId,
+            Instance = fleet.Key(from),
+            Target = fleet.Key(to),
+        };
         var order = new OperationOrder(Guid.NewGuid().ToString("N"), request, "", "bench");
         var id = OperateCluster.InstanceId(fleet.ClusterId);
         var watch = Stopwatch.StartNew();
-        if (!await DurableStart.TryAsync(fleet.Client, DurableNames.OperateCluster, order, id, CancellationToken.None)) throw new InvalidOperationException("Another operation runs.");
-        var ended = await fleet.Client.WaitForInstanceCompletionAsync(id, getInputsAndOutputs: true, CancellationToken.None);
+        if (!await DurableStart.TryAsync(fleet.Client, DurableNames.OperateCluster, order, id, CancellationToken.None))
+        {
+            throw new InvalidOperationException("Another operation runs.");
+        }
+        var ended = await fleet.Client.WaitForInstanceCompletionAsync(
+            id,
+            getInputsAndOutputs: true,
+            CancellationToken.None
+        );
         var outcome = ended.ReadOutputAs<OperationOutcome>();
         return outcome is { Status: OperationStatus.Succeeded }
             ? watch.Elapsed.TotalMilliseconds
-            : throw new InvalidOperationException($"The replicas did not all move: {string.Join(' ', outcome?.Errors ?? [ended.FailureDetails?.ErrorMessage ?? ""])}");
+            : throw new InvalidOperationException(
+                $"The replicas did not all move: {string.Join(' ', outcome?.Errors ?? [ended.FailureDetails?.ErrorMessage ?? ""])}"
+            );
     }
 }

@@ -15,7 +15,10 @@ internal static class ScaleBench
     private const int ClusterSize = 5;
     private const int WritesPerSecond = 10;
 
-    private static readonly JsonSerializerOptions Format = new() { NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals };
+    private static readonly JsonSerializerOptions Format = new()
+    {
+        NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
+    };
     private static readonly TimeSpan FoundWithin = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan RecoveredWithin = TimeSpan.FromMinutes(1);
 
@@ -24,25 +27,37 @@ internal static class ScaleBench
         var sizes = (BenchArguments.Find(args, "--instances") ?? "100,1000,5000").Split(',').Select(int.Parse).ToList();
         var seconds = int.Parse(BenchArguments.Find(args, "--seconds") ?? "60", CultureInfo.InvariantCulture);
         var kills = int.Parse(BenchArguments.Find(args, "--kills") ?? "5", CultureInfo.InvariantCulture);
-        foreach (var size in sizes) Console.WriteLine(JsonSerializer.Serialize(await MeasureAsync(size, TimeSpan.FromSeconds(seconds), kills), Format));
+        foreach (var size in sizes)
+        {
+            Console.WriteLine(
+                JsonSerializer.Serialize(await MeasureAsync(size, TimeSpan.FromSeconds(seconds), kills), Format)
+            );
+        }
         return Environment.ExitCode;
     }
 
     private static async Task<ScaleResult> MeasureAsync(int instances, TimeSpan duration, int kills)
     {
         await using var fleet = await SimulationProcess.StartAsync(instances, ClusterSize, WritesPerSecond);
-        await using var service = await ServiceProcess.StartAsync(new()
-        {
-            ["MySQLTopologyUser"] = "manager",
-            ["MySQLTopologyPassword"] = "manager",
-            ["DiscoveryAllowedHosts"] = new[] { "127.0.0.0/8" },
-            ["DiscoverySeeds"] = fleet.Seeds.Select(host => $"{host}:{fleet.Port}"),
-            ["RecoverMasterClusterFilters"] = new[] { "*" },
-        });
+        await using var service = await ServiceProcess.StartAsync(
+            new()
+            {
+                ["MySQLTopologyUser"] = "manager",
+                ["MySQLTopologyPassword"] = "manager",
+                ["DiscoveryAllowedHosts"] = new[] { "127.0.0.0/8" },
+                ["DiscoverySeeds"] = fleet.Seeds.Select(host => $"{host}:{fleet.Port}"),
+                ["RecoverMasterClusterFilters"] = new[] { "*" },
+            }
+        );
         var watch = Stopwatch.StartNew();
         while (service.CountRows(FleetTables.Directory) is var known && known < instances)
         {
-            if (watch.Elapsed > FoundWithin) throw new InvalidOperationException($"Of {instances} instances {known} were found within {FoundWithin.TotalMinutes} min.");
+            if (watch.Elapsed > FoundWithin)
+            {
+                throw new InvalidOperationException(
+                    $"Of {instances} instances {known} were found within {FoundWithin.TotalMinutes} min."
+                );
+            }
             await Task.Delay(200);
         }
 
@@ -59,7 +74,10 @@ internal static class ScaleBench
         List<double> promotions = [];
         try
         {
-            foreach (var seed in fleet.Seeds.Take(kills)) promotions.Add((await fleet.KillPrimaryAsync(seed, ClusterSize, RecoveredWithin)).TotalMilliseconds);
+            foreach (var seed in fleet.Seeds.Take(kills))
+            {
+                promotions.Add((await fleet.KillPrimaryAsync(seed, ClusterSize, RecoveredWithin)).TotalMilliseconds);
+            }
         }
         catch (TimeoutException)
         {
@@ -73,7 +91,11 @@ internal static class ScaleBench
             Instances = instances,
             FoundAfterSeconds = found.TotalSeconds,
             ProbesPerSecond = probes / took.TotalSeconds,
-            UnansweredProbes = (after.Sum("ham4db_probe_seconds_count", "answered=\"no\"") - before.Sum("ham4db_probe_seconds_count", "answered=\"no\"")) / probes,
+            UnansweredProbes =
+                (
+                    after.Sum("ham4db_probe_seconds_count", "answered=\"no\"")
+                    - before.Sum("ham4db_probe_seconds_count", "answered=\"no\"")
+                ) / probes,
             CpuMillisecondsPerProbe = used.TotalMilliseconds / probes,
             CpuPercentOfOneCore = used / took * 100,
             TickLatenessP99Milliseconds = after.Quantile(before, "ham4db_tick_lateness_seconds", 0.99) * 1000,

@@ -23,7 +23,15 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
         var file = Path.Combine(_folder, "ham4db.conf.json");
         File.WriteAllText(file, JsonSerializer.Serialize(options));
         string[] arguments = [.. Contender.Service[1..], "up", "--config", file];
-        _process = new Process { StartInfo = new ProcessStartInfo(Contender.Service[0], arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true } };
+        _process = new Process
+        {
+            StartInfo = new ProcessStartInfo(Contender.Service[0], arguments)
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            },
+        };
         _process.OutputDataReceived += (_, said) => Read(said.Data);
         _process.ErrorDataReceived += (_, said) => Read(said.Data);
         _process.Start();
@@ -59,10 +67,12 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
     public async Task<MetricsPage> ReadMetricsAsync() => new(await _http.GetStringAsync("/metrics"));
 
     /// <summary>Turns of orchestrations and entities that it has kept.</summary>
-    public long CountDurableOperations() => Count("runtime.db", "SELECT (SELECT count(*) FROM history) + (SELECT count(*) FROM entities)");
+    public long CountDurableOperations() =>
+        Count("runtime.db", "SELECT (SELECT count(*) FROM history) + (SELECT count(*) FROM entities)");
 
     /// <summary>Rows of a table of its store. Its API would read the whole fleet for that, at the cost of what is measured.</summary>
-    public long CountRows(string table) => Count("fleet.db", $"SELECT count(*) FROM store_row WHERE table_name = lower('{table}')");
+    public long CountRows(string table) =>
+        Count("fleet.db", $"SELECT count(*) FROM store_row WHERE table_name = lower('{table}')");
 
     public async ValueTask DisposeAsync()
     {
@@ -75,7 +85,9 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
 
     private long Count(string file, string sql)
     {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(_folder, "data", file)};Mode=ReadOnly;Pooling=False");
+        using var connection = new SqliteConnection(
+            $"Data Source={Path.Combine(_folder, "data", file)};Mode=ReadOnly;Pooling=False"
+        );
         connection.Open();
         using var command = connection.CreateCommand();
         command.CommandText = sql;
@@ -84,7 +96,10 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
 
     private void Read(string? line)
     {
-        if (line is not null && AddressPattern().Match(line) is { Success: true } address) _listens.TrySetResult(new Uri(address.Value));
+        if (line is not null && AddressPattern().Match(line) is { Success: true } address)
+        {
+            _listens.TrySetResult(new Uri(address.Value));
+        }
     }
 
     [GeneratedRegex(@"http://127\.0\.0\.1:\d+", RegexOptions.CultureInvariant, 1000)]

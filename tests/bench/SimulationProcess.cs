@@ -25,10 +25,27 @@ internal sealed class SimulationProcess : IAsyncDisposable
 
     public static async Task<SimulationProcess> StartAsync(int instances, int clusterSize, int writesPerSecond)
     {
-        string[] arguments = [typeof(SimulatedFleet).Assembly.Location, $"{instances}", $"{clusterSize}", "0", $"{writesPerSecond}"];
-        var process = Process.Start(new ProcessStartInfo("dotnet", arguments) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        string[] arguments =
+        [
+            typeof(SimulatedFleet).Assembly.Location,
+            $"{instances}",
+            $"{clusterSize}",
+            "0",
+            $"{writesPerSecond}",
+        ];
+        var process = Process.Start(
+            new ProcessStartInfo("dotnet", arguments)
+            {
+                UseShellExecute = false,
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+            }
+        )!;
         var fleet = new SimulationProcess(process);
-        fleet.Port = int.Parse((await fleet.WaitAsync("listens", TimeSpan.FromSeconds(30))).Words[2], CultureInfo.InvariantCulture);
+        fleet.Port = int.Parse(
+            (await fleet.WaitAsync("listens", TimeSpan.FromSeconds(30))).Words[2],
+            CultureInfo.InvariantCulture
+        );
         fleet._process.StandardInput.WriteLine("seeds");
         fleet.Seeds = (await fleet.WaitAsync("seeds", TimeSpan.FromSeconds(30))).Words[2].Split(',');
         return fleet;
@@ -61,7 +78,12 @@ internal sealed class SimulationProcess : IAsyncDisposable
         var words = await Task.Run(() =>
         {
             while (_lines.TryTake(out var line, limit))
-                if (line.Split(' ') is [_, var happened, ..] all && happened == what) return all;
+            {
+                if (line.Split(' ') is [_, var happened, ..] all && happened == what)
+                {
+                    return all;
+                }
+            }
             throw new TimeoutException($"Within {limit.TotalSeconds} s this did not happen: {what}.");
         });
         return (TimeSpan.FromMilliseconds(double.Parse(words[0], CultureInfo.InvariantCulture)), words);
@@ -69,7 +91,10 @@ internal sealed class SimulationProcess : IAsyncDisposable
 
     private async Task ReadAsync()
     {
-        while (await _process.StandardOutput.ReadLineAsync() is { } line) _lines.Add(line);
+        while (await _process.StandardOutput.ReadLineAsync() is { } line)
+        {
+            _lines.Add(line);
+        }
         _lines.CompleteAdding();
     }
 }

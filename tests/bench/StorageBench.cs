@@ -22,7 +22,10 @@ internal static class StorageBench
         var folder = Directory.CreateTempSubdirectory("ham4db-bench-storage-").FullName;
         try
         {
-            await using (var sqlite = new SqliteTableStore(Path.Combine(folder, "fleet.db"))) await MeasureAsync("sqlite", sqlite, rounds);
+            await using (var sqlite = new SqliteTableStore(Path.Combine(folder, "fleet.db")))
+            {
+                await MeasureAsync("sqlite", sqlite, rounds);
+            }
             await StoreServers.OnMySqlAsync(ServerFlavor.MariaDb, store => MeasureAsync("mariadb", store, rounds));
             await StoreServers.OnMySqlAsync(ServerFlavor.MySql, store => MeasureAsync("mysql", store, rounds));
             await StoreServers.OnPostgreSqlAsync(store => MeasureAsync("postgresql", store, rounds));
@@ -39,39 +42,98 @@ internal static class StorageBench
     private static async Task MeasureAsync(string name, ITableStore tables, int rounds)
     {
         var store = new FleetStore(tables);
-        var members = Enumerable.Range(0, Clusters).Select(cluster => BenchFleet.Cluster($"c{cluster}", ClusterSize, intermediates: 1)).ToList();
+        var members = Enumerable
+            .Range(0, Clusters)
+            .Select(cluster => BenchFleet.Cluster($"c{cluster}", ClusterSize, intermediates: 1))
+            .ToList();
         for (var i = 0; i < Clusters; i++)
         {
             await store.Members.SaveAsync($"c{i}", members[i], default);
-            foreach (var member in members[i]) await store.Directory.SaveAsync(new DirectoryEntry(member.Key, $"c{i}", member.Snapshot.ServerId, BenchFleet.Now), default);
-            if (!await store.States.TrySaveAsync($"c{i}", new ClusterState(), version: null, default)) throw new InvalidOperationException("The store is not empty.");
+            foreach (var member in members[i])
+            {
+                await store.Directory.SaveAsync(
+                    new DirectoryEntry(member.Key, $"c{i}", member.Snapshot.ServerId, BenchFleet.Now),
+                    default
+                );
+            }
+            if (!await store.States.TrySaveAsync($"c{i}", new ClusterState(), version: null, default))
+            {
+                throw new InvalidOperationException("The store is not empty.");
+            }
         }
 
         await PrintAsync(name, "find an address", rounds, i => store.Clusters.FindAsync($"c{i % Clusters}", default));
-        await PrintAsync(name, "read a cluster's instances", rounds, i => store.Members.ListAsync($"c{i % Clusters}", default));
+        await PrintAsync(name, "read a cluster's instances", rounds, i =>
+            store.Members.ListAsync($"c{i % Clusters}", default)
+        );
         await PrintAsync(name, "read all addresses", Math.Max(1, rounds / 10), _ => store.Directory.GetAsync(default));
-        await PrintAsync(name, "read a cluster's decisions", rounds, i => store.States.GetAsync($"c{i % Clusters}", default));
-        await PrintAsync(name, "write a heartbeat", rounds, i => store.Clusters.SaveHeartbeatAsync($"c{i % Clusters}", new Heartbeat(BenchFleet.Now.AddSeconds(i), "bench"), default));
-        await PrintAsync(name, "write a cluster's instances", rounds, i => store.Members.SaveAsync($"c{i % Clusters}", members[i % Clusters], default));
+        await PrintAsync(name, "read a cluster's decisions", rounds, i =>
+            store.States.GetAsync($"c{i % Clusters}", default)
+        );
+        await PrintAsync(name, "write a heartbeat", rounds, i =>
+            store.Clusters.SaveHeartbeatAsync(
+                $"c{i % Clusters}",
+                new Heartbeat(BenchFleet.Now.AddSeconds(i), "bench"),
+                default
+            )
+        );
+        await PrintAsync(name, "write a cluster's instances", rounds, i =>
+            store.Members.SaveAsync($"c{i % Clusters}", members[i % Clusters], default)
+        );
         await PrintAsync(name, "write a decision unless somebody else did", rounds, async i =>
         {
             var (state, version) = await store.States.GetVersionedAsync($"c{i % Clusters}", default);
-            if (!await store.States.TrySaveAsync($"c{i % Clusters}", state with { Epoch = i }, version, default)) throw new InvalidOperationException("Nobody else writes.");
+            if (!await store.States.TrySaveAsync($"c{i % Clusters}", state with { Epoch = i }, version, default))
+            {
+                throw new InvalidOperationException("Nobody else writes.");
+            }
         });
-        if (tables is IChangeFeed { IsImmediate: true } feed) await PrintAsync(name, "ask whether anything has changed", rounds, async _ => await feed.GetPositionAsync(default));
-        await PrintRateAsync(name, "look-ups of an address", rounds, i => store.Clusters.FindAsync($"c{i % Clusters}", default));
-        await PrintRateAsync(name, "heartbeats", rounds, i => store.Clusters.SaveHeartbeatAsync($"c{i % Clusters}", new Heartbeat(BenchFleet.Now.AddSeconds(i), "bench"), default));
+        if (tables is IChangeFeed { IsImmediate: true } feed)
+        {
+            await PrintAsync(name, "ask whether anything has changed", rounds, async _ =>
+                await feed.GetPositionAsync(default)
+            );
+        }
+        await PrintRateAsync(name, "look-ups of an address", rounds, i =>
+            store.Clusters.FindAsync($"c{i % Clusters}", default)
+        );
+        await PrintRateAsync(name, "heartbeats", rounds, i =>
+            store.Clusters.SaveHeartbeatAsync(
+                $"c{i % Clusters}",
+                new Heartbeat(BenchFleet.Now.AddSeconds(i), "bench"),
+                default
+            )
+        );
     }
 
     private static async Task PrintRateAsync(string name, string what, int rounds, Func<int, Task> run)
     {
         var started = Stopwatch.GetTimestamp();
-        await Task.WhenAll(Enumerable.Range(0, AtOnce).Select(asker => Task.Run(async () =>
-        {
-            for (var i = 0; i < rounds; i++) await run((asker * rounds) + i);
-        })));
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, AtOnce)
+                .Select(asker =>
+                    Task.Run(async () =>
+                    {
+                        for (var i = 0; i < rounds; i++)
+                        {
+                            await run((asker * rounds) + i);
+                        }
+                    })
+                )
+        );
         var rate = AtOnce * rounds / Stopwatch.GetElapsedTime(started).TotalSeconds;
-        Console.WriteLine(JsonSerializer.Serialize(new { Store = name, Operation = $"{what}, {AtOnce} at once", PerSecond = Math.Round(rate), Load = await LoadAsync() }));
+        Console.WriteLine(
+            JsonSerializer.Serialize(
+                new
+                {
+                    Store = name,
+                    Operation = $"{what}, {AtOnce} at once",
+                    PerSecond = Math.Round(rate),
+                    Load = await LoadAsync(),
+                }
+            )
+        );
     }
 
     private static async Task PrintAsync(string name, string what, int rounds, Func<int, Task> run)
@@ -85,7 +147,17 @@ internal static class StorageBench
             times.Add(Stopwatch.GetElapsedTime(started).TotalMilliseconds);
         }
 
-        Console.WriteLine(JsonSerializer.Serialize(new { Store = name, Operation = what, Milliseconds = Statistics.Of(times), Load = await LoadAsync() }));
+        Console.WriteLine(
+            JsonSerializer.Serialize(
+                new
+                {
+                    Store = name,
+                    Operation = what,
+                    Milliseconds = Statistics.Of(times),
+                    Load = await LoadAsync(),
+                }
+            )
+        );
     }
 
     private static async Task<string> LoadAsync() => (await File.ReadAllTextAsync("/proc/loadavg")).Split(' ')[0];

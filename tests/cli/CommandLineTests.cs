@@ -46,19 +46,41 @@ public sealed class CommandLineTests
         var run = await CliRun.OfAsync(line.Split(' '));
 
         Assert.Equal((ExitCodes.Ok, ""), (run.ExitCode, run.Error));
-        foreach (var code in typeof(ExitCodes).GetFields().Where(field => field.FieldType == typeof(int)).Select(field => (int)field.GetValue(null)!))
+        foreach (
+            var code in typeof(ExitCodes)
+                .GetFields()
+                .Where(field => field.FieldType == typeof(int))
+                .Select(field => (int)field.GetValue(null)!)
+        )
+        {
             Assert.Matches($@"\n +{code}  \w", run.Output);
+        }
     }
 
     [Fact]
     public async Task Help_has_every_command_once_and_ten_of_them_first()
     {
         var help = (await CliRun.OfAsync(["--help"])).Output;
-        var groups = help[help.IndexOf("Most used:", StringComparison.Ordinal)..help.IndexOf("\n\nOptions:", StringComparison.Ordinal)].Split("\n\n")
-            .Select(group => group.Split('\n')).ToDictionary(lines => lines[0], lines => lines[1..].Select(line => line.Trim().Split(' ')[0]).ToList());
-        var root = CommandLine.Create(new CliEnvironment { Output = TextWriter.Null, Error = TextWriter.Null, IsTerminal = false, Variable = _ => null });
+        var groups = help[
+            help.IndexOf("Most used:", StringComparison.Ordinal)..help.IndexOf("\n\nOptions:", StringComparison.Ordinal)
+        ]
+            .Split("\n\n")
+            .Select(group => group.Split('\n'))
+            .ToDictionary(lines => lines[0], lines => lines[1..].Select(line => line.Trim().Split(' ')[0]).ToList());
+        var root = CommandLine.Create(
+            new CliEnvironment
+            {
+                Output = TextWriter.Null,
+                Error = TextWriter.Null,
+                IsTerminal = false,
+                Variable = _ => null,
+            }
+        );
 
-        Assert.Equal(root.Subcommands.Select(c => c.Name).Order(StringComparer.Ordinal), groups.Values.SelectMany(names => names).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            root.Subcommands.Select(c => c.Name).Order(StringComparer.Ordinal),
+            groups.Values.SelectMany(names => names).Order(StringComparer.Ordinal)
+        );
         Assert.Equal(10, groups["Most used:"].Count);
         Assert.Contains("move-up", groups["Move replicas:"]);
         Assert.Contains("stop-replica", groups["One instance:"]);
@@ -67,26 +89,50 @@ public sealed class CommandLineTests
     [Fact]
     public async Task Alone_it_says_what_needs_attention_and_what_to_type()
     {
-        await using var api = await FakeApi.StartAsync("/api/v2/clusters", """
+        await using var api = await FakeApi.StartAsync(
+            "/api/v2/clusters",
+            """
             [{"clusterId":"c1","alias":"fine","instances":2},
              {"clusterId":"c2","alias":"shop","instances":3,"failoverHold":{"cause":"disabledForCluster"},"findings":[{"instance":"db1:3306","code":"deadPrimary"}]}]
-            """);
-        api.Add("/api/v2/recoveries?unacknowledged=true&size=11", """
+            """
+        );
+        api.Add(
+            "/api/v2/recoveries?unacknowledged=true&size=11",
+            """
             [{"uid":"r1","failed":"db0:3306","successor":"db1:3306","status":"succeeded","startedAt":"2026-11-25T03:14:00Z","plan":{"kind":"deadPrimary","oldPrimary":"db0:3306","loss":{"verdict":"known"}}}]
-            """);
+            """
+        );
 
-        var run = await CliRun.OfAsync([], variables: new Dictionary<string, string> { ["HAM4DB_API"] = api.Address.ToString() });
+        var run = await CliRun.OfAsync(
+            [],
+            variables: new Dictionary<string, string> { ["HAM4DB_API"] = api.Address.ToString() }
+        );
 
         Assert.Equal((ExitCodes.Ok, ""), (run.ExitCode, run.Error));
-        foreach (var fact in new[] { "5 instances", "ham4db runbook DeadMaster", "ham4db recoveries enable --cluster c2", "03:14:00Z db0:3306 -> db1:3306", "DATA LOST", "--help" })
+        foreach (
+            var fact in new[]
+            {
+                "5 instances",
+                "ham4db runbook DeadMaster",
+                "ham4db recoveries enable --cluster c2",
+                "03:14:00Z db0:3306 -> db1:3306",
+                "DATA LOST",
+                "--help",
+            }
+        )
+        {
             Assert.Contains(fact, run.Output, StringComparison.Ordinal);
+        }
         Assert.DoesNotContain("fine", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task An_api_address_in_the_environment_that_is_none_is_named()
     {
-        var run = await CliRun.OfAsync(["clusters"], variables: new Dictionary<string, string> { ["HAM4DB_API"] = "not an address" });
+        var run = await CliRun.OfAsync(
+            ["clusters"],
+            variables: new Dictionary<string, string> { ["HAM4DB_API"] = "not an address" }
+        );
 
         Assert.Equal(ExitCodes.Usage, run.ExitCode);
         Assert.StartsWith("HAM4DB_API: 'not an address'", run.Error, StringComparison.Ordinal);

@@ -17,8 +17,13 @@ public sealed class ConfigurationTests : IDisposable
     {
         await using var service = await Service.StartAsync(_folder, "--config", Save("""{ "NoSuchKey": 1 }"""));
         var lines = (await CliRun.AskAsync(service.Address, "configuration")).Output.Split('\n');
-        Assert.Single(lines, line => line.StartsWith("Warning: ", StringComparison.Ordinal) && line.Contains("NoSuchKey", StringComparison.Ordinal));
-        Assert.Single(lines, line => line.EndsWith("Configuration file in use.", StringComparison.Ordinal) && line.StartsWith('/'));
+        Assert.Single(lines, line =>
+            line.StartsWith("Warning: ", StringComparison.Ordinal)
+            && line.Contains("NoSuchKey", StringComparison.Ordinal)
+        );
+        Assert.Single(lines, line =>
+            line.EndsWith("Configuration file in use.", StringComparison.Ordinal) && line.StartsWith('/')
+        );
     }
 
     [Fact]
@@ -34,15 +39,36 @@ public sealed class ConfigurationTests : IDisposable
     [Fact]
     public async Task Errors_and_warnings_are_said_of_a_file_that_would_not()
     {
-        var file = Save("{ \"NoSuchKey\": 1,\n\"InstancePollSeconds\": \"x\",\n\"RecoverMasterClusterFilters\": [\"(\"] }");
+        var file = Save(
+            "{ \"NoSuchKey\": 1,\n\"InstancePollSeconds\": \"x\",\n\"RecoverMasterClusterFilters\": [\"(\"] }"
+        );
         var run = await CliRun.OfAsync(["configuration", "--check", file]);
-        Assert.Equal((ExitCodes.Configuration, "The service would not start: the configuration has 2 errors.\n"), (run.ExitCode, run.Error));
-        foreach (var line in (string[])[$"Warning: {file}:1: NoSuchKey", $"Error: {file}:2: InstancePollSeconds", $"Error: {file}:3: RecoverMasterClusterFilters"])
+        Assert.Equal(
+            (ExitCodes.Configuration, "The service would not start: the configuration has 2 errors.\n"),
+            (run.ExitCode, run.Error)
+        );
+        foreach (
+            var line in (string[])
+                [
+                    $"Warning: {file}:1: NoSuchKey",
+                    $"Error: {file}:2: InstancePollSeconds",
+                    $"Error: {file}:3: RecoverMasterClusterFilters",
+                ]
+        )
+        {
             Assert.Contains(line, run.Output, StringComparison.Ordinal);
+        }
 
         var json = await CliRun.OfAsync(["configuration", "--check", file, "--json"]);
         Assert.Equal(ExitCodes.Configuration, json.ExitCode);
-        Assert.Equal(2, JsonDocument.Parse(json.Output).RootElement.GetProperty("notes").EnumerateArray().Count(note => note.GetProperty("level").GetString() == "error"));
+        Assert.Equal(
+            2,
+            JsonDocument
+                .Parse(json.Output)
+                .RootElement.GetProperty("notes")
+                .EnumerateArray()
+                .Count(note => note.GetProperty("level").GetString() == "error")
+        );
     }
 
     [Theory]
@@ -53,7 +79,10 @@ public sealed class ConfigurationTests : IDisposable
     {
         File.WriteAllText(Path.Combine(_folder, "no.pem"), "no certificate");
         File.WriteAllText(Path.Combine(_folder, "broken.json"), "{ \"Debug\": ");
-        File.WriteAllText(Path.Combine(_folder, "tls.json"), $$"""{ "UseSSL": true, "SSLCertFile": "{{_folder}}/no.pem", "SSLPrivateKeyFile": "{{_folder}}/no.pem" }""");
+        File.WriteAllText(
+            Path.Combine(_folder, "tls.json"),
+            $$"""{ "UseSSL": true, "SSLCertFile": "{{_folder}}/no.pem", "SSLPrivateKeyFile": "{{_folder}}/no.pem" }"""
+        );
         var run = await CliRun.OfAsync(["configuration", "--check", Path.Combine(_folder, name)]);
         Assert.Equal(ExitCodes.Configuration, run.ExitCode);
         Assert.Contains(words, run.Output, StringComparison.Ordinal);

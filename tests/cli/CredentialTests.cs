@@ -18,7 +18,11 @@ public sealed class CredentialTests : IDisposable
     [InlineData("HAM4DB_PASSWORD=s HAM4DB_TOKEN=abc", "--user other", "Basic other:s")]
     [InlineData("HAM4DB_USER=dba HAM4DB_TOKEN=abc", "--password-file {secret}", "Basic dba:from the file")]
     [InlineData("HAM4DB_USER=dba HAM4DB_PASSWORD=s", "--token-file {secret}", "Bearer from the file")]
-    public async Task Options_are_stronger_than_the_environment_and_a_token_than_a_user(string environment, string options, string expected)
+    public async Task Options_are_stronger_than_the_environment_and_a_token_than_a_user(
+        string environment,
+        string options,
+        string expected
+    )
     {
         await using var api = await FakeApi.StartAsync("/api/v2/clusters", "[]");
 
@@ -49,11 +53,18 @@ public sealed class CredentialTests : IDisposable
     {
         File.WriteAllText(Path.Combine(_folder, "secret"), "from the file\n");
         File.WriteAllText(Path.Combine(_folder, "empty"), "\n");
-        var variables = environment.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pair => pair.Split('=', 2)).ToDictionary(pair => pair[0], pair => pair[1]);
-        var args = options.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(arg => arg.StartsWith('{') ? Path.Combine(_folder, arg.Trim('{', '}')) : arg);
+        var variables = environment
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(pair => pair.Split('=', 2))
+            .ToDictionary(pair => pair[0], pair => pair[1]);
+        var args = options
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(arg => arg.StartsWith('{') ? Path.Combine(_folder, arg.Trim('{', '}')) : arg);
         return CliRun.OfAsync(["clusters", "--api", api.Address.ToString(), .. args], variables: variables);
     }
 
     private static string Decode(string header) =>
-        header.StartsWith("Basic ", StringComparison.Ordinal) ? "Basic " + Encoding.UTF8.GetString(Convert.FromBase64String(header[6..])) : header;
+        header.StartsWith("Basic ", StringComparison.Ordinal)
+            ? "Basic " + Encoding.UTF8.GetString(Convert.FromBase64String(header[6..]))
+            : header;
 }

@@ -23,9 +23,22 @@ public sealed class DemoTests
         Assert.NotEqual(report.GetProperty("oldPrimary").GetString(), report.GetProperty("newPrimary").GetString());
         Assert.InRange(report.GetProperty("writeOutageMilliseconds").GetDouble(), 1, 60_000);
         var timeline = report.GetProperty("timeline").EnumerateArray().ToList();
-        string[] moments = ["fault", "noticed", "decided", "promoted", "first write accepted", "all re-pointed", "old primary restarted", "old primary read-only"];
+        string[] moments =
+        [
+            "fault",
+            "noticed",
+            "decided",
+            "promoted",
+            "first write accepted",
+            "all re-pointed",
+            "old primary restarted",
+            "old primary read-only",
+        ];
         // A manager that takes over finds the primary dead by its first probe, before it asks whether it lives.
-        Assert.Superset(moments.Where(moment => managers == "1" || moment != "noticed").ToHashSet(), timeline.Select(entry => entry.GetProperty("event").GetString()!).ToHashSet());
+        Assert.Superset(
+            moments.Where(moment => managers == "1" || moment != "noticed").ToHashSet(),
+            timeline.Select(entry => entry.GetProperty("event").GetString()!).ToHashSet()
+        );
         var offsets = timeline.Select(entry => entry.GetProperty("atMilliseconds").GetDouble()).ToList();
         Assert.Equal(offsets.Order(), offsets);
         await demo.WaitUntilGoneAsync();
@@ -34,7 +47,15 @@ public sealed class DemoTests
     [Fact]
     public async Task A_primary_that_hangs_is_replaced_and_fenced_when_it_wakes()
     {
-        await using var demo = new DemoProcess("--once", "--fault", "hang", "--engine", "mysql", "--listen", "127.0.0.1:0");
+        await using var demo = new DemoProcess(
+            "--once",
+            "--fault",
+            "hang",
+            "--engine",
+            "mysql",
+            "--listen",
+            "127.0.0.1:0"
+        );
         var run = await demo.WaitForExitAsync();
 
         Assert.True(run.ExitCode == ExitCodes.Ok, run.Error + run.Output);
@@ -52,7 +73,10 @@ public sealed class DemoTests
 
         Assert.True(run.ExitCode == ExitCodes.Ok, run.Error + run.Output);
         var reports = JsonDocument.Parse(run.Output).RootElement.EnumerateArray().ToList();
-        Assert.Equal(["MariaDB", "PostgreSQL", "openGauss (a stand-in on PostgreSQL)"], reports.Select(report => report.GetProperty("engine").GetString()));
+        Assert.Equal(
+            ["MariaDB", "PostgreSQL", "openGauss (a stand-in on PostgreSQL)"],
+            reports.Select(report => report.GetProperty("engine").GetString())
+        );
         Assert.All(reports, report =>
         {
             Assert.True(report.GetProperty("succeeded").GetBoolean());
@@ -66,10 +90,16 @@ public sealed class DemoTests
     {
         await using var demo = new DemoProcess("--listen", "127.0.0.1:0");
         await demo.WaitForAsync("until Ctrl-C");
-        var api = demo.Output.Split('\n').Single(line => line.StartsWith("Serving on ", StringComparison.Ordinal)).Split(' ')[2];
+        var api = demo
+            .Output.Split('\n')
+            .Single(line => line.StartsWith("Serving on ", StringComparison.Ordinal))
+            .Split(' ')[2];
 
         var topology = await CliRun.AskAsync(new Uri(api), "topology");
-        Assert.Equal((ExitCodes.Ok, Servers + 1), (topology.ExitCode, topology.Output.TrimEnd('\n').Split('\n').Length));
+        Assert.Equal(
+            (ExitCodes.Ok, Servers + 1),
+            (topology.ExitCode, topology.Output.TrimEnd('\n').Split('\n').Length)
+        );
         Assert.True(demo.Processes.Count > Servers);
         demo.Signal("INT");
 

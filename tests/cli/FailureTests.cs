@@ -8,18 +8,68 @@ namespace Ham4Db.Cli.Tests;
 public sealed class FailureTests
 {
     [Theory]
-    [InlineData(404, """{"title":"Not Found","status":404,"detail":"There is no cluster shop."}""", ExitCodes.NotFound, "There is no cluster shop.")]
-    [InlineData(409, """{"title":"Conflict","status":409,"detail":"A recovery runs already."}""", ExitCodes.Refused, "A recovery runs already.")]
-    [InlineData(422, """{"title":"x","status":422,"detail":"db1 is not a primary."}""", ExitCodes.Refused, "db1 is not a primary.")]
-    [InlineData(403, """{"title":"x","status":403,"detail":"Forbidden: this needs the role operator, and bob has viewer."}""", ExitCodes.Refused, "Forbidden: this needs the role operator, and bob has viewer.")]
+    [InlineData(
+        404,
+        """{"title":"Not Found","status":404,"detail":"There is no cluster shop."}""",
+        ExitCodes.NotFound,
+        "There is no cluster shop."
+    )]
+    [InlineData(
+        409,
+        """{"title":"Conflict","status":409,"detail":"A recovery runs already."}""",
+        ExitCodes.Refused,
+        "A recovery runs already."
+    )]
+    [InlineData(
+        422,
+        """{"title":"x","status":422,"detail":"db1 is not a primary."}""",
+        ExitCodes.Refused,
+        "db1 is not a primary."
+    )]
+    [InlineData(
+        403,
+        """{"title":"x","status":403,"detail":"Forbidden: this needs the role operator, and bob has viewer."}""",
+        ExitCodes.Refused,
+        "Forbidden: this needs the role operator, and bob has viewer."
+    )]
     [InlineData(403, "<html>No</html>", ExitCodes.Refused, "The API answered 403.")]
-    [InlineData(429, """{"Code":"ERROR","Message":"Too many requests: x","Details":null}""", ExitCodes.Refused, "Too many requests: x")]
-    [InlineData(502, """{"title":"x","status":502,"detail":"db1 cannot be reached."}""", ExitCodes.Failed, "db1 cannot be reached.")]
+    [InlineData(
+        429,
+        """{"Code":"ERROR","Message":"Too many requests: x","Details":null}""",
+        ExitCodes.Refused,
+        "Too many requests: x"
+    )]
+    [InlineData(
+        502,
+        """{"title":"x","status":502,"detail":"db1 cannot be reached."}""",
+        ExitCodes.Failed,
+        "db1 cannot be reached."
+    )]
     [InlineData(503, "{}", ExitCodes.Failed, "The API answered 503.")]
-    [InlineData(500, """{"Code":"ERROR","Message":"Unable to determine cluster name. clusterHint=shop","Details":null}""", ExitCodes.NotFound, "Unable to determine cluster name. clusterHint=shop")]
-    [InlineData(500, """{"Code":"ERROR","Message":"Recovery not attempted: db1:3306 is well","Details":null}""", ExitCodes.Refused, "Recovery not attempted: db1:3306 is well")]
-    [InlineData(500, """{"Code":"ERROR","Message":"Recovery attempted but no instance promoted: x","Details":null}""", ExitCodes.Failed, "Recovery attempted but no instance promoted: x")]
-    [InlineData(200, """{"Code":"ERROR","Message":"It did not work.","Details":null}""", ExitCodes.Failed, "It did not work.")]
+    [InlineData(
+        500,
+        """{"Code":"ERROR","Message":"Unable to determine cluster name. clusterHint=shop","Details":null}""",
+        ExitCodes.NotFound,
+        "Unable to determine cluster name. clusterHint=shop"
+    )]
+    [InlineData(
+        500,
+        """{"Code":"ERROR","Message":"Recovery not attempted: db1:3306 is well","Details":null}""",
+        ExitCodes.Refused,
+        "Recovery not attempted: db1:3306 is well"
+    )]
+    [InlineData(
+        500,
+        """{"Code":"ERROR","Message":"Recovery attempted but no instance promoted: x","Details":null}""",
+        ExitCodes.Failed,
+        "Recovery attempted but no instance promoted: x"
+    )]
+    [InlineData(
+        200,
+        """{"Code":"ERROR","Message":"It did not work.","Details":null}""",
+        ExitCodes.Failed,
+        "It did not work."
+    )]
     public async Task An_error_of_the_API_is_told_with_its_exit_code(int status, string body, int code, string sentence)
     {
         await using var api = await FakeApi.StartAsync("/api/v2/clusters/shop", body, status);
@@ -30,7 +80,10 @@ public sealed class FailureTests
     }
 
     [Theory]
-    [InlineData("""{"title":"Unauthorized","status":401,"detail":"Unauthorized: the token has expired."}""", "Unauthorized: the token has expired.")]
+    [InlineData(
+        """{"title":"Unauthorized","status":401,"detail":"Unauthorized: the token has expired."}""",
+        "Unauthorized: the token has expired."
+    )]
     [InlineData("<html>Sign in</html>", "The API answered 401.")]
     public async Task Missing_credentials_have_an_exit_code_of_their_own_and_a_hint(string body, string sentence)
     {
@@ -39,7 +92,11 @@ public sealed class FailureTests
         var run = await CliRun.AskAsync(api.Address, "clusters");
 
         Assert.Equal(ExitCodes.Unauthorized, run.ExitCode);
-        Assert.StartsWith(sentence + "\nCredentials are given by HAM4DB_TOKEN, or by HAM4DB_USER and HAM4DB_PASSWORD", run.Error, StringComparison.Ordinal);
+        Assert.StartsWith(
+            sentence + "\nCredentials are given by HAM4DB_TOKEN, or by HAM4DB_USER and HAM4DB_PASSWORD",
+            run.Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -71,7 +128,11 @@ public sealed class FailureTests
         var run = await CliRun.AskAsync(api.Address, "clusters");
 
         Assert.Equal(ExitCodes.Unreachable, run.ExitCode);
-        Assert.Contains("is not the API of Ham4Db: it answered 200 to /api/v2/clusters, and not in JSON", run.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "is not the API of Ham4Db: it answered 200 to /api/v2/clusters, and not in JSON",
+            run.Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -82,7 +143,11 @@ public sealed class FailureTests
         var run = await CliRun.AskAsync(api.Address, "clusters");
 
         Assert.Equal(ExitCodes.Failed, run.ExitCode);
-        Assert.StartsWith("The API answered something that this version does not understand", run.Error, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "The API answered something that this version does not understand",
+            run.Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

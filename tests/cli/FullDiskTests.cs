@@ -25,11 +25,17 @@ public sealed class FullDiskTests
         }
 
         Assert.True(answer.Error.Contains("is full", StringComparison.Ordinal), answer.Error);
-        Assert.Equal($"Automatic recoveries are {kept}d.\n", (await CliRun.AskAsync(service.Address, "recoveries", "status")).Output);
+        Assert.Equal(
+            $"Automatic recoveries are {kept}d.\n",
+            (await CliRun.AskAsync(service.Address, "recoveries", "status")).Output
+        );
 
         disk.Free();
         Assert.Equal(0, (await CliRun.AskAsync(service.Address, "recoveries", asked)).ExitCode);
-        Assert.Equal($"Automatic recoveries are {asked}d.\n", (await CliRun.AskAsync(service.Address, "recoveries", "status")).Output);
+        Assert.Equal(
+            $"Automatic recoveries are {asked}d.\n",
+            (await CliRun.AskAsync(service.Address, "recoveries", "status")).Output
+        );
         Assert.Equal(0, (await service.StopAsync()).ExitCode);
     }
 }

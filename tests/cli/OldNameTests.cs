@@ -12,7 +12,10 @@ public sealed class OldNameTests
     [InlineData("-c which-replicas -i db1", "/api/instance-replicas/db1/3306")]
     [InlineData("-c which-replicas -i db1 -D 3307", "/api/instance-replicas/db1/3307")]
     [InlineData("-c relocate -i db1 -d db2:3307", "/api/relocate/db1/3306/db2/3307")]
-    [InlineData("-c relocate-slaves -i db1 -d db2 -pattern rack1", "/api/relocate-replicas/db1/3306/db2/3306?pattern=rack1")]
+    [InlineData(
+        "-c relocate-slaves -i db1 -d db2 -pattern rack1",
+        "/api/relocate-replicas/db1/3306/db2/3306?pattern=rack1"
+    )]
     [InlineData("-c stop-slave -i [2001:db8::1]:3307", "/api/stop-replica/2001%3Adb8%3A%3A1/3307")]
     [InlineData("-c begin-downtime -i db1 -o me -r a/b", "/api/begin-downtime/db1/3306/me/a%2Fb/10m")]
     [InlineData("-c graceful-master-takeover-auto -a shop -d db2", "/api/graceful-master-takeover-auto/shop/db2/3306")]
@@ -21,7 +24,13 @@ public sealed class OldNameTests
     public async Task Ask_what_the_script_asks(string args, string path)
     {
         await using var api = await FakeApi.StartAsync(path, """{"Code":"OK","Message":"","Details":null}""");
-        var run = await CliRun.OfAsync(args.Split(' '), variables: new Dictionary<string, string> { ["ORCHESTRATOR_API"] = $"{api.Address}api http://other:3000/api" });
+        var run = await CliRun.OfAsync(
+            args.Split(' '),
+            variables: new Dictionary<string, string>
+            {
+                ["ORCHESTRATOR_API"] = $"{api.Address}api http://other:3000/api",
+            }
+        );
         Assert.Equal(path, Assert.Single(api.Asked));
         Assert.Equal((ExitCodes.Ok, ""), (run.ExitCode, run.Error));
     }
@@ -49,6 +58,9 @@ public sealed class OldNameTests
         Assert.Contains("topology-tabulated", names);
         Assert.Contains("force-master-takeover", names);
         Assert.Equal(names.Order(StringComparer.Ordinal), names);
-        Assert.Equal("http://db-manager:3000/api", (await CliRun.OfAsync(["-c", "which-api", "-U", "http://db-manager:3000"])).Output.Trim());
+        Assert.Equal(
+            "http://db-manager:3000/api",
+            (await CliRun.OfAsync(["-c", "which-api", "-U", "http://db-manager:3000"])).Output.Trim()
+        );
     }
 }

@@ -16,8 +16,15 @@ public sealed class OperationTests
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         Assert.Equal([Path], api.Asked);
-        Assert.Equal("""{"kind":"relocate-replicas","instance":"db3:3306","below":"db2:3306","pattern":"db4"}""", Assert.Single(api.Bodies));
-        Assert.Contains("Operation u1 of db1:3306: relocate-replicas db3:3306 below db2:3306, succeeded", run.Output, StringComparison.Ordinal);
+        Assert.Equal(
+            """{"kind":"relocate-replicas","instance":"db3:3306","below":"db2:3306","pattern":"db4"}""",
+            Assert.Single(api.Bodies)
+        );
+        Assert.Contains(
+            "Operation u1 of db1:3306: relocate-replicas db3:3306 below db2:3306, succeeded",
+            run.Output,
+            StringComparison.Ordinal
+        );
         Assert.Contains("Point db4:3306 at db2:3306 by GTID.", run.Output, StringComparison.Ordinal);
         Assert.Contains("Left out: db5:3306 cannot be reached.", run.Output, StringComparison.Ordinal);
     }
@@ -25,8 +32,16 @@ public sealed class OperationTests
     [Fact]
     public async Task One_that_is_accepted_is_followed_until_it_has_ended()
     {
-        await using var api = await FakeApi.StartAsync(Path, """{"uid":"u1","status":"accepted","isDone":false}""", 202);
-        api.Add("/api/v2/operations/u1?wait=20", Record("succeeded", "").Replace("""{"operation":""", """{"uid":"u1","isDone":true,"operation":""", StringComparison.Ordinal));
+        await using var api = await FakeApi.StartAsync(
+            Path,
+            """{"uid":"u1","status":"accepted","isDone":false}""",
+            202
+        );
+        api.Add(
+            "/api/v2/operations/u1?wait=20",
+            Record("succeeded", "")
+                .Replace("""{"operation":""", """{"uid":"u1","isDone":true,"operation":""", StringComparison.Ordinal)
+        );
 
         var run = await CliRun.AskAsync(api.Address, "relocate-replicas", "db3", "--below", "db2");
 
@@ -38,8 +53,15 @@ public sealed class OperationTests
     [Fact]
     public async Task One_that_was_accepted_and_not_begun_says_why()
     {
-        await using var api = await FakeApi.StartAsync(Path, """{"uid":"u1","status":"accepted","isDone":false}""", 202);
-        api.Add("/api/v2/operations/u1?wait=20", """{"uid":"u1","status":"refused","isDone":true,"operation":null,"recovery":null,"errors":["A recovery runs."]}""");
+        await using var api = await FakeApi.StartAsync(
+            Path,
+            """{"uid":"u1","status":"accepted","isDone":false}""",
+            202
+        );
+        api.Add(
+            "/api/v2/operations/u1?wait=20",
+            """{"uid":"u1","status":"refused","isDone":true,"operation":null,"recovery":null,"errors":["A recovery runs."]}"""
+        );
 
         var run = await CliRun.AskAsync(api.Address, "move-up", "db3");
 
@@ -66,7 +88,11 @@ public sealed class OperationTests
     [InlineData(404, 4)]
     public async Task One_that_is_refused_says_why(int status, int exitCode)
     {
-        await using var api = await FakeApi.StartAsync(Path, $$"""{"type":"about:blank","title":"x","status":{{status}},"detail":"db3:3306 is no replica."}""", status);
+        await using var api = await FakeApi.StartAsync(
+            Path,
+            $$"""{"type":"about:blank","title":"x","status":{{status}},"detail":"db3:3306 is no replica."}""",
+            status
+        );
 
         var run = await CliRun.AskAsync(api.Address, "move-up", "db3");
 
@@ -85,8 +111,17 @@ public sealed class OperationTests
         var run = await CliRun.AskAsync(api.Address, "move-up", "db3", "--dry-run");
 
         Assert.Equal(0, run.ExitCode);
-        foreach (var part in new[] { "Refused: db3:3306 is no replica.", "Note: db4:3306 is started.", "Point db4:3306 at db2:3306." })
+        foreach (
+            var part in new[]
+            {
+                "Refused: db3:3306 is no replica.",
+                "Note: db4:3306 is started.",
+                "Point db4:3306 at db2:3306.",
+            }
+        )
+        {
             Assert.Contains(part, run.Output, StringComparison.Ordinal);
+        }
     }
 
     [Theory]
@@ -101,11 +136,12 @@ public sealed class OperationTests
         Assert.Contains(error, run.Error, StringComparison.Ordinal);
     }
 
-    private static string Record(string status, string errors) => $$"""
-        {"operation":{"uid":"u1","clusterName":"db1:3306","actor":"me","startedAt":"2026-05-04T12:00:00Z","status":"{{status}}","done":[],"errors":[{{errors}}],
-         "request":{"kind":"relocate-replicas","instance":{"host":"db3","port":3306},"target":{"host":"db2","port":3306} },
-         "plan":{"leftOut":[{"instance":{"host":"db5","port":3306},"isChosen":false,"isEligible":false,"reason":"db5:3306 cannot be reached."}]} },
-         "durationMilliseconds":12.5,
-         "steps":[{"step":"repoint-gtid","target":{"host":"db4","port":3306},"message":"Point db4:3306 at db2:3306 by GTID.","startedAt":"2026-05-04T12:00:00Z","error":""}]}
-        """;
+    private static string Record(string status, string errors) =>
+        $$"""
+            {"operation":{"uid":"u1","clusterName":"db1:3306","actor":"me","startedAt":"2026-05-04T12:00:00Z","status":"{{status}}","done":[],"errors":[{{errors}}],
+             "request":{"kind":"relocate-replicas","instance":{"host":"db3","port":3306},"target":{"host":"db2","port":3306} },
+             "plan":{"leftOut":[{"instance":{"host":"db5","port":3306},"isChosen":false,"isEligible":false,"reason":"db5:3306 cannot be reached."}]} },
+             "durationMilliseconds":12.5,
+             "steps":[{"step":"repoint-gtid","target":{"host":"db4","port":3306},"message":"Point db4:3306 at db2:3306 by GTID.","startedAt":"2026-05-04T12:00:00Z","error":""}]}
+            """;
 }

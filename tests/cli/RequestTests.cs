@@ -44,18 +44,30 @@ public sealed class RequestTests
     [InlineData("names deregister db1", "/api/deregister-hostname-unresolve/db1/3306")]
     [InlineData("configuration", "/api/v2/configuration")]
     [InlineData("configuration reload", "/api/reload-configuration")]
-    [InlineData("configuration reload --config /etc/further.json", "/api/reload-configuration?config=%2Fetc%2Ffurther.json")]
-    [InlineData("downtime begin db1 --owner me --reason disk/full --for 2h", "/api/begin-downtime/db1/3306/me/disk%2Ffull/2h")]
+    [InlineData(
+        "configuration reload --config /etc/further.json",
+        "/api/reload-configuration?config=%2Fetc%2Ffurther.json"
+    )]
+    [InlineData(
+        "downtime begin db1 --owner me --reason disk/full --for 2h",
+        "/api/begin-downtime/db1/3306/me/disk%2Ffull/2h"
+    )]
     [InlineData("rejoin db1:5432", "/api/v2/instances/db1%3A5432/rejoin?dryRun=true")]
     [InlineData("rejoin db1:5432 --discard", "/api/v2/instances/db1%3A5432/rejoin")]
     [InlineData("errant db1", "/api/v2/instances/db1%3A3306/errant")]
     [InlineData("locate-gtid-errant db1", "/api/locate-gtid-errant/db1/3306")]
-    [InlineData("restart-replica-statements db1 --query SELECT+1", "/api/restart-replica-statements/db1/3306?q=SELECT%2B1")]
+    [InlineData(
+        "restart-replica-statements db1 --query SELECT+1",
+        "/api/restart-replica-statements/db1/3306?q=SELECT%2B1"
+    )]
     [InlineData("downtime end db1", "/api/end-downtime/db1/3306")]
     [InlineData("downtime list", "/api/downtimed")]
     [InlineData("downtime list shop", "/api/downtimed/shop")]
     [InlineData("maintenance", "/api/maintenance")]
-    [InlineData("maintenance begin db1 --owner me --reason disk/full", "/api/begin-maintenance/db1/3306/me/disk%2Ffull")]
+    [InlineData(
+        "maintenance begin db1 --owner me --reason disk/full",
+        "/api/begin-maintenance/db1/3306/me/disk%2Ffull"
+    )]
     [InlineData("maintenance end db1:3307", "/api/end-maintenance/db1/3307")]
     [InlineData("maintenance end 1764000000000000", "/api/end-maintenance/1764000000000000")]
     [InlineData("candidates", "/api/bulk-promotion-rules")]
@@ -96,16 +108,34 @@ public sealed class RequestTests
     [InlineData("problems shop", "/api/problems/shop")]
     [InlineData("osc-replicas shop", "/api/cluster-osc-replicas/shop")]
     [InlineData("relocate db3 --below db2 --dry-run", PlanOfDb3 + "relocate&instance=db3%3A3306&below=db2%3A3306")]
-    [InlineData("relocate-below db3 --below db2 --dry-run", PlanOfDb3 + "relocate&instance=db3%3A3306&below=db2%3A3306")]
-    [InlineData("relocate-replicas db3 --below db2 --pattern db[45] --dry-run", PlanOfDb3 + "relocate-replicas&instance=db3%3A3306&below=db2%3A3306&pattern=db%5B45%5D")]
+    [InlineData(
+        "relocate-below db3 --below db2 --dry-run",
+        PlanOfDb3 + "relocate&instance=db3%3A3306&below=db2%3A3306"
+    )]
+    [InlineData(
+        "relocate-replicas db3 --below db2 --pattern db[45] --dry-run",
+        PlanOfDb3 + "relocate-replicas&instance=db3%3A3306&below=db2%3A3306&pattern=db%5B45%5D"
+    )]
     [InlineData("regroup-replicas db3 --dry-run", PlanOfDb3 + "regroup-replicas&instance=db3%3A3306")]
     [InlineData("regroup-replicas-gtid db3 --dry-run", PlanOfDb3 + "regroup-replicas-gtid&instance=db3%3A3306")]
     [InlineData("move-up db3 --dry-run", PlanOfDb3 + "move-up&instance=db3%3A3306")]
-    [InlineData("move-up-replicas db3 --pattern db4 --dry-run", PlanOfDb3 + "move-up-replicas&instance=db3%3A3306&pattern=db4")]
+    [InlineData(
+        "move-up-replicas db3 --pattern db4 --dry-run",
+        PlanOfDb3 + "move-up-replicas&instance=db3%3A3306&pattern=db4"
+    )]
     [InlineData("move-below db3 --below db2 --dry-run", PlanOfDb3 + "move-below&instance=db3%3A3306&below=db2%3A3306")]
-    [InlineData("move-gtid db3 --below db2 --dry-run", PlanOfDb3 + "move-below-gtid&instance=db3%3A3306&below=db2%3A3306")]
-    [InlineData("move-replicas-gtid db3 --below db2 --dry-run", PlanOfDb3 + "move-replicas-gtid&instance=db3%3A3306&below=db2%3A3306")]
-    [InlineData("move-equivalent db3 --below db2 --dry-run", PlanOfDb3 + "move-equivalent&instance=db3%3A3306&below=db2%3A3306")]
+    [InlineData(
+        "move-gtid db3 --below db2 --dry-run",
+        PlanOfDb3 + "move-below-gtid&instance=db3%3A3306&below=db2%3A3306"
+    )]
+    [InlineData(
+        "move-replicas-gtid db3 --below db2 --dry-run",
+        PlanOfDb3 + "move-replicas-gtid&instance=db3%3A3306&below=db2%3A3306"
+    )]
+    [InlineData(
+        "move-equivalent db3 --below db2 --dry-run",
+        PlanOfDb3 + "move-equivalent&instance=db3%3A3306&below=db2%3A3306"
+    )]
     [InlineData("repoint db3 --dry-run", PlanOfDb3 + "repoint&instance=db3%3A3306")]
     [InlineData("repoint db3 --below db2 --dry-run", PlanOfDb3 + "repoint&instance=db3%3A3306&below=db2%3A3306")]
     [InlineData("repoint-slaves db3 --dry-run", PlanOfDb3 + "repoint-replicas&instance=db3%3A3306")]
@@ -131,7 +161,10 @@ public sealed class RequestTests
     [Fact]
     public async Task A_plan_without_a_question_is_about_the_primary()
     {
-        await using var api = await FakeApi.StartAsync("/api/v2/clusters/shop", $$"""{"cluster":{{Samples.Cluster()}},"members":[],"state":{} }""");
+        await using var api = await FakeApi.StartAsync(
+            "/api/v2/clusters/shop",
+            $$"""{"cluster":{{Samples.Cluster()}},"members":[],"state":{} }"""
+        );
         api.Add("/api/v2/clusters/shop/plan?failed=db1%3A3306", "{}");
 
         var run = await CliRun.AskAsync(api.Address, "plan", "shop", "--json");
@@ -147,8 +180,14 @@ public sealed class RequestTests
     {
         await using var api = await FakeApi.StartAsync("/api/v2/clusters", "[]");
 
-        var run = await CliRun.OfAsync(["clusters"], variables: new Dictionary<string, string> { ["HAM4DB_API"] = api.Address + end });
+        var run = await CliRun.OfAsync(
+            ["clusters"],
+            variables: new Dictionary<string, string> { ["HAM4DB_API"] = api.Address + end }
+        );
 
-        Assert.Equal((0, "No cluster is known; 'ham4db discover host:port' makes one known.\n"), (run.ExitCode, run.Output));
+        Assert.Equal(
+            (0, "No cluster is known; 'ham4db discover host:port' makes one known.\n"),
+            (run.ExitCode, run.Output)
+        );
     }
 }

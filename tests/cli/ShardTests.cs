@@ -22,26 +22,41 @@ public sealed class ShardTests : IDisposable
     public async Task One_process_has_all_parts_finds_everything_replaces_a_dead_primary_and_ends_when_it_is_told_to()
     {
         var promoted = new TaskCompletionSource<SimulatedServer>(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var fleet = SimulatedFleet.Start(new FleetOptions(Clusters * ClusterSize, ClusterSize, Port: 0, WritesPerSecond: 0), server => promoted.TrySetResult(server));
+        await using var fleet = SimulatedFleet.Start(
+            new FleetOptions(Clusters * ClusterSize, ClusterSize, Port: 0, WritesPerSecond: 0),
+            server => promoted.TrySetResult(server)
+        );
         var configuration = Path.Combine(_folder, "ham4db.conf.json");
         await File.WriteAllTextAsync(
             configuration,
-            JsonSerializer.Serialize(new
-            {
-                ProbeShards = Shards,
-                InstancePollSeconds = 1,
-                MySQLTopologyUser = "manager",
-                MySQLTopologyPassword = "manager",
-                DiscoveryAllowedHosts = new[] { "127.0.0.0/8" },
-                DiscoverySeeds = fleet.Clusters.Select(cluster => $"{cluster.Servers[^1].Host}:{fleet.Port}"),
-                RecoverMasterClusterFilters = new[] { "*" },
-            }),
-            Cancelled);
+            JsonSerializer.Serialize(
+                new
+                {
+                    ProbeShards = Shards,
+                    InstancePollSeconds = 1,
+                    MySQLTopologyUser = "manager",
+                    MySQLTopologyPassword = "manager",
+                    DiscoveryAllowedHosts = new[] { "127.0.0.0/8" },
+                    DiscoverySeeds = fleet.Clusters.Select(cluster => $"{cluster.Servers[^1].Host}:{fleet.Port}"),
+                    RecoverMasterClusterFilters = new[] { "*" },
+                }
+            ),
+            Cancelled
+        );
         await using var service = await Service.StartAsync(Path.Combine(_folder, "data"), "--config", configuration);
         using var http = new HttpClient { BaseAddress = service.Address };
 
-        await EventuallyAsync("all instances are found", async () => Clusters * ClusterSize == (await ReadAsync(http, "/api/v2/clusters")).EnumerateArray().Sum(cluster => cluster.GetProperty("instances").GetInt32()));
-        var probers = (await ReadAsync(http, "/api/v2/work")).GetProperty("probers").EnumerateArray().Select(prober => prober.GetProperty("instances").GetInt32()).ToList();
+        await EventuallyAsync("all instances are found", async () =>
+            Clusters * ClusterSize
+            == (await ReadAsync(http, "/api/v2/clusters"))
+                .EnumerateArray()
+                .Sum(cluster => cluster.GetProperty("instances").GetInt32())
+        );
+        var probers = (await ReadAsync(http, "/api/v2/work"))
+            .GetProperty("probers")
+            .EnumerateArray()
+            .Select(prober => prober.GetProperty("instances").GetInt32())
+            .ToList();
         Assert.Equal(Clusters * ClusterSize, probers.Sum());
 
         var dead = fleet.Clusters[5].Servers[0];

@@ -20,22 +20,45 @@ public sealed class SignalTests : IDisposable
         var cancellation = TestContext.Current.CancellationToken;
         var file = Path.Combine(_folder, "ham4db.conf.json");
         await File.WriteAllTextAsync(file, """{ "InstancePollSeconds": 5 }""", cancellation);
-        string[] up = [Path.Combine(AppContext.BaseDirectory, "ham4db.dll"), "up", "--config", file, "--data", Path.Combine(_folder, "data"), "--listen", "127.0.0.1:0"];
-        var start = new ProcessStartInfo("sh", ["-c", "dotnet \"$@\" 2>/dev/null & echo $!; wait $!", "sh", .. up]) { UseShellExecute = false, RedirectStandardOutput = true };
+        string[] up =
+        [
+            Path.Combine(AppContext.BaseDirectory, "ham4db.dll"),
+            "up",
+            "--config",
+            file,
+            "--data",
+            Path.Combine(_folder, "data"),
+            "--listen",
+            "127.0.0.1:0",
+        ];
+        var start = new ProcessStartInfo("sh", ["-c", "dotnet \"$@\" 2>/dev/null & echo $!; wait $!", "sh", .. up])
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+        };
         using var shell = Process.Start(start)!;
         var id = (await shell.StandardOutput.ReadLineAsync(cancellation))!;
         try
         {
-            var line = (await shell.StandardOutput.ReadLineAsync(cancellation).AsTask().WaitAsync(Patience, cancellation))!;
+            var line = (
+                await shell.StandardOutput.ReadLineAsync(cancellation).AsTask().WaitAsync(Patience, cancellation)
+            )!;
             var address = new Uri(line.Split(' ').Single(word => word.StartsWith("http", StringComparison.Ordinal)));
 
             // It takes a signal: no folder is watched.
-            Assert.DoesNotContain(new DirectoryInfo($"/proc/{id}/fd").GetFileSystemInfos(), open => open.LinkTarget == "anon_inode:inotify");
+            Assert.DoesNotContain(new DirectoryInfo($"/proc/{id}/fd").GetFileSystemInfos(), open =>
+                open.LinkTarget == "anon_inode:inotify"
+            );
             await SendAsync("-INT", id);
             await File.WriteAllTextAsync(file, """{ "InstancePollSeconds": 7 }""", cancellation);
             await SendAsync("-HUP", id);
             var began = Stopwatch.StartNew();
-            while (!(await CliRun.AskAsync(address, "configuration")).Output.Contains("InstancePollSeconds = 7\n", StringComparison.Ordinal))
+            while (
+                !(await CliRun.AskAsync(address, "configuration")).Output.Contains(
+                    "InstancePollSeconds = 7\n",
+                    StringComparison.Ordinal
+                )
+            )
             {
                 Assert.True(began.Elapsed < Patience, "The configuration was not read again.");
                 await Task.Delay(100, cancellation);
@@ -47,7 +70,10 @@ public sealed class SignalTests : IDisposable
         }
         finally
         {
-            if (!shell.HasExited) await SendAsync("-KILL", id);
+            if (!shell.HasExited)
+            {
+                await SendAsync("-KILL", id);
+            }
         }
     }
 

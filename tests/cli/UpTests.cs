@@ -24,7 +24,9 @@ public sealed class UpTests : IDisposable
 
         var run = await service.StopAsync();
         Assert.Equal(0, run.ExitCode);
-        Assert.All(run.Error.TrimEnd('\n').Split('\n'), line => Assert.Matches(@"^\d{4}-\d\d-\d\dT[\d:.]+Z info  ", line));
+        Assert.All(run.Error.TrimEnd('\n').Split('\n'), line =>
+            Assert.Matches(@"^\d{4}-\d\d-\d\dT[\d:.]+Z info  ", line)
+        );
     }
 
     [Fact]
@@ -46,7 +48,10 @@ public sealed class UpTests : IDisposable
         File.SetUnixFileMode(made, Shared);
         File.SetUnixFileMode(Path.Combine(made, "fleet.db"), Own | UnixFileMode.GroupRead);
         await using var again = await Service.StartAsync(made);
-        Assert.Equal((Shared, Own | UnixFileMode.GroupRead), (File.GetUnixFileMode(made), File.GetUnixFileMode(Path.Combine(made, "fleet.db"))));
+        Assert.Equal(
+            (Shared, Own | UnixFileMode.GroupRead),
+            (File.GetUnixFileMode(made), File.GetUnixFileMode(Path.Combine(made, "fleet.db")))
+        );
     }
 
     [Theory]
@@ -58,7 +63,11 @@ public sealed class UpTests : IDisposable
     [InlineData("forget 127.0.0.1:1", ExitCodes.NotFound, "127.0.0.1:1")]
     [InlineData("downtime begin 127.0.0.1:1 --reason x", ExitCodes.NotFound, "127.0.0.1:1")]
     [InlineData("recoveries 0123456789abcdef0123456789abcdef", ExitCodes.NotFound, "0123456789abcdef0123456789abcdef")]
-    [InlineData("ack 0123456789abcdef0123456789abcdef --comment x", ExitCodes.NotFound, "0123456789abcdef0123456789abcdef")]
+    [InlineData(
+        "ack 0123456789abcdef0123456789abcdef --comment x",
+        ExitCodes.NotFound,
+        "0123456789abcdef0123456789abcdef"
+    )]
     [InlineData("discover 127.0.0.1:1", ExitCodes.Failed, "127.0.0.1:1")]
     public async Task What_is_not_there_is_one_sentence_and_the_right_code(string line, int code, string words)
     {
@@ -75,10 +84,15 @@ public sealed class UpTests : IDisposable
     public async Task The_global_switch_is_kept_over_a_restart()
     {
         await using (var service = await Service.StartAsync(_folder))
+        {
             Assert.Equal(0, (await CliRun.AskAsync(service.Address, "recoveries", "disable")).ExitCode);
+        }
 
         await using var again = await Service.StartAsync(_folder);
-        Assert.Equal("Automatic recoveries are disabled.\n", (await CliRun.AskAsync(again.Address, "recoveries", "status")).Output);
+        Assert.Equal(
+            "Automatic recoveries are disabled.\n",
+            (await CliRun.AskAsync(again.Address, "recoveries", "status")).Output
+        );
     }
 
     [Fact]

@@ -27,31 +27,62 @@ public sealed class CallKillTests
         foreach (var boundary in Boundaries)
         {
             var (deaths, before) = (rig.Deaths, (await OperationsAsync(rig)).Count);
-            var (instance, below) = (rig.KeyOf(rig.Topology.Servers[2]).ToString(), rig.KeyOf(rig.Topology.Servers[1]).ToString());
-            var body = JsonSerializer.Serialize(isBelow ? new { kind = "move-up", instance, below = (string?)null } : new { kind = "relocate", instance, below = (string?)below });
+            var (instance, below) = (
+                rig.KeyOf(rig.Topology.Servers[2]).ToString(),
+                rig.KeyOf(rig.Topology.Servers[1]).ToString()
+            );
+            var body = JsonSerializer.Serialize(
+                isBelow
+                    ? new
+                    {
+                        kind = "move-up",
+                        instance,
+                        below = (string?)null,
+                    }
+                    : new
+                    {
+                        kind = "relocate",
+                        instance,
+                        below = (string?)below,
+                    }
+            );
             var key = Guid.NewGuid().ToString();
             await rig.KillAtAsync(boundary);
             await Task.WhenAll(TryAsync(rig, key, body), TryAsync(rig, key, body));
             await rig.UntilAsync($"the manager was killed {boundary}", () => Task.FromResult(rig.Deaths == deaths + 1));
 
             JsonElement? ended = null;
-            await rig.UntilAsync($"the call was answered after {boundary}", async () => (ended = await TryAsync(rig, key, body)) is not null);
+            await rig.UntilAsync($"the call was answered after {boundary}", async () =>
+                (ended = await TryAsync(rig, key, body)) is not null
+            );
             Assert.Equal("succeeded", ended!.Value.GetProperty("status").GetString());
             var operations = await OperationsAsync(rig);
             Assert.Equal(before + 1, operations.Count);
             Assert.Equal(ended.Value.GetProperty("uid").GetString(), operations[0].Uid);
             isBelow = !isBelow;
             var source = isBelow ? rig.Topology.Servers[1] : rig.Topology.Primary;
-            await rig.UntilAsync($"it replicates after {boundary}", async () => (await ServerStatus.ReadAsync(rig.Topology.Servers[2])) is { Replicates: true } status && status.SourcePort == source.Port);
+            await rig.UntilAsync($"it replicates after {boundary}", async () =>
+                (await ServerStatus.ReadAsync(rig.Topology.Servers[2])) is { Replicates: true } status
+                && status.SourcePort == source.Port
+            );
         }
     }
 
     /// <returns>The operation once it has ended; null where nobody answered.</returns>
     private static async Task<JsonElement?> TryAsync(Rig rig, string key, string body)
     {
-        if (rig.Manager.Address is not { } address) return null;
+        if (rig.Manager.Address is not { } address)
+        {
+            return null;
+        }
         using var http = new HttpClient { BaseAddress = address, Timeout = TimeSpan.FromSeconds(90) };
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"/api/v2/clusters/{rig.ClusterId}/operations?wait=60") { Content = new StringContent(body, Encoding.UTF8, "application/json") };
+        using var request = new HttpRequestMessage(
+            HttpMethod.Post,
+            $"/api/v2/clusters/{rig.ClusterId}/operations?wait=60"
+        )
+        {
+            Content = new StringContent(body, Encoding.UTF8, "application/json"),
+        };
         request.Headers.Add("Idempotency-Key", key);
         try
         {
@@ -68,5 +99,6 @@ public sealed class CallKillTests
         }
     }
 
-    private static async Task<List<OperationRecord>> OperationsAsync(Rig rig) => await rig.Store.Operations.ListAsync(CancellationToken.None).ToListAsync();
+    private static async Task<List<OperationRecord>> OperationsAsync(Rig rig) =>
+        await rig.Store.Operations.ListAsync(CancellationToken.None).ToListAsync();
 }

@@ -9,12 +9,16 @@ namespace Ham4Db.Durability.Tests;
 public sealed partial class InstanceOperationKillTests
 {
     [Fact]
-    public Task It_is_done_once_and_whole() => KillRounds.RunAsync(
-        On(ServerFlavor.MariaDb, DetachAsync, DelayAsync, StopAndStartAsync),
-        On(ServerFlavor.MariaDb, SkipByPositionAsync),
-        On(ServerFlavor.MariaDb, HealAsync, FenceWritesAsync),
-        On(ServerFlavor.MySql, DetachAsync, DelayAsync, (rig, replica) => SkipAsync(rig, replica, After("server inject"))),
-        On(ServerFlavor.MySql, HealAsync, FenceAllAsync));
+    public Task It_is_done_once_and_whole() =>
+        KillRounds.RunAsync(
+            On(ServerFlavor.MariaDb, DetachAsync, DelayAsync, StopAndStartAsync),
+            On(ServerFlavor.MariaDb, SkipByPositionAsync),
+            On(ServerFlavor.MariaDb, HealAsync, FenceWritesAsync),
+            On(ServerFlavor.MySql, DetachAsync, DelayAsync, (rig, replica) =>
+                SkipAsync(rig, replica, After("server inject"))
+            ),
+            On(ServerFlavor.MySql, HealAsync, FenceAllAsync)
+        );
 
     // A manager that has just started is as slow on a busy machine as this server is made to be.
     [Fact]
@@ -27,7 +31,11 @@ public sealed partial class InstanceOperationKillTests
         var operation = rig.OperateAsync("restart-replica", replica);
         await Wait.ForAsync("the manager died", () => Task.FromResult(!killed.IsRunning), rig.DescribeAsync);
         replica.Hang();
-        await Wait.ForAsync("it is back", () => Task.FromResult(rig.Deaths == 1 && rig.Manager.Address is not null), () => Task.FromResult($"{rig.Manager}"));
+        await Wait.ForAsync(
+            "it is back",
+            () => Task.FromResult(rig.Deaths == 1 && rig.Manager.Address is not null),
+            () => Task.FromResult($"{rig.Manager}")
+        );
         await Task.Delay(TimeSpan.FromSeconds(4.5), TestContext.Current.CancellationToken);
         replica.Resume();
 
@@ -35,16 +43,25 @@ public sealed partial class InstanceOperationKillTests
         await UntilAsync(rig, replica, s => s.Replicates);
     }
 
-    private static (TopologyOptions Topology, Func<Rig, Task> Test) On(ServerFlavor flavor, params Func<Rig, DatabaseServer, Task>[] parts) => (Rig.Servers(flavor), rig => RunAsync(rig, parts));
+    private static (TopologyOptions Topology, Func<Rig, Task> Test) On(
+        ServerFlavor flavor,
+        params Func<Rig, DatabaseServer, Task>[] parts
+    ) => (Rig.Servers(flavor), rig => RunAsync(rig, parts));
 
     private static async Task RunAsync(Rig rig, Func<Rig, DatabaseServer, Task>[] parts)
     {
         var replica = rig.Topology.Servers[2];
         // Leaving out events asks for more than a manager needs otherwise.
-        if (replica.Flavor == ServerFlavor.MariaDb) await replica.ExecuteUnloggedAsync($"GRANT SUPER ON *.* TO '{rig.Topology.ManagerUser}'@'%'");
+        if (replica.Flavor == ServerFlavor.MariaDb)
+        {
+            await replica.ExecuteUnloggedAsync($"GRANT SUPER ON *.* TO '{rig.Topology.ManagerUser}'@'%'");
+        }
         await using var writer = rig.NewWriter();
         await writer.WaitForAsync(w => w.Id > 3, TestContext.Current.CancellationToken);
-        foreach (var part in parts) await part(rig, replica);
+        foreach (var part in parts)
+        {
+            await part(rig, replica);
+        }
         await EndAsync(rig, replica, writer);
     }
 
@@ -62,12 +79,18 @@ public sealed partial class InstanceOperationKillTests
     {
         await rig.OperateKilledAsync(After("server gtid positioning"), "disable-gtid", replica);
         await UntilAsync(rig, replica, s => s is { Replicates: true, UsesGtid: false });
-        foreach (var death in new[] { "server skip events", "server start replication" }) await SkipAsync(rig, replica, After(death));
+        foreach (var death in new[] { "server skip events", "server start replication" })
+        {
+            await SkipAsync(rig, replica, After(death));
+        }
         foreach (var death in new[] { After("server stop replication"), After("server gtid positioning") })
         {
             await rig.OperateKilledAsync(death, "enable-gtid", replica);
             await UntilAsync(rig, replica, s => s is { Replicates: true, UsesGtid: true });
-            if (death.Label == "server stop replication") await rig.AssertWholeAsync(await rig.OperateAsync("disable-gtid", replica), "disable-gtid");
+            if (death.Label == "server stop replication")
+            {
+                await rig.AssertWholeAsync(await rig.OperateAsync("disable-gtid", replica), "disable-gtid");
+            }
         }
     }
 
@@ -85,7 +108,10 @@ public sealed partial class InstanceOperationKillTests
     {
         await rig.OperateKilledAsync(After("server shut out"), "fence-all", replica);
         await rig.OperateKilledAsync(After("server shut out"), "unfence-all", replica);
-        Assert.Equal(0, await replica.QueryAsync<int>("SELECT @@global.offline_mode", TestContext.Current.CancellationToken));
+        Assert.Equal(
+            0,
+            await replica.QueryAsync<int>("SELECT @@global.offline_mode", TestContext.Current.CancellationToken)
+        );
     }
 
     private static Boundary After(string label) => new(IsBefore: false, 1, label);
@@ -104,7 +130,13 @@ public sealed partial class InstanceOperationKillTests
     {
         await rig.OperateKilledAsync(After("server delay"), "delay-replication", replica, null, ("seconds", "3600"));
         await UntilAsync(rig, replica, s => s is { Replicates: true, DelaySeconds: 3600 });
-        await rig.OperateKilledAsync(Before("server start replication"), "delay-replication", replica, null, ("seconds", "0"));
+        await rig.OperateKilledAsync(
+            Before("server start replication"),
+            "delay-replication",
+            replica,
+            null,
+            ("seconds", "0")
+        );
         await UntilAsync(rig, replica, s => s is { Replicates: true, DelaySeconds: 0 });
     }
 
@@ -132,34 +164,52 @@ public sealed partial class InstanceOperationKillTests
         }
     }
 
-    private static async Task NotErrantAsync(Rig rig, DatabaseServer replica) => await rig.UntilAsync("it has no transaction that the primary lacks", async () =>
-    {
-        if (replica.Flavor == ServerFlavor.MariaDb) return await ErrantDomainAsync(replica) == await ErrantDomainAsync(rig.Topology.Primary);
-        var own = await replica.QueryAsync<string>("SELECT @@global.gtid_executed");
-        return await rig.Topology.Primary.QueryAsync<int>($"SELECT GTID_SUBSET('{own}', @@global.gtid_executed)") == 1;
-
-        // How far a server is in the domain in which the replica wrote what it has alone.
-        async Task<int> ErrantDomainAsync(DatabaseServer server)
+    private static async Task NotErrantAsync(Rig rig, DatabaseServer replica) =>
+        await rig.UntilAsync("it has no transaction that the primary lacks", async () =>
         {
-            var position = await server.QueryAsync<string>("SELECT CONCAT(@@global.gtid_binlog_pos, ',', @@global.gtid_slave_pos)");
-            return DomainPosition().Matches(position!).Where(m => m.Groups[1].Value == $"{replica.ServerNumber + 10}").Max(m => int.Parse(m.Groups[2].Value));
-        }
-    });
+            if (replica.Flavor == ServerFlavor.MariaDb)
+            {
+                return await ErrantDomainAsync(replica) == await ErrantDomainAsync(rig.Topology.Primary);
+            }
+            var own = await replica.QueryAsync<string>("SELECT @@global.gtid_executed");
+            return await rig.Topology.Primary.QueryAsync<int>($"SELECT GTID_SUBSET('{own}', @@global.gtid_executed)")
+                == 1;
+
+            // How far a server is in the domain in which the replica wrote what it has alone.
+            async Task<int> ErrantDomainAsync(DatabaseServer server)
+            {
+                var position = await server.QueryAsync<string>(
+                    "SELECT CONCAT(@@global.gtid_binlog_pos, ',', @@global.gtid_slave_pos)"
+                );
+                return DomainPosition()
+                    .Matches(position!)
+                    .Where(m => m.Groups[1].Value == $"{replica.ServerNumber + 10}")
+                    .Max(m => int.Parse(m.Groups[2].Value));
+            }
+        });
 
     /// <summary>All have every row; then the replica becomes a server of its own.</summary>
     private static async Task EndAsync(Rig rig, DatabaseServer replica, WriterProbe writer)
     {
         await writer.StopAsync();
         foreach (var server in rig.Topology.Servers)
-            await rig.UntilAsync($"{server.Port} has every acknowledged row", async () => (await writer.VerifyNoneLostAsync(server)).Count == 0);
+        {
+            await rig.UntilAsync($"{server.Port} has every acknowledged row", async () =>
+                (await writer.VerifyNoneLostAsync(server)).Count == 0
+            );
+        }
         await rig.OperateKilledAsync(After("server reset replication"), "reset-replica", replica);
         await UntilAsync(rig, replica, s => s is { SourcePort: null, IsWritable: false });
         Assert.Empty(await rig.RecoveriesAsync());
         Assert.Equal(1, rig.MostWritable);
     }
 
-    private static Task UntilAsync(Rig rig, DatabaseServer server, Func<ServerStatus, bool> condition, [System.Runtime.CompilerServices.CallerArgumentExpression(nameof(condition))] string what = "") =>
-        rig.UntilAsync(what, async () => condition(await ServerStatus.ReadAsync(server)));
+    private static Task UntilAsync(
+        Rig rig,
+        DatabaseServer server,
+        Func<ServerStatus, bool> condition,
+        [System.Runtime.CompilerServices.CallerArgumentExpression(nameof(condition))] string what = ""
+    ) => rig.UntilAsync(what, async () => condition(await ServerStatus.ReadAsync(server)));
 
     [GeneratedRegex(@"(\d+)-\d+-(\d+)", RegexOptions.CultureInvariant, 1000)]
     private static partial Regex DomainPosition();

@@ -6,5 +6,6 @@ namespace Ham4Db.Durability.Tests;
 public sealed class KillTests
 {
     [Fact]
-    public Task A_failover_and_a_takeover_end_the_same_wherever_the_manager_is_killed() => new KillMatrix(Rig.Servers(ServerFlavor.MariaDb), Clusters: 7).RunAsync(_ => true);
+    public Task A_failover_and_a_takeover_end_the_same_wherever_the_manager_is_killed() =>
+        new KillMatrix(Rig.Servers(ServerFlavor.MariaDb), Clusters: 7).RunAsync(_ => true);
 }

@@ -30,26 +30,43 @@ public sealed class LostSourceTests
             var (lost, sibling) = round % 2 == 0 ? (servers[1], servers[2]) : (servers[2], servers[1]);
             await rig.KillAtAsync(death);
             lost.Kill();
-            await rig.UntilAsync($"the recovery ended, {death}", async () => (await rig.RecoveriesAsync()).Count == round + 1 && await rig.StateAsync() is { ActiveRecovery: null });
+            await rig.UntilAsync($"the recovery ended, {death}", async () =>
+                (await rig.RecoveriesAsync()).Count == round + 1 && await rig.StateAsync() is { ActiveRecovery: null }
+            );
             Assert.Equal(round + 1, rig.Deaths);
 
             var recovery = (await rig.RecoveriesAsync())[0];
-            Assert.Equal((RecoveryKind.DeadIntermediate, RecoveryStatus.Succeeded, ""), (recovery.Kind, recovery.Status, string.Join('\n', recovery.Errors)));
+            Assert.Equal(
+                (RecoveryKind.DeadIntermediate, RecoveryStatus.Succeeded, ""),
+                (recovery.Kind, recovery.Status, string.Join('\n', recovery.Errors))
+            );
             Assert.Equal(rig.KeyOf(sibling), recovery.Successor);
-            Assert.All(await rig.Store.Steps.ListAsync(recovery.Uid, CancellationToken.None), s => Assert.NotNull(s.EndedAt));
+            Assert.All(await rig.Store.Steps.ListAsync(recovery.Uid, CancellationToken.None), s =>
+                Assert.NotNull(s.EndedAt)
+            );
             await lost.RestartAsync(cancellationToken: TestContext.Current.CancellationToken);
             await rig.UntilAsync("all replicate again", async () =>
             {
                 var seen = await Task.WhenAll(servers.Skip(1).Select(ServerStatus.ReadAsync));
                 return seen.All(s => s is { IsWritable: false, Replicates: true })
-                    && seen.All(s => s.SourcePort == (s.Port == servers[3].Port || s.Port == servers[4].Port ? sibling.Port : servers[0].Port))
-                    && (await rig.Store.Members.ListAsync(rig.ClusterId, CancellationToken.None)).All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true })
+                    && seen.All(s =>
+                        s.SourcePort
+                        == (s.Port == servers[3].Port || s.Port == servers[4].Port ? sibling.Port : servers[0].Port)
+                    )
+                    && (await rig.Store.Members.ListAsync(rig.ClusterId, CancellationToken.None)).All(m =>
+                        m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true }
+                    )
                     && await rig.StateAsync() is { Detections.Count: 0 };
             });
         }
 
         await writer.StopAsync();
-        foreach (var server in servers) await rig.UntilAsync($"{server.Port} has every acknowledged row", async () => (await writer.VerifyNoneLostAsync(server)).Count == 0);
+        foreach (var server in servers)
+        {
+            await rig.UntilAsync($"{server.Port} has every acknowledged row", async () =>
+                (await writer.VerifyNoneLostAsync(server)).Count == 0
+            );
+        }
         Assert.Equal(1, rig.MostWritable);
     }
 }

@@ -29,17 +29,22 @@ public sealed class OperationKillTests
     ];
 
     [Fact]
-    public Task A_move_by_GTID_or_by_position_ends_the_same_wherever_the_manager_is_killed() => KillRounds.RunAsync(
-        (Rig.Servers(ServerFlavor.MariaDb), rig => RunAsync(rig, "relocate", "move-up", ByGtid[..3])),
-        (Rig.Servers(ServerFlavor.MariaDb), rig => RunAsync(rig, "relocate", "move-up", ByGtid[3..])),
-        (Rig.Servers(ServerFlavor.MariaDb), rig => MoveByPositionAsync(rig, ByPosition[..3])),
-        (Rig.Servers(ServerFlavor.MariaDb), rig => MoveByPositionAsync(rig, ByPosition[3..])),
-        // What differs between the engines is in the operations on servers.
-        (Rig.Servers(ServerFlavor.MySql), rig => MoveByPositionAsync(rig, ByPosition[..3])));
+    public Task A_move_by_GTID_or_by_position_ends_the_same_wherever_the_manager_is_killed() =>
+        KillRounds.RunAsync(
+            (Rig.Servers(ServerFlavor.MariaDb), rig => RunAsync(rig, "relocate", "move-up", ByGtid[..3])),
+            (Rig.Servers(ServerFlavor.MariaDb), rig => RunAsync(rig, "relocate", "move-up", ByGtid[3..])),
+            (Rig.Servers(ServerFlavor.MariaDb), rig => MoveByPositionAsync(rig, ByPosition[..3])),
+            (Rig.Servers(ServerFlavor.MariaDb), rig => MoveByPositionAsync(rig, ByPosition[3..])),
+            // What differs between the engines is in the operations on servers.
+            (Rig.Servers(ServerFlavor.MySql), rig => MoveByPositionAsync(rig, ByPosition[..3]))
+        );
 
     private static async Task MoveByPositionAsync(Rig rig, Boundary[] boundaries)
     {
-        foreach (var server in rig.Topology.Servers.Skip(1)) await ReplicateByPositionAsync(server);
+        foreach (var server in rig.Topology.Servers.Skip(1))
+        {
+            await ReplicateByPositionAsync(server);
+        }
         await RunAsync(rig, "move-below", "move-up", boundaries);
     }
 
@@ -58,23 +63,36 @@ public sealed class OperationKillTests
 
         await writer.StopAsync();
         foreach (var server in rig.Topology.Servers)
-            await rig.UntilAsync($"{server.Port} has every acknowledged row", async () => (await writer.VerifyNoneLostAsync(server)).Count == 0);
+        {
+            await rig.UntilAsync($"{server.Port} has every acknowledged row", async () =>
+                (await writer.VerifyNoneLostAsync(server)).Count == 0
+            );
+        }
         Assert.Equal(1, rig.MostWritable);
     }
 
-    private static Task AssertFollowsAsync(Rig rig, DatabaseServer source, Boundary boundary) => rig.UntilAsync($"all replicate after {boundary}", async () =>
-    {
-        var (first, second) = (await ServerStatus.ReadAsync(rig.Topology.Servers[1]), await ServerStatus.ReadAsync(rig.Topology.Servers[2]));
-        return first.Replicates && first.SourcePort == rig.Topology.Primary.Port && second.Replicates && second.SourcePort == source.Port;
-    });
+    private static Task AssertFollowsAsync(Rig rig, DatabaseServer source, Boundary boundary) =>
+        rig.UntilAsync($"all replicate after {boundary}", async () =>
+        {
+            var (first, second) = (
+                await ServerStatus.ReadAsync(rig.Topology.Servers[1]),
+                await ServerStatus.ReadAsync(rig.Topology.Servers[2])
+            );
+            return first.Replicates
+                && first.SourcePort == rig.Topology.Primary.Port
+                && second.Replicates
+                && second.SourcePort == source.Port;
+        });
 
     // Nobody writes yet: what it has applied up to is where it goes on.
     private static async Task ReplicateByPositionAsync(DatabaseServer server)
     {
         var isMariaDb = server.Flavor == ServerFlavor.MariaDb;
         var channel = await server.ReadChannelAsync();
-        await server.ExecuteAsync(isMariaDb
-            ? $"STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_LOG_FILE='{channel["Relay_Master_Log_File"]}', MASTER_LOG_POS={channel["Exec_Master_Log_Pos"]}; START SLAVE"
-            : $"STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_AUTO_POSITION=0, SOURCE_LOG_FILE='{channel["Relay_Source_Log_File"]}', SOURCE_LOG_POS={channel["Exec_Source_Log_Pos"]}; START REPLICA");
+        await server.ExecuteAsync(
+            isMariaDb
+                ? $"STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_LOG_FILE='{channel["Relay_Master_Log_File"]}', MASTER_LOG_POS={channel["Exec_Master_Log_Pos"]}; START SLAVE"
+                : $"STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_AUTO_POSITION=0, SOURCE_LOG_FILE='{channel["Relay_Source_Log_File"]}', SOURCE_LOG_POS={channel["Exec_Source_Log_Pos"]}; START REPLICA"
+        );
     }
 }

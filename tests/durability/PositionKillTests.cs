@@ -14,11 +14,20 @@ public sealed class PositionKillTests
 
     [Fact]
     public Task So_does_a_failover_on_MySQL() =>
-        new KillMatrix(Rig.Servers(ServerFlavor.MySql) with { UseGtid = false }, Clusters: 3) { Kinds = [RecoveryKind.DeadPrimary] }.RunAsync(IsTried);
+        new KillMatrix(Rig.Servers(ServerFlavor.MySql) with { UseGtid = false }, Clusters: 3)
+        {
+            Kinds = [RecoveryKind.DeadPrimary],
+        }.RunAsync(IsTried);
 
-    private static bool IsTried(Boundary boundary) => boundary is
-    {
-        IsBefore: false,
-        Label: "server stop replication" or "server repoint" or "server start replication" or "server reset replication" or "server writable" or "write step fix-position ended",
-    };
+    private static bool IsTried(Boundary boundary) =>
+        boundary
+            is {
+                IsBefore: false,
+                Label: "server stop replication"
+                    or "server repoint"
+                    or "server start replication"
+                    or "server reset replication"
+                    or "server writable"
+                    or "write step fix-position ended",
+            };
 }

@@ -6,6 +6,9 @@ using Xunit.Runner.InProc.SystemConsole;
 return args switch
 {
     [ManagerHost.Argument, var options, .. var orders] => await ManagerHost.RunAsync(options, orders),
-    _ when args.Contains("--server") => await TestPlatformTestFramework.RunAsync(args, SelfRegisteredExtensions.AddSelfRegisteredExtensions),
+    _ when args.Contains("--server") => await TestPlatformTestFramework.RunAsync(
+        args,
+        SelfRegisteredExtensions.AddSelfRegisteredExtensions
+    ),
     _ => await ConsoleRunner.Run(args),
 };

@@ -20,15 +20,25 @@ public sealed class TwoManagersTests
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);
         await using var second = await StartSecondAsync(rig);
         ManagerProcess[] both = [rig.Manager, second];
-        foreach (var manager in both) await manager.HoldAtAsync(Deciding);
+        foreach (var manager in both)
+        {
+            await manager.HoldAtAsync(Deciding);
+        }
         var before = both.ToDictionary(m => m, m => m.Changes.Count);
         rig.Topology.Primary.Kill();
         await rig.UntilAsync("both are about to begin", () => Task.FromResult(both.All(m => m.IsHeldAt(Deciding))));
-        foreach (var manager in both) manager.Go(Deciding);
-        await rig.UntilAsync("the recovery ended", async () => await rig.StateAsync() is { ActiveRecovery: null, LastRecovery: not null });
+        foreach (var manager in both)
+        {
+            manager.Go(Deciding);
+        }
+        await rig.UntilAsync("the recovery ended", async () =>
+            await rig.StateAsync() is { ActiveRecovery: null, LastRecovery: not null }
+        );
 
         var loser = Assert.Single(both, m => !m.Changes.Contains("write recovery Running"));
-        Assert.DoesNotContain(loser.Changes.Skip(before[loser]), c => c.StartsWith("server ", StringComparison.Ordinal));
+        Assert.DoesNotContain(loser.Changes.Skip(before[loser]), c =>
+            c.StartsWith("server ", StringComparison.Ordinal)
+        );
         await rig.Topology.Primary.RestartAsync(cancellationToken: Cancelled);
         await EndsWellAsync(rig, epoch: 1);
     }
@@ -45,20 +55,34 @@ public sealed class TwoManagersTests
             var request = await rig.TakeoverAsync();
             if (round == 1)
             {
-                foreach (var manager in both) await manager.HoldAtAsync(Deciding);
+                foreach (var manager in both)
+                {
+                    await manager.HoldAtAsync(Deciding);
+                }
             }
 
-            foreach (var manager in both) manager.Recover(request);
+            foreach (var manager in both)
+            {
+                manager.Recover(request);
+            }
             if (round == 1)
             {
-                await rig.UntilAsync("both are about to begin", () => Task.FromResult(both.All(m => m.IsHeldAt(Deciding))));
-                foreach (var manager in both) manager.Go(Deciding);
+                await rig.UntilAsync("both are about to begin", () =>
+                    Task.FromResult(both.All(m => m.IsHeldAt(Deciding)))
+                );
+                foreach (var manager in both)
+                {
+                    manager.Go(Deciding);
+                }
             }
 
             await rig.UntilAsync("both have answered", () => Task.FromResult(both.All(m => m.Outcome is not null)));
             Assert.Single(both, m => m.Outcome!.IsSuccessful);
             var refused = Assert.Single(both, m => !m.Outcome!.IsSuccessful).Outcome!;
-            Assert.Contains(refused.WasAttempted ? "The takeover was asked for while" : "one at a time per cluster", Assert.Single(refused.Errors));
+            Assert.Contains(
+                refused.WasAttempted ? "The takeover was asked for while" : "one at a time per cluster",
+                Assert.Single(refused.Errors)
+            );
             Assert.Equal(round, (await rig.RecoveriesAsync()).Count(r => r.Status == RecoveryStatus.Succeeded));
             await AllFollowAsync(rig);
         }
@@ -77,7 +101,11 @@ public sealed class TwoManagersTests
 
         var known = second.Changes.Count;
         second.Recover(await rig.TakeoverAsync());
-        await Wait.ForAsync("the second has answered", () => Task.FromResult(second.Outcome is not null), rig.DescribeAsync);
+        await Wait.ForAsync(
+            "the second has answered",
+            () => Task.FromResult(second.Outcome is not null),
+            rig.DescribeAsync
+        );
         Assert.False(second.Outcome!.WasAttempted);
         Assert.Contains("one at a time per cluster", Assert.Single(second.Outcome.Errors));
         Assert.DoesNotContain(second.Changes.Skip(known), c => c.StartsWith("server ", StringComparison.Ordinal));
@@ -95,13 +123,29 @@ public sealed class TwoManagersTests
         await Wait.ForAsync("it died", () => Task.FromResult(!rig.Manager.IsRunning), rig.DescribeAsync);
         var (state, version) = await rig.Store.States.GetVersionedAsync(rig.ClusterId, CancellationToken.None);
         var newer = state.ActiveRecovery! with { Uid = "newer", Epoch = state.Epoch + 1 };
-        Assert.True(await rig.Store.States.TrySaveAsync(rig.ClusterId, state with { Epoch = newer.Epoch, ActiveRecovery = newer }, version, CancellationToken.None));
+        Assert.True(
+            await rig.Store.States.TrySaveAsync(
+                rig.ClusterId,
+                state with
+                {
+                    Epoch = newer.Epoch,
+                    ActiveRecovery = newer,
+                },
+                version,
+                CancellationToken.None
+            )
+        );
 
         await rig.RestartManagerAsync();
         await rig.UntilAsync("it noticed", async () =>
-            (await rig.Store.Steps.ListAsync(state.ActiveRecovery!.Uid, CancellationToken.None)).Any(s => s.Error.Contains("superseded", StringComparison.Ordinal)));
+            (await rig.Store.Steps.ListAsync(state.ActiveRecovery!.Uid, CancellationToken.None)).Any(s =>
+                s.Error.Contains("superseded", StringComparison.Ordinal)
+            )
+        );
         rig.Manager.Recover(await rig.TakeoverAsync());
-        await rig.UntilAsync("it gave up, since it answers the next request", () => Task.FromResult(rig.Manager.Outcome is not null));
+        await rig.UntilAsync("it gave up, since it answers the next request", () =>
+            Task.FromResult(rig.Manager.Outcome is not null)
+        );
         Assert.Contains("Recovery newer of", Assert.Single(rig.Manager.Outcome!.Errors));
         Assert.DoesNotContain(rig.Manager.Changes, c => c.StartsWith("server ", StringComparison.Ordinal));
         Assert.Equal("newer", (await rig.StateAsync()).ActiveRecovery!.Uid);
@@ -114,7 +158,10 @@ public sealed class TwoManagersTests
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);
         await using var second = await StartSecondAsync(rig);
         ManagerProcess[] both = [rig.Manager, second];
-        foreach (var manager in both) await manager.HoldAtAsync(Deciding);
+        foreach (var manager in both)
+        {
+            await manager.HoldAtAsync(Deciding);
+        }
         rig.Topology.Primary.Kill();
         await rig.UntilAsync("both are about to begin", () => Task.FromResult(both.All(m => m.IsHeldAt(Deciding))));
         // It keeps its sessions alive, so that no server ends them by itself.
@@ -126,17 +173,29 @@ public sealed class TwoManagersTests
         await rig.UntilAsync("it is taken for abandoned", async () =>
         {
             var (state, version) = await rig.Store.States.GetVersionedAsync(rig.ClusterId, Cancelled);
-            return await rig.Store.States.TrySaveAsync(rig.ClusterId, RecoveryGate.EndLeft(state, left, DateTimeOffset.UtcNow), version, Cancelled);
+            return await rig.Store.States.TrySaveAsync(
+                rig.ClusterId,
+                RecoveryGate.EndLeft(state, left, DateTimeOffset.UtcNow),
+                version,
+                Cancelled
+            );
         });
 
         second.Go(Deciding);
-        await rig.UntilAsync("the other has done it", async () => await rig.StateAsync() is { ActiveRecovery: null, LastRecovery.Status: RecoveryStatus.Succeeded });
+        await rig.UntilAsync("the other has done it", async () =>
+            await rig.StateAsync() is { ActiveRecovery: null, LastRecovery.Status: RecoveryStatus.Succeeded }
+        );
         var recovery = (await rig.StateAsync()).LastRecovery!;
         rig.Manager.Go(stopping);
         await rig.UntilAsync("it has noticed", async () =>
-            (await rig.Store.Steps.ListAsync(left.Uid, Cancelled)).Any(s => s is { Step: "stop-receiver", Error.Length: > 0 } && s.Error != RecoveryStepRecord.Interrupted));
+            (await rig.Store.Steps.ListAsync(left.Uid, Cancelled)).Any(s =>
+                s is { Step: "stop-receiver", Error.Length: > 0 } && s.Error != RecoveryStepRecord.Interrupted
+            )
+        );
         await rig.Topology.Primary.RestartAsync(cancellationToken: Cancelled);
-        await rig.UntilAsync("all are back", async () => await rig.StateAsync() is { ActiveRecovery: null, Demoted.Count: 0 });
+        await rig.UntilAsync("all are back", async () =>
+            await rig.StateAsync() is { ActiveRecovery: null, Demoted.Count: 0 }
+        );
         await AllFollowAsync(rig);
         Assert.Equal(recovery.Successor, await rig.PrimaryAsync());
         Assert.Equal(1, rig.MostWritable);
@@ -154,7 +213,10 @@ public sealed class TwoManagersTests
 
         rig.Manager.Recover(await rig.TakeoverAsync());
         await rig.UntilAsync("it has answered", () => Task.FromResult(rig.Manager.Outcome is not null));
-        Assert.Contains($"Another operator holds the lock 'ham4db.{rig.ClusterId}' on {rig.KeyOf(primary)}", Assert.Single(rig.Manager.Outcome!.Errors));
+        Assert.Contains(
+            $"Another operator holds the lock 'ham4db.{rig.ClusterId}' on {rig.KeyOf(primary)}",
+            Assert.Single(rig.Manager.Outcome!.Errors)
+        );
         Assert.DoesNotContain(rig.Manager.Changes, c => c.StartsWith("server ", StringComparison.Ordinal));
         Assert.Equal(RecoveryStatus.Failed, Assert.Single(await rig.RecoveriesAsync()).Status);
 
@@ -169,7 +231,10 @@ public sealed class TwoManagersTests
         await command.ExecuteScalarAsync(Cancelled);
         rig.Manager.Recover(await rig.TakeoverAsync());
         await rig.UntilAsync("it has answered", () => Task.FromResult(rig.Manager.Outcome is not null));
-        Assert.Matches("^root from .*holds the lock 'ham4db' on .*another manager", Assert.Single(rig.Manager.Outcome!.Errors));
+        Assert.Matches(
+            "^root from .*holds the lock 'ham4db' on .*another manager",
+            Assert.Single(rig.Manager.Outcome!.Errors)
+        );
         Assert.DoesNotContain(rig.Manager.Changes, c => c.StartsWith("server ", StringComparison.Ordinal));
         Assert.True((await ServerStatus.ReadAsync(primary)).IsWritable);
         Assert.Empty((await rig.StateAsync()).Demoted);
@@ -184,17 +249,27 @@ public sealed class TwoManagersTests
 
     private static async Task EndsWellAsync(Rig rig, long epoch)
     {
-        await rig.UntilAsync("it is over", async () => await rig.StateAsync() is { ActiveRecovery: null, Demoted.Count: 0, Downtimes.Count: 0 });
+        await rig.UntilAsync("it is over", async () =>
+            await rig.StateAsync() is { ActiveRecovery: null, Demoted.Count: 0, Downtimes.Count: 0 }
+        );
         var recovery = Assert.Single(await rig.RecoveriesAsync());
-        Assert.Equal((RecoveryStatus.Succeeded, "", epoch), (recovery.Status, string.Join('\n', recovery.Errors), (await rig.StateAsync()).Epoch));
+        Assert.Equal(
+            (RecoveryStatus.Succeeded, "", epoch),
+            (recovery.Status, string.Join('\n', recovery.Errors), (await rig.StateAsync()).Epoch)
+        );
         await AllFollowAsync(rig);
         Assert.Equal(1, rig.MostWritable);
     }
 
-    private static Task AllFollowAsync(Rig rig) => rig.UntilAsync("all replicate from the one writable primary", async () =>
-    {
-        var primary = rig.ServerOf(await rig.PrimaryAsync()).Port;
-        var servers = await Task.WhenAll(rig.Topology.Servers.Select(ServerStatus.ReadAsync));
-        return servers.All(s => s.Port == primary ? s.IsWritable : s is { IsWritable: false, Replicates: true } && s.SourcePort == primary);
-    });
+    private static Task AllFollowAsync(Rig rig) =>
+        rig.UntilAsync("all replicate from the one writable primary", async () =>
+        {
+            var primary = rig.ServerOf(await rig.PrimaryAsync()).Port;
+            var servers = await Task.WhenAll(rig.Topology.Servers.Select(ServerStatus.ReadAsync));
+            return servers.All(s =>
+                s.Port == primary
+                    ? s.IsWritable
+                    : s is { IsWritable: false, Replicates: true } && s.SourcePort == primary
+            );
+        });
 }

@@ -26,8 +26,12 @@ public sealed class UpgradeTests
         await ReplaceAsync(rig.OptionsOf("first").DataFolder, rig.ClusterId, begun);
 
         await rig.RestartManagerAsync();
-        await rig.UntilAsync("another has taken over", async () => await rig.StateAsync() is { ActiveRecovery: null, LastRecovery.Status: RecoveryStatus.Succeeded });
-        Assert.Contains(rig.Manager.Lines, line => line.Contains($"(recover:{rig.ClusterId}) had not ended when Ham4Db was upgraded", StringComparison.Ordinal));
+        await rig.UntilAsync("another has taken over", async () =>
+            await rig.StateAsync() is { ActiveRecovery: null, LastRecovery.Status: RecoveryStatus.Succeeded }
+        );
+        Assert.Contains(rig.Manager.Lines, line =>
+            line.Contains($"(recover:{rig.ClusterId}) had not ended when Ham4Db was upgraded", StringComparison.Ordinal)
+        );
         var recoveries = await rig.RecoveriesAsync();
         Assert.Equal([false, true], recoveries.Select(r => r.IsAbandoned));
         Assert.Equal(begun, recoveries[1].Uid);
@@ -38,14 +42,16 @@ public sealed class UpgradeTests
     /// <summary>Puts the file of the first release in the place of the one that is there, about the same cluster and recovery.</summary>
     private static async Task ReplaceAsync(string folder, string cluster, string recovery)
     {
-        foreach (var file in Directory.GetFiles(folder, "runtime.db*")) File.Delete(file);
+        foreach (var file in Directory.GetFiles(folder, "runtime.db*"))
+        {
+            File.Delete(file);
+        }
         var path = Path.Combine(folder, "runtime.db");
         File.Copy(Path.Combine(AppContext.BaseDirectory, "Stored", "runtime-1.db"), path);
         await using var connection = new SqliteConnection($"Data Source={path};Pooling=False");
         await connection.OpenAsync(Cancelled);
         await using var command = connection.CreateCommand();
-        command.CommandText =
-            """
+        command.CommandText = """
             UPDATE instances SET instance_id = replace(instance_id, $storedCluster, $cluster), input = replace(input, $storedCluster, $cluster);
             UPDATE entities SET entity_id = replace(entity_id, $storedCluster, $cluster), state = replace(state, $storedRecovery, $recovery);
             UPDATE entity_inbox SET entity_id = replace(entity_id, $storedCluster, $cluster), body = replace(body, $storedRecovery, $recovery);

@@ -21,9 +21,16 @@ public sealed class WebhookKillTests
     public async Task A_takeover_is_told_wherever_the_manager_was_killed_after_it()
     {
         await using var receiver = await Receiver.StartAsync();
-        await using var rig = await Rig.StartAsync(
-            ServerFlavor.MariaDb,
-            configure: o => o with { Webhooks = [new WebhookEndpoint { Name = "ops", Url = receiver.Url, Events = ["post-failover"], TimeoutSeconds = 10 }] });
+        await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb, configure: o => o with { Webhooks =
+                [
+                    new WebhookEndpoint
+                    {
+                        Name = "ops",
+                        Url = receiver.Url,
+                        Events = ["post-failover"],
+                        TimeoutSeconds = 10,
+                    },
+                ] });
         foreach (var (round, (when, boundary, requests)) in Deaths.Index())
         {
             var earlier = receiver.All.Count;
@@ -33,7 +40,10 @@ public sealed class WebhookKillTests
             await rig.UntilAsync($"all was told: {when}", async () =>
                 receiver.All.Count >= earlier + requests
                 && await rig.StateAsync() is { ActiveRecovery: null, Outbox.Count: 0 }
-                && !await rig.Store.Deliveries.ListQueuedAsync(CancellationToken.None).AnyAsync(TestContext.Current.CancellationToken));
+                && !await rig
+                    .Store.Deliveries.ListQueuedAsync(CancellationToken.None)
+                    .AnyAsync(TestContext.Current.CancellationToken)
+            );
 
             var (recoveries, told) = (await rig.RecoveriesAsync(), receiver.All.Skip(earlier).ToList());
             Assert.Equal(round + 1, recoveries.Count);
@@ -46,7 +56,11 @@ public sealed class WebhookKillTests
             Assert.Equal((true, ""), (step.EndedAt is not null, step.Error));
             await rig.UntilAsync("all are seen to replicate from the successor", async () =>
                 await rig.PrimaryAsync() == successor
-                && (await rig.Store.Members.ListAsync(rig.ClusterId, CancellationToken.None)).All(m => m.Key == successor || (m.Snapshot.Replication is { IsRunning: true } status && status.Source == successor)));
+                && (await rig.Store.Members.ListAsync(rig.ClusterId, CancellationToken.None)).All(m =>
+                    m.Key == successor
+                    || (m.Snapshot.Replication is { IsRunning: true } status && status.Source == successor)
+                )
+            );
         }
     }
 }

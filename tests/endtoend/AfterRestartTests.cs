@@ -11,9 +11,14 @@ public sealed class AfterRestartTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task A_primary_that_restarts_read_only_during_a_downtime_takes_writes_again_after_it(ServerFlavor flavor)
+    public async Task A_primary_that_restarts_read_only_during_a_downtime_takes_writes_again_after_it(
+        ServerFlavor flavor
+    )
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes },
+            cancellationToken: Cancelled
+        );
         Assert.Equal("OK", (await fleet.CallAsync("begin-downtime/#0/me/upgrade/10m")).Code);
         await fleet.Server(0).StopAsync(Cancelled);
         await fleet.Server(0).RestartAsync(readOnly: true, Cancelled);
@@ -30,7 +35,10 @@ public sealed class AfterRestartTests
     [Fact]
     public async Task A_primary_that_a_person_made_read_only_stays_so_and_that_is_told()
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Layout = TopologyLayout.ThreeNodes }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Layout = TopologyLayout.ThreeNodes },
+            cancellationToken: Cancelled
+        );
         await fleet.Server(0).ExecuteAsync("SET GLOBAL read_only = ON", Cancelled);
         await fleet.WaitForFindingAsync(AnalysisCode.NoWriteablePrimary, server: 0);
         await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(2));
@@ -39,25 +47,45 @@ public sealed class AfterRestartTests
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task A_replica_that_was_down_during_a_failover_follows_the_new_primary(ServerFlavor flavor)
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes },
+            cancellationToken: Cancelled
+        );
         await using var writer = fleet.StartWriter();
         fleet.Server(1).Kill();
-        await fleet.WaitForAsync("its death is seen", async () => (await fleet.MembersAsync()).Any(m => m.Key == fleet.Key(1) && !m.IsLastCheckValid));
+        await fleet.WaitForAsync("its death is seen", async () =>
+            (await fleet.MembersAsync()).Any(m => m.Key == fleet.Key(1) && !m.IsLastCheckValid)
+        );
         fleet.Server(0).Kill();
         Assert.Equal(fleet.Key(2), (await fleet.WaitForRecoveryAsync()).Successor);
 
         // The old primary stays down: nobody leads the replica to the new one but us.
         await fleet.Server(1).RestartAsync(readOnly: true, Cancelled);
         await fleet.WaitForAsync("the replica follows", async () =>
-            (await fleet.MembersAsync()).Any(m => m is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true } && m.Key == fleet.Key(1) && m.Snapshot.Replication.Source == fleet.Key(2)));
+            (await fleet.MembersAsync()).Any(m =>
+                m is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true }
+                && m.Key == fleet.Key(1)
+                && m.Snapshot.Replication.Source == fleet.Key(2)
+            )
+        );
         await writer.StopAsync();
         await fleet.AssertNoneLostAsync(writer, [1, 2]);
     }
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task A_replica_that_a_report_has_locked_holds_no_recovery_open_and_follows_the_new_primary_later(ServerFlavor flavor)
+    public async Task A_replica_that_a_report_has_locked_holds_no_recovery_open_and_follows_the_new_primary_later(
+        ServerFlavor flavor
+    )
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes, SemiSync = false }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions
+            {
+                Flavor = flavor,
+                Layout = TopologyLayout.ThreeNodes,
+                SemiSync = false,
+            },
+            cancellationToken: Cancelled
+        );
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 10, Cancelled);
         await using (var report = await fleet.Server(2).OpenAsync(Cancelled))
@@ -79,9 +107,16 @@ public sealed class AfterRestartTests
             Assert.Empty(recovery.LostReplicas);
         }
 
-        await fleet.WaitForAsync("the replica follows", async () =>
-            (await fleet.MembersAsync()).Any(m => m is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true } && m.Key == fleet.Key(2) && m.Snapshot.Replication.Source == fleet.Key(1)),
-            TimeSpan.FromSeconds(60));
+        await fleet.WaitForAsync(
+            "the replica follows",
+            async () =>
+                (await fleet.MembersAsync()).Any(m =>
+                    m is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true }
+                    && m.Key == fleet.Key(2)
+                    && m.Snapshot.Replication.Source == fleet.Key(1)
+                ),
+            TimeSpan.FromSeconds(60)
+        );
         await using var later = fleet.StartWriter();
         await later.WaitForAsync(w => w.Id > 3, Cancelled);
         await later.StopAsync();

@@ -19,14 +19,21 @@ public sealed class BusyApiTests
     public async Task Databases_are_watched_on_time_and_a_dead_primary_is_answered_meanwhile()
     {
         var topology = new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = TopologyLayout.ThreeNodes };
-        await using var fleet = await Fleet.StartAsync(topology, o => o with { InstancePollSeconds = PollSeconds }, Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            topology,
+            o => o with { InstancePollSeconds = PollSeconds },
+            Cancelled
+        );
         using var stop = new CancellationTokenSource();
-        var callers = Enumerable.Range(0, 2 * Kinds).Select(i => Task.Run(() => AskAsync(fleet.Options.ListenAddress, i, stop.Token), Cancelled)).ToList();
+        var callers = Enumerable
+            .Range(0, 2 * Kinds)
+            .Select(i => Task.Run(() => AskAsync(fleet.Options.ListenAddress, i, stop.Token), Cancelled))
+            .ToList();
         var silent = await OpenAsync(fleet.Options.ListenAddress, 200);
         try
         {
             var oldest = TimeSpan.Zero;
-            for (var start = DateTimeOffset.UtcNow; DateTimeOffset.UtcNow - start < Long;)
+            for (var start = DateTimeOffset.UtcNow; DateTimeOffset.UtcNow - start < Long; )
             {
                 var seen = (await fleet.Store.Clusters.GetHeartbeatAsync(fleet.ClusterId, Cancelled))!.At;
                 oldest = TimeSpan.FromTicks(Math.Max(oldest.Ticks, (DateTimeOffset.UtcNow - seen).Ticks));
@@ -53,19 +60,32 @@ public sealed class BusyApiTests
     /// <returns>How often it was refused.</returns>
     private static async Task<int> AskAsync(string address, int number, CancellationToken stop)
     {
-        using var http = new HttpClient { BaseAddress = new Uri($"http://{address}/api/v2/"), Timeout = TimeSpan.FromSeconds(30) };
+        using var http = new HttpClient
+        {
+            BaseAddress = new Uri($"http://{address}/api/v2/"),
+            Timeout = TimeSpan.FromSeconds(30),
+        };
         var (body, refused) = (new string('[', (1 << 20) + 1), 0);
         while (!stop.IsCancellationRequested)
         {
             try
             {
-                using var response = await ((number % Kinds) switch
+                using var response = await (
+                    (number % Kinds) switch
+                    {
+                        0 => http.GetAsync("instances", stop),
+                        1 => http.PostAsync(
+                            "alerts/prometheus",
+                            new StringContent(body, Encoding.UTF8, "application/json"),
+                            stop
+                        ),
+                        _ => http.GetAsync("instances?cluster=" + new string('a', 9000), stop),
+                    }
+                );
+                if ((int)response.StatusCode is 413 or 414)
                 {
-                    0 => http.GetAsync("instances", stop),
-                    1 => http.PostAsync("alerts/prometheus", new StringContent(body, Encoding.UTF8, "application/json"), stop),
-                    _ => http.GetAsync("instances?cluster=" + new string('a', 9000), stop),
-                });
-                if ((int)response.StatusCode is 413 or 414) refused++;
+                    refused++;
+                }
             }
             catch (HttpRequestException)
             {

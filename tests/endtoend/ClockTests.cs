@@ -16,7 +16,12 @@ public sealed class ClockTests
     {
         var clock = new JumpingClock();
         var topology = new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = TopologyLayout.ThreeNodes };
-        await using var fleet = await Fleet.StartAsync(services => services.AddSingleton<TimeProvider>(clock), topology, o => o with { InstancePollSeconds = 1 }, Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            services => services.AddSingleton<TimeProvider>(clock),
+            topology,
+            o => o with { InstancePollSeconds = 1 },
+            Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
 
         using var api = new FleetApi(fleet);

@@ -14,20 +14,27 @@ public sealed class ConstraintTests
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task Nobody_is_promoted_whom_place_or_lag_forbid(ServerFlavor flavor)
     {
-        var topology = new TopologyOptions { Flavor = flavor, Layout = new TopologyLayout([-1, 0, 0, 0]), SemiSync = false };
+        var topology = new TopologyOptions
+        {
+            Flavor = flavor,
+            Layout = new TopologyLayout([-1, 0, 0, 0]),
+            SemiSync = false,
+        };
         await using var fleet = await Fleet.StartAsync(
             topology,
-            o => o with
-            {
-                InstancePollSeconds = 1,
-                RecoveryPeriodBlockSeconds = 0,
-                PreventCrossRegionMasterFailover = true,
-                FailMasterPromotionOnLagMinutes = 1,
-                ReplicationLagQuery = "SELECT @@global.slow_launch_time - 2",
-                DetectDataCenterQuery = "SELECT ELT(@@server_id, 'east-1', 'east-1', 'east-2', 'west')",
-                DetectRegionQuery = "SELECT IF(@@server_id = 4, 'west', 'east')",
-            },
-            Cancelled);
+            o =>
+                o with
+                {
+                    InstancePollSeconds = 1,
+                    RecoveryPeriodBlockSeconds = 0,
+                    PreventCrossRegionMasterFailover = true,
+                    FailMasterPromotionOnLagMinutes = 1,
+                    ReplicationLagQuery = "SELECT @@global.slow_launch_time - 2",
+                    DetectDataCenterQuery = "SELECT ELT(@@server_id, 'east-1', 'east-1', 'east-2', 'west')",
+                    DetectRegionQuery = "SELECT IF(@@server_id = 4, 'west', 'east')",
+                },
+            Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await AssertTakeoversAreRefusedAsync(fleet);
         var takeover = (await fleet.StateAsync()).LastRecovery!;
@@ -39,14 +46,19 @@ public sealed class ConstraintTests
         fleet.Topology.Primary.Kill();
         var refused = await fleet.WaitForNextRecoveryAsync(takeover);
         Assert.Equal(RecoveryStatus.Failed, refused.Status);
-        Assert.True(refused.Plan!.Blockers.Any(b => b.Code is BlockerCode.Lag or BlockerCode.CrossDataCenter), await fleet.DescribeAsync());
+        Assert.True(
+            refused.Plan!.Blockers.Any(b => b.Code is BlockerCode.Lag or BlockerCode.CrossDataCenter),
+            await fleet.DescribeAsync()
+        );
         Assert.Equal(fleet.Key(0), (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))!.Primary);
 
         await fleet.Server(1).ExecuteAsync(Lag(59), Cancelled);
         var near = await SucceededAsync(fleet);
         Assert.Equal(fleet.Key(1), near.Successor);
         await fleet.Topology.Primary.RestartAsync(cancellationToken: Cancelled);
-        await fleet.WaitForAsync("the old primary rejoined", async () => await fleet.StateAsync() is { Demoted.Count: 0, Downtimes.Count: 0 });
+        await fleet.WaitForAsync("the old primary rejoined", async () =>
+            await fleet.StateAsync() is { Demoted.Count: 0, Downtimes.Count: 0 }
+        );
 
         // Another data centre of the region will do now, another region will not.
         await fleet.RestartHostAsync(o => o with { PreventCrossDataCenterMasterFailover = false });
@@ -55,7 +67,11 @@ public sealed class ConstraintTests
         fleet.Server(1).Kill();
         var region = await SucceededAsync(fleet, near);
         Assert.Equal(fleet.Key(2), region.Successor);
-        Assert.Contains(nameof(fleet.Options.PreventCrossRegionMasterFailover), region.Plan!.Verdicts.Single(v => v.Instance == fleet.Key(3)).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            nameof(fleet.Options.PreventCrossRegionMasterFailover),
+            region.Plan!.Verdicts.Single(v => v.Instance == fleet.Key(3)).Reason,
+            StringComparison.Ordinal
+        );
         await checker.StopAsync();
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
     }
@@ -63,10 +79,22 @@ public sealed class ConstraintTests
     private static async Task AssertTakeoversAreRefusedAsync(Fleet fleet)
     {
         var region = await fleet.TakeOverAsync(3);
-        Assert.Contains(nameof(fleet.Options.PreventCrossRegionMasterFailover), Assert.Single(region.Errors), StringComparison.Ordinal);
+        Assert.Contains(
+            nameof(fleet.Options.PreventCrossRegionMasterFailover),
+            Assert.Single(region.Errors),
+            StringComparison.Ordinal
+        );
         var request = await fleet.TakeoverRequestAsync(designated: null) with { ChooseSuccessor = false };
         var id = Functions.Recovery.RecoverCluster.InstanceId(fleet.ClusterId);
-        Assert.True(await Functions.Hosting.DurableStart.TryAsync(fleet.Client, nameof(Functions.Recovery.RecoverCluster), request, id, Cancelled));
+        Assert.True(
+            await Functions.Hosting.DurableStart.TryAsync(
+                fleet.Client,
+                nameof(Functions.Recovery.RecoverCluster),
+                request,
+                id,
+                Cancelled
+            )
+        );
         var noTarget = await fleet.OutcomeAsync(id);
         Assert.Contains("target instance is not indicated", Assert.Single(noTarget.Errors), StringComparison.Ordinal);
         Assert.Empty(await fleet.Store.Steps.ListAsync(region.Uid, Cancelled));
@@ -77,7 +105,8 @@ public sealed class ConstraintTests
     {
         await fleet.Server(server).ExecuteAsync(Lag(seconds), Cancelled);
         await fleet.WaitForAsync($"server {server} is seen to lag by {seconds} s", async () =>
-            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(server)).Snapshot.LagSeconds == seconds);
+            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(server)).Snapshot.LagSeconds == seconds
+        );
     }
 
     private static string Lag(int seconds) => $"SET GLOBAL slow_launch_time = {seconds + 2}";
@@ -85,7 +114,10 @@ public sealed class ConstraintTests
     private static async Task<RecoveryRecord> SucceededAsync(Fleet fleet, RecoveryRecord? last = null)
     {
         RecoveryRecord? done = null;
-        await fleet.WaitForAsync("a failover succeeded", async () => (done = (await fleet.StateAsync()).LastRecovery) is { Status: RecoveryStatus.Succeeded } && done.Uid != last?.Uid);
+        await fleet.WaitForAsync("a failover succeeded", async () =>
+            (done = (await fleet.StateAsync()).LastRecovery) is { Status: RecoveryStatus.Succeeded }
+            && done.Uid != last?.Uid
+        );
         return done!;
     }
 }

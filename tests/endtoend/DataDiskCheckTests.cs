@@ -23,7 +23,13 @@ public sealed class DataDiskCheckTests
         await fleet.AssertNoRecoveryAsync(LongEnough);
         Assert.Contains("is full", await api.ErrorAsync(Downtime(api, "lost")), StringComparison.Ordinal);
         fleet.Topology.Primary.Kill();
-        await fleet.WaitForAsync("it is said", () => Task.FromResult(fleet.Log.All.Any(line => line.Contains($"DeadPrimary on {fleet.Key(0)}: The disk of {disk.Folder}", StringComparison.Ordinal))));
+        await fleet.WaitForAsync("it is said", () =>
+            Task.FromResult(
+                fleet.Log.All.Any(line =>
+                    line.Contains($"DeadPrimary on {fleet.Key(0)}: The disk of {disk.Folder}", StringComparison.Ordinal)
+                )
+            )
+        );
         await fleet.AssertNoRecoveryAsync(LongEnough);
 
         disk.Free();
@@ -67,7 +73,13 @@ public sealed class DataDiskCheckTests
         await fleet.AssertNoRecoveryAsync(LongEnough);
 
         await fleet.EndHostAsync();
-        Assert.Contains("cannot be written", (await Assert.ThrowsAsync<Runtime.Hosting.RuntimeStartupException>(() => fleet.StartHostAsync(Cancelled))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "cannot be written",
+            (
+                await Assert.ThrowsAsync<Runtime.Hosting.RuntimeStartupException>(() => fleet.StartHostAsync(Cancelled))
+            ).Message,
+            StringComparison.Ordinal
+        );
         await fleet.EndHostAsync();
         await disk.RepairAsync(Cancelled);
         await fleet.StartHostAsync(Cancelled);
@@ -90,10 +102,15 @@ public sealed class DataDiskCheckTests
         }
     }
 
-    private static Task<Fleet> StartAsync(string folder) => Fleet.StartAsync(
-        new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = TopologyLayout.ThreeNodes }, o => o with { InstancePollSeconds = 1, DataFolder = Path.Combine(folder, "data") }, Cancelled);
+    private static Task<Fleet> StartAsync(string folder) =>
+        Fleet.StartAsync(
+            new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = TopologyLayout.ThreeNodes },
+            o => o with { InstancePollSeconds = 1, DataFolder = Path.Combine(folder, "data") },
+            Cancelled
+        );
 
     private static string Downtime(FleetApi api, string reason) => $"begin-downtime/{api.Path(2)}/me/{reason}/1h";
 
-    private static async Task<string> ReasonAsync(FleetApi api) => (await api.InstanceAsync(2)).GetProperty("DowntimeReason").GetString()!;
+    private static async Task<string> ReasonAsync(FleetApi api) =>
+        (await api.InstanceAsync(2)).GetProperty("DowntimeReason").GetString()!;
 }

@@ -13,7 +13,10 @@ public sealed class FailoverTests
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task A_killed_primary_is_replaced_and_comes_back_and_no_acknowledged_row_is_lost(ServerFlavor flavor)
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Flavor = flavor },
+            cancellationToken: Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
@@ -33,9 +36,14 @@ public sealed class FailoverTests
         // The crash may have left it a commit that it never acknowledged and nobody received.
         var errant = await OldPrimary.SettleAsync(fleet, fleet.Topology.Primary, successor);
         await fleet.WaitForAsync("all others replicate", async () =>
-            (await fleet.MembersAsync()).Count(m => m.Key != fleet.Key(0) && m.Snapshot.Replication is { IsRunning: true }) == 3);
+            (await fleet.MembersAsync()).Count(m =>
+                m.Key != fleet.Key(0) && m.Snapshot.Replication is { IsRunning: true }
+            ) == 3
+        );
         await writer.StopAsync();
-        Output.Write($"write outage {writer.Outage!.Duration.TotalMilliseconds:F0} ms; {(errant.Length > 0 ? "errant " + errant : "it rejoined")}");
+        Output.Write(
+            $"write outage {writer.Outage!.Duration.TotalMilliseconds:F0} ms; {(errant.Length > 0 ? "errant " + errant : "it rejoined")}"
+        );
 
         await fleet.AssertNoneLostAsync(writer, errant.Length > 0 ? [1, 2, 3, 4] : [0, 1, 2, 3, 4]);
         Assert.Equal(clusterId, Assert.Single(await fleet.Store.Clusters.ListAsync(Cancelled)).ClusterId);

@@ -12,7 +12,10 @@ public sealed class HangTests
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task A_hung_primary_is_replaced_and_what_it_acknowledges_when_it_wakes_is_not_lost(ServerFlavor flavor)
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Flavor = flavor },
+            cancellationToken: Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
@@ -24,7 +27,9 @@ public sealed class HangTests
         var errant = await OldPrimary.SettleAsync(fleet, old, successor);
         await writer.StopAsync();
         await checker.StopAsync();
-        Output.Write($"writable after it woke: {checker.WritableSince(old, woken).TotalMilliseconds:F0} ms; {(errant.Length > 0 ? "errant " + errant : "it rejoined")}");
+        Output.Write(
+            $"writable after it woke: {checker.WritableSince(old, woken).TotalMilliseconds:F0} ms; {(errant.Length > 0 ? "errant " + errant : "it rejoined")}"
+        );
 
         Assert.True(checker.WritableSince(old, woken) <= OldPrimary.Limit, string.Join('\n', checker.Periods));
         // A commit that a replica had acknowledged before the hang may be confirmed to the client now; all others wait for replicas that have left.
@@ -35,7 +40,12 @@ public sealed class HangTests
     public async Task What_a_woken_primary_acknowledges_alone_is_shown_as_errant(ServerFlavor flavor)
     {
         // Semi-synchronous replication that gives up after so short a time protects nothing: the woken primary confirms what it has alone.
-        var topology = new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes, SemiSyncTimeoutMs = 100 };
+        var topology = new TopologyOptions
+        {
+            Flavor = flavor,
+            Layout = TopologyLayout.ThreeNodes,
+            SemiSyncTimeoutMs = 100,
+        };
         await using var fleet = await Fleet.StartAsync(topology, cancellationToken: Cancelled);
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
@@ -44,23 +54,34 @@ public sealed class HangTests
         var stubborn = Enumerable.Range(0, 4).Select(_ => Fleet.StartWriter(fleet.Topology.Primary)).ToList();
         try
         {
-            foreach (var client in stubborn) await client.WaitForAsync(w => w.Id > 5, Cancelled);
+            foreach (var client in stubborn)
+            {
+                await client.WaitForAsync(w => w.Id > 5, Cancelled);
+            }
             var (old, successor) = await HangAsync(fleet, writer);
 
             var woken = RunClock.Now;
             old.Resume();
             var errant = await OldPrimary.SettleAsync(fleet, old, successor);
-            foreach (var client in stubborn) await client.StopAsync();
+            foreach (var client in stubborn)
+            {
+                await client.StopAsync();
+            }
             await checker.StopAsync();
 
             var alone = stubborn.Sum(c => c.Acknowledged.Count(w => w.AcknowledgedAt > woken));
-            Output.Write($"writable after it woke: {checker.WritableSince(old, woken).TotalMilliseconds:F0} ms; acknowledged alone: {alone}; errant {errant}");
+            Output.Write(
+                $"writable after it woke: {checker.WritableSince(old, woken).TotalMilliseconds:F0} ms; acknowledged alone: {alone}; errant {errant}"
+            );
             Assert.True(checker.WritableSince(old, woken) <= OldPrimary.Limit, string.Join('\n', checker.Periods));
             await ReturnTests.AssertNothingIsLostSilentlyAsync(stubborn, old, successor, errant);
         }
         finally
         {
-            foreach (var client in stubborn) await client.DisposeAsync();
+            foreach (var client in stubborn)
+            {
+                await client.DisposeAsync();
+            }
         }
     }
 
@@ -84,25 +105,37 @@ public sealed class HangTests
     {
         await using var fleet = await StartWithPatientReplicasAsync(o => o with { RecoverMasterClusterFilters = [] });
         fleet.Topology.Primary.Hang();
-        await fleet.WaitForAsync("the replicas have connected anew", async () => (await EvidenceAsync(fleet)).Contains("reconnect-replicas"));
+        await fleet.WaitForAsync("the replicas have connected anew", async () =>
+            (await EvidenceAsync(fleet)).Contains("reconnect-replicas")
+        );
         await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(2));
         Assert.Contains(await fleet.FindingsAsync(), finding => finding.Code == AnalysisCode.DeadPrimary);
     }
 
     // As servers come, they wait a minute before they give up on their source.
-    private static Task<Fleet> StartWithPatientReplicasAsync(Func<Ham4DbOptions, Ham4DbOptions> configure) => Fleet.StartAsync(
-        new TopologyOptions
-        {
-            Flavor = ServerFlavor.MySql,
-            Layout = TopologyLayout.ThreeNodes,
-            PerformanceSchema = true,
-            ExtraSettings = new Dictionary<int, IReadOnlyList<string>> { [1] = ["replica-net-timeout=60"], [2] = ["replica-net-timeout=60"] },
-        },
-        configure,
-        Cancelled);
+    private static Task<Fleet> StartWithPatientReplicasAsync(Func<Ham4DbOptions, Ham4DbOptions> configure) =>
+        Fleet.StartAsync(
+            new TopologyOptions
+            {
+                Flavor = ServerFlavor.MySql,
+                Layout = TopologyLayout.ThreeNodes,
+                PerformanceSchema = true,
+                ExtraSettings = new Dictionary<int, IReadOnlyList<string>>
+                {
+                    [1] = ["replica-net-timeout=60"],
+                    [2] = ["replica-net-timeout=60"],
+                },
+            },
+            configure,
+            Cancelled
+        );
 
     private static async Task<List<string>> EvidenceAsync(Fleet fleet) =>
-        await fleet.Store.Audit.ListAsync(fleet.Key(0), Cancelled).Select(record => record.Type).Where(type => type is "heartbeats-overdue" or "reconnect-replicas").ToListAsync(Cancelled);
+        await fleet
+            .Store.Audit.ListAsync(fleet.Key(0), Cancelled)
+            .Select(record => record.Type)
+            .Where(type => type is "heartbeats-overdue" or "reconnect-replicas")
+            .ToListAsync(Cancelled);
 
     private static async Task<(DatabaseServer Old, DatabaseServer Successor)> HangAsync(Fleet fleet, WriterProbe writer)
     {

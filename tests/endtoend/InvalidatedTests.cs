@@ -23,23 +23,42 @@ public sealed class InvalidatedTests
         using var api = new FleetApi(fleet);
 
         // A row that no replica has when the primary is declared dead.
-        for (var server = 1; server <= 2; server++) await api.OkAsync($"stop-replica/{api.Path(server)}");
+        for (var server = 1; server <= 2; server++)
+        {
+            await api.OkAsync($"stop-replica/{api.Path(server)}");
+        }
         var old = fleet.Server(0);
-        await old.ExecuteAsync($"INSERT INTO {InstanceOperationTests.Table} (id, token) VALUES (1, 'alone')", Cancelled);
+        await old.ExecuteAsync(
+            $"INSERT INTO {InstanceOperationTests.Table} (id, token) VALUES (1, 'alone')",
+            Cancelled
+        );
         old.Kill();
         await api.OkAsync($"force-master-failover/{api.Path(0)}");
         var successor = (await fleet.StateAsync()).LastRecovery!.Successor!.Value;
-        await fleet.Server(successor).ExecuteAsync($"INSERT INTO {InstanceOperationTests.Table} (id, token) VALUES (1, 'successor')", Cancelled);
+        await fleet
+            .Server(successor)
+            .ExecuteAsync($"INSERT INTO {InstanceOperationTests.Table} (id, token) VALUES (1, 'successor')", Cancelled);
         await old.RestartAsync(cancellationToken: Cancelled);
-        await fleet.WaitForAsync("it is invalidated", async () => (await fleet.StateAsync()).Demoted is [{ IsInvalidated: true }]);
+        await fleet.WaitForAsync("it is invalidated", async () =>
+            (await fleet.StateAsync()).Demoted is [{ IsInvalidated: true }]
+        );
 
         var report = await api.ReadAsync($"v2/instances/{fleet.Key(0)}/errant");
         Assert.True(report.GetProperty("isInvalidated").GetBoolean());
-        var change = Assert.Single(Assert.Single(report.GetProperty("transactions").EnumerateArray()).GetProperty("changes").EnumerateArray());
-        Assert.Equal(("insert", InstanceOperationTests.Table), (change.GetProperty("kind").GetString(), change.GetProperty("table").GetString()));
+        var change = Assert.Single(
+            Assert.Single(report.GetProperty("transactions").EnumerateArray()).GetProperty("changes").EnumerateArray()
+        );
+        Assert.Equal(
+            ("insert", InstanceOperationTests.Table),
+            (change.GetProperty("kind").GetString(), change.GetProperty("table").GetString())
+        );
         if (flavor == ServerFlavor.MariaDb)
         {
-            Assert.Contains("positions only go forward", await api.ErrorAsync($"gtid-errant-inject-empty/{api.Path(0)}"), StringComparison.Ordinal);
+            Assert.Contains(
+                "positions only go forward",
+                await api.ErrorAsync($"gtid-errant-inject-empty/{api.Path(0)}"),
+                StringComparison.Ordinal
+            );
             await api.OkAsync($"gtid-errant-reset-master/{api.Path(0)}");
         }
         else
@@ -48,10 +67,14 @@ public sealed class InvalidatedTests
         }
 
         await fleet.WaitForAsync("it has rejoined and follows", async () =>
-            (await fleet.StateAsync()).Demoted.Count == 0 && await InstanceOperationTests.HasRowAsync(old, "successor"));
+            (await fleet.StateAsync()).Demoted.Count == 0 && await InstanceOperationTests.HasRowAsync(old, "successor")
+        );
         Assert.True(await InstanceOperationTests.HasRowAsync(old, "alone"));
         Assert.False(await InstanceOperationTests.HasRowAsync(fleet.Server(successor), "alone"));
-        if (flavor == ServerFlavor.MySql) await CopyAnewAsync(fleet, api);
+        if (flavor == ServerFlavor.MySql)
+        {
+            await CopyAnewAsync(fleet, api);
+        }
     }
 
     /// <summary>The row that it has alone is gone afterwards: everything on it is that of another instance.</summary>
@@ -61,11 +84,20 @@ public sealed class InvalidatedTests
         await fleet.WaitForAsync("it is errant", async () => (await api.ErrantAsync(0)).Length > 0);
         var copying = api.OkAsync($"reclone/{api.Path(0)}");
         // Nothing watches over the server here: it stops where it would restart itself.
-        await fleet.WaitForAsync("it stopped", () => Task.FromResult(!fleet.Server(0).IsRunning || copying.IsCompleted), TimeSpan.FromSeconds(60));
-        if (!fleet.Server(0).IsRunning) await fleet.Server(0).RestartAsync(cancellationToken: Cancelled);
+        await fleet.WaitForAsync(
+            "it stopped",
+            () => Task.FromResult(!fleet.Server(0).IsRunning || copying.IsCompleted),
+            TimeSpan.FromSeconds(60)
+        );
+        if (!fleet.Server(0).IsRunning)
+        {
+            await fleet.Server(0).RestartAsync(cancellationToken: Cancelled);
+        }
         await copying;
         Assert.Equal("", await api.ErrantAsync(0));
         Assert.False(await InstanceOperationTests.HasRowAsync(fleet.Server(0), "alone"));
-        await fleet.WaitForAsync("it follows", async () => await InstanceOperationTests.HasRowAsync(fleet.Server(0), "successor"));
+        await fleet.WaitForAsync("it follows", async () =>
+            await InstanceOperationTests.HasRowAsync(fleet.Server(0), "successor")
+        );
     }
 }

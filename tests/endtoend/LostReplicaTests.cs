@@ -20,14 +20,29 @@ public sealed class LostReplicaTests
             Flavor = flavor,
             Layout = new TopologyLayout([-1, 0, 0, 0]),
             SemiSync = false,
-            ExtraSettings = new Dictionary<int, IReadOnlyList<string>> { [1] = [flavor == ServerFlavor.MariaDb ? "log-slave-updates=OFF" : "log-replica-updates=OFF"] },
+            ExtraSettings = new Dictionary<int, IReadOnlyList<string>>
+            {
+                [1] = [flavor == ServerFlavor.MariaDb ? "log-slave-updates=OFF" : "log-replica-updates=OFF"],
+            },
         };
         await using var fleet = await Fleet.StartAsync(
-            topology, o => o with { InstancePollSeconds = 1, RecoveryPeriodBlockSeconds = 0, DataLossPolicyByCluster = new Dictionary<string, string> { ["*"] = "require" } }, Cancelled);
+            topology,
+            o =>
+                o with
+                {
+                    InstancePollSeconds = 1,
+                    RecoveryPeriodBlockSeconds = 0,
+                    DataLossPolicyByCluster = new Dictionary<string, string> { ["*"] = "require" },
+                },
+            Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 20, Cancelled);
-        foreach (var behind in new[] { 2, 3 }) await fleet.Server(behind).StopReceiverAsync();
+        foreach (var behind in new[] { 2, 3 })
+        {
+            await fleet.Server(behind).StopReceiverAsync();
+        }
         var now = RunClock.Now;
         await writer.WaitForAsync(w => w.SentAt > now, Cancelled);
         await writer.StopAsync();
@@ -39,9 +54,16 @@ public sealed class LostReplicaTests
         Assert.Contains(refused.Plan!.Blockers, b => b.Code == BlockerCode.DataLoss);
         Assert.NotEmpty(refused.Plan.Loss.MissingGtidSet);
 
-        await fleet.RestartHostAsync(o => o with { DataLossPolicyByCluster = new Dictionary<string, string> { ["alias=another"] = "require" } });
+        await fleet.RestartHostAsync(o =>
+            o with
+            {
+                DataLossPolicyByCluster = new Dictionary<string, string> { ["alias=another"] = "require" },
+            }
+        );
         RecoveryRecord? recovery = null;
-        await fleet.WaitForAsync("the failover succeeded", async () => (recovery = (await fleet.StateAsync()).LastRecovery) is { Status: RecoveryStatus.Succeeded });
+        await fleet.WaitForAsync("the failover succeeded", async () =>
+            (recovery = (await fleet.StateAsync()).LastRecovery) is { Status: RecoveryStatus.Succeeded }
+        );
 
         Assert.Equal([fleet.Key(1)], recovery!.LostReplicas);
         Assert.True(recovery.Successor == fleet.Key(2) || recovery.Successor == fleet.Key(3));
@@ -49,9 +71,13 @@ public sealed class LostReplicaTests
         Assert.Equal(new[] { fleet.Key(0), fleet.Key(1) }.Select(FleetTables.RowKey).Order(), downtimes.Keys.Order());
         Assert.All(downtimes.Values, d => Assert.Equal(Downtime.LostInRecovery, d.Reason));
         await fleet.WaitForAsync("the lost replica is detached", async () =>
-            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(1)).Snapshot.Replication is { IsDetached: true });
+            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(1)).Snapshot.Replication is { IsDetached: true }
+        );
 
-        if (flavor == ServerFlavor.MySql) await AssertItIsTakenBackAsync(fleet, fleet.Server(recovery.Successor!.Value));
+        if (flavor == ServerFlavor.MySql)
+        {
+            await AssertItIsTakenBackAsync(fleet, fleet.Server(recovery.Successor!.Value));
+        }
         await checker.StopAsync();
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
     }
@@ -59,8 +85,15 @@ public sealed class LostReplicaTests
     // MySQL replicates on beside transactions of its own, which is for a person to decide.
     private static async Task AssertItIsTakenBackAsync(Fleet fleet, DatabaseServer successor)
     {
-        await fleet.Server(1).ExecuteAsync($"STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HOST='{successor.Host}', SOURCE_PORT={successor.Port}; START REPLICA", Cancelled);
-        await fleet.WaitForAsync("its downtime ends by itself", async () => !(await fleet.StateAsync()).Downtimes.ContainsKey(FleetTables.RowKey(fleet.Key(1))));
+        await fleet
+            .Server(1)
+            .ExecuteAsync(
+                $"STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HOST='{successor.Host}', SOURCE_PORT={successor.Port}; START REPLICA",
+                Cancelled
+            );
+        await fleet.WaitForAsync("its downtime ends by itself", async () =>
+            !(await fleet.StateAsync()).Downtimes.ContainsKey(FleetTables.RowKey(fleet.Key(1)))
+        );
         Assert.Contains(FleetTables.RowKey(fleet.Key(0)), (await fleet.StateAsync()).Downtimes.Keys);
     }
 }

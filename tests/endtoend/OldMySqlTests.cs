@@ -12,7 +12,10 @@ public sealed class OldMySqlTests
     public async Task A_killed_primary_is_replaced_comes_back_and_takes_over_again(ServerFlavor flavor)
     {
         var topology = new TopologyOptions { Flavor = flavor, Layout = new([-1, 0, 0]) };
-        if (topology.WhyUnavailable is { } why) Assert.Skip(why);
+        if (topology.WhyUnavailable is { } why)
+        {
+            Assert.Skip(why);
+        }
         await using var fleet = await Fleet.StartAsync(topology, cancellationToken: Cancelled);
         await WriteAsync(fleet, fleet.Topology.Primary, 1);
         await WaitForRowsAsync(fleet, 1);
@@ -23,24 +26,40 @@ public sealed class OldMySqlTests
         await WriteAsync(fleet, fleet.Server(recovery.Successor!.Value), 2);
 
         await fleet.Topology.Primary.RestartAsync(cancellationToken: Cancelled);
-        await fleet.WaitForAsync("the old primary has rejoined", async () => (await fleet.StateAsync()).Demoted.Count == 0);
+        await fleet.WaitForAsync("the old primary has rejoined", async () =>
+            (await fleet.StateAsync()).Demoted.Count == 0
+        );
         await WaitForRowsAsync(fleet, 2);
         Assert.Equal(1, await fleet.Topology.Primary.QueryAsync<int>("SELECT @@global.super_read_only", Cancelled));
 
         var outcome = await fleet.TakeOverAsync(designated: 0);
-        Assert.True(outcome.Successor == fleet.Key(0) && outcome.Errors.Count == 0, $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}");
+        Assert.True(
+            outcome.Successor == fleet.Key(0) && outcome.Errors.Count == 0,
+            $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}"
+        );
         await WriteAsync(fleet, fleet.Topology.Primary, 3);
         await WaitForRowsAsync(fleet, 3);
     }
 
     private static Task WriteAsync(Fleet fleet, DatabaseServer server, int id) =>
-        server.ExecuteAsync($"INSERT INTO {fleet.Topology.DemoSchema}.writes (id, token) VALUES ({id}, 'row')", Cancelled);
+        server.ExecuteAsync(
+            $"INSERT INTO {fleet.Topology.DemoSchema}.writes (id, token) VALUES ({id}, 'row')",
+            Cancelled
+        );
 
-    private static Task WaitForRowsAsync(Fleet fleet, int count) => fleet.WaitForAsync($"all servers have {count} rows", async () =>
-    {
-        foreach (var server in fleet.Topology.Servers)
-            if (await server.QueryAsync<int>($"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes", Cancelled) != count)
-                return false;
-        return true;
-    });
+    private static Task WaitForRowsAsync(Fleet fleet, int count) =>
+        fleet.WaitForAsync($"all servers have {count} rows", async () =>
+        {
+            foreach (var server in fleet.Topology.Servers)
+            {
+                if (
+                    await server.QueryAsync<int>($"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes", Cancelled)
+                    != count
+                )
+                {
+                    return false;
+                }
+            }
+            return true;
+        });
 }

@@ -13,14 +13,22 @@ public sealed class OlderCopyTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task One_that_used_its_lost_GTIDs_again_while_nobody_watched_is_replaced_and_kept_out(ServerFlavor flavor)
+    public async Task One_that_used_its_lost_GTIDs_again_while_nobody_watched_is_replaced_and_kept_out(
+        ServerFlavor flavor
+    )
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes },
+            cancellationToken: Cancelled
+        );
         var copy = await CopyAndWriteAsync(fleet);
 
         await fleet.RestartHostAsync(whileStopped: async () =>
         {
-            foreach (var replica in new[] { fleet.Server(1), fleet.Server(2) }) await replica.StopReceiverAsync();
+            foreach (var replica in new[] { fleet.Server(1), fleet.Server(2) })
+            {
+                await replica.StopReceiverAsync();
+            }
             fleet.Server(0).Kill();
             copy.Restore();
             // It had been up for seconds only, so its uptime need not fall: the start must lie clearly after the last look.
@@ -28,19 +36,37 @@ public sealed class OlderCopyTests
             await fleet.Server(0).RestartAsync(readOnly: false, Cancelled);
             await WriteAsync(fleet, from: 100, count: Lost + 1);
             // From here on the sets of all look as if nothing had happened, and a replica goes on without an error.
-            foreach (var replica in new[] { fleet.Server(1), fleet.Server(2) }) await replica.ExecuteAsync(flavor == ServerFlavor.MariaDb ? "START SLAVE" : "START REPLICA", Cancelled);
+            foreach (var replica in new[] { fleet.Server(1), fleet.Server(2) })
+            {
+                await replica.ExecuteAsync(flavor == ServerFlavor.MariaDb ? "START SLAVE" : "START REPLICA", Cancelled);
+            }
         });
 
         var recovery = await fleet.WaitForRecoveryAsync();
         Assert.Equal((AnalysisCode.OutdatedPrimary, RecoveryStatus.Succeeded), (recovery.Code, recovery.Status));
         await AssertKeptOutAsync(fleet);
-        Assert.Equal(Lost + 1, await fleet.Server(recovery.Successor!.Value).QueryAsync<int>($"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes WHERE id < 100", Cancelled));
+        Assert.Equal(
+            Lost + 1,
+            await fleet
+                .Server(recovery.Successor!.Value)
+                .QueryAsync<int>($"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes WHERE id < 100", Cancelled)
+        );
     }
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task Without_GTIDs_one_whose_log_ends_before_its_successor_began_does_not_go_on_there(ServerFlavor flavor)
+    public async Task Without_GTIDs_one_whose_log_ends_before_its_successor_began_does_not_go_on_there(
+        ServerFlavor flavor
+    )
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes, UseGtid = false }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions
+            {
+                Flavor = flavor,
+                Layout = TopologyLayout.ThreeNodes,
+                UseGtid = false,
+            },
+            cancellationToken: Cancelled
+        );
         var copy = await CopyAndWriteAsync(fleet);
         fleet.Server(0).Kill();
         copy.Restore();
@@ -55,8 +81,18 @@ public sealed class OlderCopyTests
     public async Task By_Pseudo_GTID_one_gets_back_what_it_wrote_itself_and_has_lost(ServerFlavor flavor)
     {
         await using var fleet = await Fleet.StartAsync(
-            new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes, UseGtid = false }, options => options with { AutoPseudoGTID = true }, Cancelled);
-        await fleet.WaitForAsync("there is an entry", async () => (await fleet.CallAsync("last-pseudo-gtid/#0")).Code == "OK");
+            new TopologyOptions
+            {
+                Flavor = flavor,
+                Layout = TopologyLayout.ThreeNodes,
+                UseGtid = false,
+            },
+            options => options with { AutoPseudoGTID = true },
+            Cancelled
+        );
+        await fleet.WaitForAsync("there is an entry", async () =>
+            (await fleet.CallAsync("last-pseudo-gtid/#0")).Code == "OK"
+        );
         var copy = await CopyAndWriteAsync(fleet);
         fleet.Server(0).Kill();
         copy.Restore();
@@ -65,16 +101,27 @@ public sealed class OlderCopyTests
         await fleet.Server(0).RestartAsync(cancellationToken: Cancelled);
 
         // Servers leave out what carries their own number.
-        await fleet.WaitForAsync("it has all rows", async () => await fleet.Server(0).QueryAsync<int>($"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes", Cancelled) == Lost + 1);
+        await fleet.WaitForAsync("it has all rows", async () =>
+            await fleet.Server(0).QueryAsync<int>($"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes", Cancelled)
+            == Lost + 1
+        );
         await fleet.WaitForAsync("it has rejoined", async () => (await fleet.StateAsync()).Demoted.Count == 0);
-        Assert.Equal(fleet.Server(0).ServerNumber, await fleet.Server(0).QueryAsync<int>("SELECT @@global.server_id", Cancelled));
+        Assert.Equal(
+            fleet.Server(0).ServerNumber,
+            await fleet.Server(0).QueryAsync<int>("SELECT @@global.server_id", Cancelled)
+        );
     }
 
     /// <summary>Meanwhile it goes by another server_id, and has that still when the manager dies.</summary>
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task One_whose_manager_died_while_it_fetched_what_it_had_lost_gets_that_and_its_server_id_back(ServerFlavor flavor)
+    public async Task One_whose_manager_died_while_it_fetched_what_it_had_lost_gets_that_and_its_server_id_back(
+        ServerFlavor flavor
+    )
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes },
+            cancellationToken: Cancelled
+        );
         var copy = await CopyAndWriteAsync(fleet);
         fleet.Server(0).Kill();
         copy.Restore();
@@ -85,14 +132,23 @@ public sealed class OlderCopyTests
         await fleet.RestartHostAsync(whileStopped: async () =>
         {
             await old.RestartAsync(cancellationToken: Cancelled);
-            var (change, word, how) = flavor == ServerFlavor.MariaDb ? ("MASTER", "MASTER", "MASTER_USE_GTID = slave_pos") : ("REPLICATION SOURCE", "SOURCE", "SOURCE_AUTO_POSITION = 1, GET_SOURCE_PUBLIC_KEY = 1");
-            if (flavor == ServerFlavor.MariaDb) await old.ExecuteAsync("SET GLOBAL gtid_slave_pos = @@global.gtid_binlog_pos", Cancelled);
+            var (change, word, how) =
+                flavor == ServerFlavor.MariaDb
+                    ? ("MASTER", "MASTER", "MASTER_USE_GTID = slave_pos")
+                    : ("REPLICATION SOURCE", "SOURCE", "SOURCE_AUTO_POSITION = 1, GET_SOURCE_PUBLIC_KEY = 1");
+            if (flavor == ServerFlavor.MariaDb)
+            {
+                await old.ExecuteAsync("SET GLOBAL gtid_slave_pos = @@global.gtid_binlog_pos", Cancelled);
+            }
             await old.ExecuteAsync(
                 $"SET GLOBAL server_id = {old.ServerNumber ^ 0x80000000}; CHANGE {change} TO {word}_HOST = '{successor.Host}', {word}_PORT = {successor.Port}, {word}_USER = '{fleet.Topology.ReplicationUser}', {word}_PASSWORD = '{fleet.Topology.ReplicationPassword}', {how}",
-                Cancelled);
+                Cancelled
+            );
         });
 
-        await fleet.WaitForAsync("it has all rows", async () => await old.QueryAsync<int>($"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes", Cancelled) == Lost + 1);
+        await fleet.WaitForAsync("it has all rows", async () =>
+            await old.QueryAsync<int>($"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes", Cancelled) == Lost + 1
+        );
         await fleet.WaitForAsync("it has rejoined", async () => (await fleet.StateAsync()).Demoted.Count == 0);
         Assert.Equal(old.ServerNumber, await old.QueryAsync<long>("SELECT @@global.server_id", Cancelled));
     }
@@ -102,23 +158,37 @@ public sealed class OlderCopyTests
         await WriteAsync(fleet, from: 0, count: 1);
         var copy = await DataCopy.TakeAsync(fleet.Server(0), Cancelled);
         await WriteAsync(fleet, from: 1, count: Lost);
-        await fleet.WaitForAsync("the replicas have all rows", async () => await RowsAsync(fleet.Server(1)) == Lost + 1 && await RowsAsync(fleet.Server(2)) == Lost + 1);
+        await fleet.WaitForAsync("the replicas have all rows", async () =>
+            await RowsAsync(fleet.Server(1)) == Lost + 1 && await RowsAsync(fleet.Server(2)) == Lost + 1
+        );
         var written = DateTimeOffset.UtcNow;
-        await fleet.WaitForAsync("that is known", async () => (await fleet.MembersAsync()).All(m => m.Snapshot.SeenAt > written));
+        await fleet.WaitForAsync("that is known", async () =>
+            (await fleet.MembersAsync()).All(m => m.Snapshot.SeenAt > written)
+        );
         return copy;
 
-        Task<int> RowsAsync(DatabaseServer server) => server.QueryAsync<int>($"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes", Cancelled);
+        Task<int> RowsAsync(DatabaseServer server) =>
+            server.QueryAsync<int>($"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes", Cancelled);
     }
 
     private static async Task WriteAsync(Fleet fleet, int from, int count)
     {
         for (var id = from; id < from + count; id++)
-            await fleet.Server(0).ExecuteAsync($"INSERT INTO {fleet.Topology.DemoSchema}.writes (id, token) VALUES ({id}, 'row')", Cancelled);
+        {
+            await fleet
+                .Server(0)
+                .ExecuteAsync(
+                    $"INSERT INTO {fleet.Topology.DemoSchema}.writes (id, token) VALUES ({id}, 'row')",
+                    Cancelled
+                );
+        }
     }
 
     private static async Task AssertKeptOutAsync(Fleet fleet)
     {
-        await fleet.WaitForAsync("the old primary is kept out, and that is told", async () => (await fleet.StateAsync()).Demoted is [{ IsInvalidated: true, Problem.Length: > 0 }]);
+        await fleet.WaitForAsync("the old primary is kept out, and that is told", async () =>
+            (await fleet.StateAsync()).Demoted is [{ IsInvalidated: true, Problem.Length: > 0 }]
+        );
         Output.Write((await fleet.StateAsync()).Demoted[0].Problem);
         Assert.Equal(1, await fleet.Server(0).QueryAsync<int>("SELECT @@global.read_only", Cancelled));
         Assert.True((await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(0)).Snapshot.Replication is null);

@@ -15,10 +15,15 @@ public sealed class OrchestratorClientTests
     public async Task Every_command_prints_what_it_printed_before()
     {
         await using var fleet = await Fleet.StartAsync(
-            new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = TopologyLayout.ThreeNodes }, o => o with { InstancePollSeconds = 1, RecoveryPeriodBlockSeconds = 0 }, Cancelled);
+            new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = TopologyLayout.ThreeNodes },
+            o => o with { InstancePollSeconds = 1, RecoveryPeriodBlockSeconds = 0 },
+            Cancelled
+        );
         var client = new OrchestratorClient(fleet);
         var (a, b, c) = ($"{fleet.Key(0)}", $"{fleet.Key(1)}", $"{fleet.Key(2)}");
-        string[] of = ["-i", a], ofB = ["-i", b], ofC = ["-i", c];
+        string[] of = ["-i", a],
+            ofB = ["-i", b],
+            ofC = ["-i", c];
 
         await client.AssertAsync(a, "clusters");
         await client.AssertAsync($"{a},{a}", "clusters-alias");
@@ -41,7 +46,9 @@ public sealed class OrchestratorClientTests
         await client.AssertAsync("", "dominant-dc");
         await client.AssertAsync("", "replication-analysis");
         foreach (var command in (string[])["topology", "topology-tabulated", "topology-tags"])
+        {
             await client.AssertPartAsync(a, command, of);
+        }
 
         await client.AssertAsync(b, "discover", ofB);
         await client.AssertAsync(":null", "async-discover", ofB);
@@ -75,9 +82,26 @@ public sealed class OrchestratorClientTests
         await client.AssertAsync(b, "can-replicate-from", [.. ofC, "-d", b]);
         await client.AssertAsync(b, "can-replicate-from-gtid", [.. ofC, "-d", b]);
 
-        foreach (var command in (string[])["stop-slave", "start-replica", "stop-replica-nice", "start-slave", "restart-replica", "detach-replica", "reattach-replica",
-            "detach-replica-master-host", "reattach-replica-master-host", "enable-semi-sync-replica", "disable-semi-sync-replica", "flush-binary-logs"])
+        foreach (
+            var command in (string[])
+                [
+                    "stop-slave",
+                    "start-replica",
+                    "stop-replica-nice",
+                    "start-slave",
+                    "restart-replica",
+                    "detach-replica",
+                    "reattach-replica",
+                    "detach-replica-master-host",
+                    "reattach-replica-master-host",
+                    "enable-semi-sync-replica",
+                    "disable-semi-sync-replica",
+                    "flush-binary-logs",
+                ]
+        )
+        {
             await client.AssertAsync(b, command, ofB);
+        }
         await client.AssertAsync(b, "is-replicating", ofB);
         await client.AssertAsync("", "is-replication-stopped", ofB);
         await client.AssertAsync("3", "delay-replication", [.. ofC, "-S", "3"]);
@@ -98,7 +122,10 @@ public sealed class OrchestratorClientTests
         await client.AssertAsync(b, "graceful-master-takeover-auto", [.. of, "-d", b]);
         await fleet.WaitForAsync("the new primary is known, and followed by the others", async () =>
             Assert.Single(await fleet.Store.Clusters.ListAsync(Cancelled)).Primary == fleet.Key(1)
-            && (await fleet.MembersAsync()).Count(m => m.Snapshot.Replication is { IsRunning: true } r && r.Source == fleet.Key(1)) == 2);
+            && (await fleet.MembersAsync()).Count(m =>
+                m.Snapshot.Replication is { IsRunning: true } r && r.Source == fleet.Key(1)
+            ) == 2
+        );
         await client.AssertAsync(a, "graceful-master-takeover-auto", ["-i", b, "-d", a]);
         await client.AssertAsync("seen", "ack-all-recoveries", ["-r", "seen"]);
         await client.AssertAsync("", "forget", ofC);

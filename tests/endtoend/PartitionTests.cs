@@ -32,23 +32,36 @@ public sealed class PartitionTests
         var recovery = await fleet.WaitForRecoveryAsync();
         await fleet.AssertSucceededAsync(recovery);
         // Cut off, it cannot be asked to be read-only; but it waits for replicas, so that it acknowledges nothing.
-        var alone = fleet.Topology.Primary.ExecuteAsync("INSERT INTO ham4db_demo.writes (id, token) VALUES (1, 'alone')", Cancelled);
+        var alone = fleet.Topology.Primary.ExecuteAsync(
+            "INSERT INTO ham4db_demo.writes (id, token) VALUES (1, 'alone')",
+            Cancelled
+        );
         var healed = RunClock.Now;
         await network.HealAsync(Cancelled);
-        var errant = await OldPrimary.SettleAsync(fleet, fleet.Topology.Primary, fleet.Server(recovery.Successor!.Value));
+        var errant = await OldPrimary.SettleAsync(
+            fleet,
+            fleet.Topology.Primary,
+            fleet.Server(recovery.Successor!.Value)
+        );
         Assert.NotEmpty(errant);
         await Assert.ThrowsAnyAsync<Exception>(() => alone);
         await checker.StopAsync();
-        Output.Write($"writable after its cable was back: {checker.WritableSince(fleet.Topology.Primary, healed).TotalMilliseconds:F0} ms; errant {errant}");
+        Output.Write(
+            $"writable after its cable was back: {checker.WritableSince(fleet.Topology.Primary, healed).TotalMilliseconds:F0} ms; errant {errant}"
+        );
     }
 
     private static async Task AssertReplicatedAsync(Fleet fleet, string token)
     {
-        await fleet.Topology.Primary.ExecuteAsync($"INSERT INTO ham4db_demo.writes (id, token) VALUES (1, '{token}')", Cancelled);
+        await fleet.Topology.Primary.ExecuteAsync(
+            $"INSERT INTO ham4db_demo.writes (id, token) VALUES (1, '{token}')",
+            Cancelled
+        );
         foreach (var replica in fleet.Topology.Servers.Skip(1))
         {
             await fleet.WaitForAsync($"server {replica.ServerNumber} replicates", async () =>
-                await replica.QueryAsync<int>($"SELECT COUNT(*) FROM ham4db_demo.writes WHERE token='{token}'") == 1);
+                await replica.QueryAsync<int>($"SELECT COUNT(*) FROM ham4db_demo.writes WHERE token='{token}'") == 1
+            );
         }
     }
 }

@@ -14,12 +14,15 @@ public sealed class PositionTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task Without_gtids_a_killed_primary_is_replaced_hands_over_and_comes_back_and_all_rows_of_the_successor_are_everywhere(ServerFlavor flavor)
+    public async Task Without_gtids_a_killed_primary_is_replaced_hands_over_and_comes_back_and_all_rows_of_the_successor_are_everywhere(
+        ServerFlavor flavor
+    )
     {
         await using var fleet = await Fleet.StartAsync(
             new TopologyOptions { Flavor = flavor, UseGtid = false },
             options => options with { AutoPseudoGTID = true, RecoveryPeriodBlockSeconds = 0 },
-            Cancelled);
+            Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
         await AssertEntriesAsync(fleet);
@@ -30,7 +33,9 @@ public sealed class PositionTests
         var acknowledged = writer.Acknowledged.Count;
         await writer.WaitForAsync(w => w.Id > acknowledged + 20, Cancelled);
         await fleet.WaitForAsync("the app sees that it has stopped", async () =>
-            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(1)).Snapshot.Replication is { Receiver: ReplicationThreadState.Stopped });
+            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(1)).Snapshot.Replication
+                is { Receiver: ReplicationThreadState.Stopped }
+        );
         var killedAt = RunClock.Now;
         fleet.Topology.Primary.Kill();
         var recovery = await fleet.WaitForRecoveryAsync();
@@ -42,13 +47,18 @@ public sealed class PositionTests
 
         await fleet.Topology.Primary.RestartAsync(cancellationToken: Cancelled);
         var own = await SettleAsync(fleet);
-        Output.Write($"{flavor}: write outage {writer.Outage!.Duration.TotalMilliseconds:F0} ms; the old primary has {(own.Length > 0 ? own : "nothing of its own and rejoined")}");
+        Output.Write(
+            $"{flavor}: write outage {writer.Outage!.Duration.TotalMilliseconds:F0} ms; the old primary has {(own.Length > 0 ? own : "nothing of its own and rejoined")}"
+        );
         int[] whole = own.Length > 0 ? [1, 2, 3, 4] : [0, 1, 2, 3, 4];
 
         if (own.Length == 0)
         {
             var outcome = await fleet.TakeOverAsync(designated: 0);
-            Assert.True(outcome is { IsSuccessful: true, Errors.Count: 0 }, $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}");
+            Assert.True(
+                outcome is { IsSuccessful: true, Errors.Count: 0 },
+                $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}"
+            );
             await AssertFollowAsync(fleet, fleet.Key(0), [1, 2, 3, 4]);
             var handedOverAt = RunClock.Now;
             await writer.WaitForAsync(w => w.Port == fleet.Key(0).Port && w.SentAt > handedOverAt, Cancelled);
@@ -82,8 +92,12 @@ public sealed class PositionTests
             await writer.WaitForAsync(w => w.Id > id, Cancelled);
         }
 
-        Task WaitForSourceAsync(int server) => fleet.WaitForAsync($"the last replica follows server {server}", async () =>
-            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(4)).Snapshot.Replication is { IsRunning: true } status && status.Source == fleet.Key(server));
+        Task WaitForSourceAsync(int server) =>
+            fleet.WaitForAsync($"the last replica follows server {server}", async () =>
+                (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(4)).Snapshot.Replication
+                    is { IsRunning: true } status
+                && status.Source == fleet.Key(server)
+            );
 
         string Path(int server) => $"{fleet.Key(server).Host}/{fleet.Key(server).Port}";
     }
@@ -99,26 +113,47 @@ public sealed class PositionTests
 
     private static async Task AssertEntriesAsync(Fleet fleet)
     {
-        await fleet.WaitForAsync("all are known to have Pseudo-GTID entries", async () => (await fleet.MembersAsync()).All(m => m.Snapshot.UsesPseudoGtid));
+        await fleet.WaitForAsync("all are known to have Pseudo-GTID entries", async () =>
+            (await fleet.MembersAsync()).All(m => m.Snapshot.UsesPseudoGtid)
+        );
         // The last tier has them from its source, and its source from the primary: nobody else writes any.
-        await fleet.WaitForAsync("an entry has arrived in the last tier", async () => (await EntriesOfAsync(fleet.Server(4))).Count > 0);
+        await fleet.WaitForAsync("an entry has arrived in the last tier", async () =>
+            (await EntriesOfAsync(fleet.Server(4))).Count > 0
+        );
         foreach (var server in fleet.Topology.Servers)
+        {
             Assert.All(await EntriesOfAsync(server), writtenBy => Assert.Equal("1", writtenBy));
+        }
     }
 
     /// <summary>The server ids of those who wrote the entries in a server's binary log.</summary>
     private static async Task<IReadOnlyList<string?>> EntriesOfAsync(DatabaseServer server)
     {
         var events = new List<IReadOnlyDictionary<string, string?>>();
-        foreach (var file in await server.QueryRowsAsync("SHOW BINARY LOGS")) events.AddRange(await server.QueryRowsAsync($"SHOW BINLOG EVENTS IN '{file["Log_name"]}'"));
-        return [.. events.Where(e => e["Event_type"] == "Query" && e["Info"]!.Contains(Entry, StringComparison.Ordinal)).Select(e => e["Server_id"])];
+        foreach (var file in await server.QueryRowsAsync("SHOW BINARY LOGS"))
+        {
+            events.AddRange(await server.QueryRowsAsync($"SHOW BINLOG EVENTS IN '{file["Log_name"]}'"));
+        }
+        return
+        [
+            .. events
+                .Where(e => e["Event_type"] == "Query" && e["Info"]!.Contains(Entry, StringComparison.Ordinal))
+                .Select(e => e["Server_id"]),
+        ];
     }
 
-    private static Task AssertFollowAsync(Fleet fleet, InstanceKey primary, int[] servers) => fleet.WaitForAsync($"all follow {primary}", async () =>
-    {
-        var members = await fleet.MembersAsync();
-        return servers.Select(fleet.Key).Where(k => k != primary).All(key => members.Single(m => m.Key == key) is { IsLastCheckValid: true, Snapshot.Replication: { IsRunning: true, UsesGtid: false } });
-    });
+    private static Task AssertFollowAsync(Fleet fleet, InstanceKey primary, int[] servers) =>
+        fleet.WaitForAsync($"all follow {primary}", async () =>
+        {
+            var members = await fleet.MembersAsync();
+            return servers
+                .Select(fleet.Key)
+                .Where(k => k != primary)
+                .All(key =>
+                    members.Single(m => m.Key == key)
+                        is { IsLastCheckValid: true, Snapshot.Replication: { IsRunning: true, UsesGtid: false } }
+                );
+        });
 
     /// <summary>Waits until the old primary has rejoined, or is shown with what it has of its own: commits that nobody received when it was killed.</summary>
     private static async Task<string> SettleAsync(Fleet fleet)
@@ -130,7 +165,14 @@ public sealed class PositionTests
             own = demoted.SingleOrDefault()?.OwnLog ?? "";
             return demoted.Count == 0 || own.Length > 0;
         });
-        if (own.Length == 0) await AssertFollowAsync(fleet, (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))!.Primary!.Value, [0]);
+        if (own.Length == 0)
+        {
+            await AssertFollowAsync(
+                fleet,
+                (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))!.Primary!.Value,
+                [0]
+            );
+        }
         return own;
     }
 
@@ -139,10 +181,13 @@ public sealed class PositionTests
         foreach (var server in servers)
         {
             await fleet.WaitForAsync($"server {server} has the same rows as the others", async () =>
-                await ChecksumAsync(fleet.Server(server)) == await ChecksumAsync(fleet.Server(servers[0])));
+                await ChecksumAsync(fleet.Server(server)) == await ChecksumAsync(fleet.Server(servers[0]))
+            );
         }
 
         static Task<string?> ChecksumAsync(DatabaseServer server) =>
-            server.QueryAsync<string>("SELECT CONCAT(COUNT(*), ':', SUM(CRC32(CONCAT_WS(',', id, at, token)))) FROM ham4db_demo.writes");
+            server.QueryAsync<string>(
+                "SELECT CONCAT(COUNT(*), ':', SUM(CRC32(CONCAT_WS(',', id, at, token)))) FROM ham4db_demo.writes"
+            );
     }
 }

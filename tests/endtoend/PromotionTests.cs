@@ -26,7 +26,9 @@ public sealed class PromotionTests
         await fleet.AssertNoneLostAsync(writer, [3, 4]);
 
         fleet.Topology.Primary.Kill();
-        await fleet.WaitForAsync("another is the primary", async () => (await fleet.FindPrimaryAsync(Cancelled)).Port != fleet.Topology.Primary.Port);
+        await fleet.WaitForAsync("another is the primary", async () =>
+            (await fleet.FindPrimaryAsync(Cancelled)).Port != fleet.Topology.Primary.Port
+        );
         await blocker.DisposeAsync();
         var recovery = await fleet.WaitForRecoveryAsync();
 
@@ -41,7 +43,9 @@ public sealed class PromotionTests
     }
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task A_preferred_replica_that_is_behind_first_fetches_what_a_sibling_has_only_received(ServerFlavor flavor)
+    public async Task A_preferred_replica_that_is_behind_first_fetches_what_a_sibling_has_only_received(
+        ServerFlavor flavor
+    )
     {
         var topology = new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes };
         await using var fleet = await Fleet.StartAsync(topology, o => o with { InstancePollSeconds = 1 }, Cancelled);
@@ -65,23 +69,40 @@ public sealed class PromotionTests
     }
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task Without_gtids_a_preferred_replica_that_is_behind_first_fetches_what_a_sibling_has(ServerFlavor flavor)
+    public async Task Without_gtids_a_preferred_replica_that_is_behind_first_fetches_what_a_sibling_has(
+        ServerFlavor flavor
+    )
     {
-        var topology = new TopologyOptions { Flavor = flavor, Layout = new TopologyLayout([-1, 0, 0, 0]), UseGtid = false };
-        await using var fleet = await Fleet.StartAsync(topology, o => o with { InstancePollSeconds = 1, AutoPseudoGTID = true }, Cancelled);
+        var topology = new TopologyOptions
+        {
+            Flavor = flavor,
+            Layout = new TopologyLayout([-1, 0, 0, 0]),
+            UseGtid = false,
+        };
+        await using var fleet = await Fleet.StartAsync(
+            topology,
+            o => o with { InstancePollSeconds = 1, AutoPseudoGTID = true },
+            Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await fleet.RegisterRuleAsync(2, PromotionRule.Prefer);
         await using var writer = fleet.StartWriter();
         await fleet.WaitForAsync("all have entries", async () =>
             (await fleet.MembersAsync()).All(m => m.Snapshot.UsesPseudoGtid)
-            && (await fleet.CallAsync("last-pseudo-gtid/#2")).Code == "OK" && (await fleet.CallAsync("last-pseudo-gtid/#3")).Code == "OK");
+            && (await fleet.CallAsync("last-pseudo-gtid/#2")).Code == "OK"
+            && (await fleet.CallAsync("last-pseudo-gtid/#3")).Code == "OK"
+        );
         await fleet.Server(2).StopReceiverAsync();
         var acknowledged = writer.Acknowledged.Count;
         await writer.WaitForAsync(w => w.Id > acknowledged + 50, Cancelled);
         await fleet.Server(3).StopReceiverAsync();
         acknowledged = writer.Acknowledged.Count;
         await writer.WaitForAsync(w => w.Id > acknowledged + 50, Cancelled);
-        await fleet.WaitForAsync("the app sees who is behind", async () => (await fleet.MembersAsync()).Count(m => m.Snapshot.Replication is { Receiver: ReplicationThreadState.Stopped }) == 2);
+        await fleet.WaitForAsync("the app sees who is behind", async () =>
+            (await fleet.MembersAsync()).Count(m =>
+                m.Snapshot.Replication is { Receiver: ReplicationThreadState.Stopped }
+            ) == 2
+        );
         await writer.StopAsync();
         await fleet.AssertNoneLostAsync(writer, [1]);
 
@@ -94,9 +115,14 @@ public sealed class PromotionTests
         await using var later = fleet.StartWriter();
         await later.WaitForAsync(w => w.Id > 20, Cancelled);
         await later.StopAsync();
-        foreach (var written in new[] { writer, later }) await fleet.AssertNoneLostAsync(written, [1, 2, 3]);
+        foreach (var written in new[] { writer, later })
+        {
+            await fleet.AssertNoneLostAsync(written, [1, 2, 3]);
+        }
         await fleet.Topology.Primary.RestartAsync(cancellationToken: Cancelled);
-        await fleet.WaitForAsync("the old primary has rejoined", async () => (await fleet.StateAsync()).Demoted.Count == 0);
+        await fleet.WaitForAsync("the old primary has rejoined", async () =>
+            (await fleet.StateAsync()).Demoted.Count == 0
+        );
         await fleet.AssertSameRowsAsync();
         await checker.StopAsync();
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);

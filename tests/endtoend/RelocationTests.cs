@@ -12,7 +12,9 @@ public sealed class RelocationTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task Replicas_are_moved_about_by_GTID_while_a_client_writes_and_no_row_is_missing_anywhere(ServerFlavor flavor)
+    public async Task Replicas_are_moved_about_by_GTID_while_a_client_writes_and_no_row_is_missing_anywhere(
+        ServerFlavor flavor
+    )
     {
         await using var fleet = await StartAsync(flavor, semiSync: true);
         await using var writer = fleet.StartWriter();
@@ -30,14 +32,24 @@ public sealed class RelocationTests
         await fleet.OperateAsync("repoint/#3/#1", "- 0 3 1 2");
         await fleet.OperateAsync("make-co-master/#1", "1 0 3 1 2");
 
-        Assert.Contains("cannot be below it", (await fleet.CallAsync("relocate/#3/#4")).Message, StringComparison.Ordinal);
-        Assert.Contains("is already co master of", (await fleet.CallAsync("make-co-master/#1")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "cannot be below it",
+            (await fleet.CallAsync("relocate/#3/#4")).Message,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "is already co master of",
+            (await fleet.CallAsync("make-co-master/#1")).Message,
+            StringComparison.Ordinal
+        );
         Assert.All(await fleet.UseGtidsAsync(), Assert.True);
         await AssertNothingMissesAsync(fleet, writer);
     }
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task Replicas_without_GTIDs_are_moved_about_by_position_while_a_client_writes_and_no_row_is_missing_anywhere(ServerFlavor flavor)
+    public async Task Replicas_without_GTIDs_are_moved_about_by_position_while_a_client_writes_and_no_row_is_missing_anywhere(
+        ServerFlavor flavor
+    )
     {
         await using var fleet = await StartAsync(flavor, semiSync: false);
         await fleet.ReplicateByPositionAsync();
@@ -62,7 +74,11 @@ public sealed class RelocationTests
     [Fact]
     public async Task A_failover_does_not_wait_for_an_operation_that_does_and_the_operation_ends_saying_so()
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions(), o => o with { InstancePollSeconds = 1 }, Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions(),
+            o => o with { InstancePollSeconds = 1 },
+            Cancelled
+        );
         await using var writer = fleet.StartWriter();
         Task<(string Code, string Message)> operation;
         // 1 must have what 2 has before 2 may follow it, and its applier waits.
@@ -70,12 +86,20 @@ public sealed class RelocationTests
         {
             await writer.WaitForAsync(w => w.Id > 20, Cancelled);
             operation = fleet.CallAsync("relocate/#2/#1");
-            await fleet.WaitForAsync("the operation waits", async () => (await fleet.StateAsync()).ActiveOperation is { } active
-                && (await fleet.Store.Steps.ListAsync(active.Uid, Cancelled)).Count > 0);
-            Assert.Contains("one at a time per cluster", (await fleet.CallAsync("relocate/#3/#1")).Message, StringComparison.Ordinal);
+            await fleet.WaitForAsync("the operation waits", async () =>
+                (await fleet.StateAsync()).ActiveOperation is { } active
+                && (await fleet.Store.Steps.ListAsync(active.Uid, Cancelled)).Count > 0
+            );
+            Assert.Contains(
+                "one at a time per cluster",
+                (await fleet.CallAsync("relocate/#3/#1")).Message,
+                StringComparison.Ordinal
+            );
 
             fleet.Topology.Primary.Kill();
-            await fleet.WaitForAsync("the recovery took over", async () => (await fleet.StateAsync()) is { LastOperation.Status: OperationStatus.Superseded });
+            await fleet.WaitForAsync("the recovery took over", async () =>
+                (await fleet.StateAsync()) is { LastOperation.Status: OperationStatus.Superseded }
+            );
         }
 
         var recovery = await fleet.WaitForRecoveryAsync();
@@ -85,8 +109,12 @@ public sealed class RelocationTests
         Assert.Contains($"Recovery {recovery.Uid} took the cluster over", message, StringComparison.Ordinal);
     }
 
-    private static async Task<Fleet> StartAsync(ServerFlavor flavor, bool semiSync) => await Fleet.StartAsync(
-        new TopologyOptions { Flavor = flavor, SemiSync = semiSync }, o => o with { InstancePollSeconds = 1 }, Cancelled);
+    private static async Task<Fleet> StartAsync(ServerFlavor flavor, bool semiSync) =>
+        await Fleet.StartAsync(
+            new TopologyOptions { Flavor = flavor, SemiSync = semiSync },
+            o => o with { InstancePollSeconds = 1 },
+            Cancelled
+        );
 
     private static async Task AssertNothingMissesAsync(Fleet fleet, WriterProbe writer)
     {
@@ -96,7 +124,12 @@ public sealed class RelocationTests
         await foreach (var operation in fleet.Store.Operations.ListAsync(Cancelled))
         {
             var steps = await fleet.Store.Steps.ListAsync(operation.Uid, Cancelled);
-            Assert.True(operation.Status == OperationStatus.Refused ? steps.Count == 0 : steps.All(s => s is { EndedAt: not null, Error: "" }), operation.Uid);
+            Assert.True(
+                operation.Status == OperationStatus.Refused
+                    ? steps.Count == 0
+                    : steps.All(s => s is { EndedAt: not null, Error: "" }),
+                operation.Uid
+            );
         }
     }
 }

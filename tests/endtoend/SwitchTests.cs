@@ -18,31 +18,48 @@ public sealed class SwitchTests
     public async Task Each_switch_holds_a_failover_back_and_says_so()
     {
         var topology = new TopologyOptions { Layout = TopologyLayout.ThreeNodes, SemiSync = false };
-        await using var fleet = await Fleet.StartAsync(topology, o => o with { InstancePollSeconds = 1, RecoverMasterClusterFilters = ["another"] }, Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            topology,
+            o => o with { InstancePollSeconds = 1, RecoverMasterClusterFilters = ["another"] },
+            Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
 
         await KillAndReturnAsync(fleet, () => Task.CompletedTask);
         await fleet.RestartHostAsync(o => o with { RecoverMasterClusterFilters = ["*"] });
 
-        await fleet.Store.GlobalSwitch.SaveAsync(new GlobalSwitch(AreRecoveriesDisabled: true, "test", DateTimeOffset.UtcNow), Cancelled);
+        await fleet.Store.GlobalSwitch.SaveAsync(
+            new GlobalSwitch(AreRecoveriesDisabled: true, "test", DateTimeOffset.UtcNow),
+            Cancelled
+        );
         await KillAndReturnAsync(fleet, () => WaitForBlockAsync(fleet, "switched off globally by test"));
-        await fleet.Store.GlobalSwitch.SaveAsync(new GlobalSwitch(AreRecoveriesDisabled: false, "test", DateTimeOffset.UtcNow), Cancelled);
+        await fleet.Store.GlobalSwitch.SaveAsync(
+            new GlobalSwitch(AreRecoveriesDisabled: false, "test", DateTimeOffset.UtcNow),
+            Cancelled
+        );
 
         await fleet.SignalAsync(ClusterOperations.SetRecoveriesDisabled, true);
         await KillAndReturnAsync(fleet, () => WaitForBlockAsync(fleet, "switched off for this cluster"));
         await fleet.SignalAsync(ClusterOperations.SetRecoveriesDisabled, false);
 
         var now = DateTimeOffset.UtcNow;
-        await fleet.SignalAsync(ClusterOperations.BeginDowntime, new BeginDowntime(fleet.Key(0), new Downtime("test", "maintenance", now, now.AddHours(1))));
+        await fleet.SignalAsync(
+            ClusterOperations.BeginDowntime,
+            new BeginDowntime(fleet.Key(0), new Downtime("test", "maintenance", now, now.AddHours(1)))
+        );
         fleet.Topology.Primary.Kill();
-        await fleet.WaitForAsync("the downtimed loss is found", async () => (await fleet.FindingsAsync()).Any(f => f is { Code: AnalysisCode.DeadPrimary, IsSkippable: true }));
+        await fleet.WaitForAsync("the downtimed loss is found", async () =>
+            (await fleet.FindingsAsync()).Any(f => f is { Code: AnalysisCode.DeadPrimary, IsSkippable: true })
+        );
         await fleet.AssertNoRecoveryAsync(LongEnough);
 
         // Under maintenance it is not even looked at.
         var maintenance = new MaintenanceRecord(1, fleet.ClusterId, fleet.Key(0), "test", "disk", now, now.AddHours(1));
         await fleet.SignalAsync(ClusterOperations.BeginMaintenance, maintenance);
         await fleet.SignalAsync(ClusterOperations.EndDowntime, new EndDowntime(fleet.Key(0)));
-        await fleet.WaitForAsync("the loss is not analysed any more", async () => (await fleet.FindingsAsync()).All(f => f.Instance != fleet.Key(0)));
+        await fleet.WaitForAsync("the loss is not analysed any more", async () =>
+            (await fleet.FindingsAsync()).All(f => f.Instance != fleet.Key(0))
+        );
         await fleet.AssertNoRecoveryAsync(LongEnough);
 
         // Nothing else held it back.
@@ -63,7 +80,10 @@ public sealed class SwitchTests
         await WaitForBlockAsync(fleet, "is not acknowledged");
         await fleet.AssertNoRecoveryAsync(LongEnough, first.Uid);
         var block = (await fleet.StateAsync()).Block!;
-        Assert.Equal((first.Uid, first.StartedAt.AddSeconds(fleet.Options.RecoveryPeriodBlockSeconds)), (block.BlockingUid, block.Until));
+        Assert.Equal(
+            (first.Uid, first.StartedAt.AddSeconds(fleet.Options.RecoveryPeriodBlockSeconds)),
+            (block.BlockingUid, block.Until)
+        );
         Assert.Matches(@"3\d\d\d s", block.Reason);
 
         await fleet.AcknowledgeAsync();
@@ -73,14 +93,20 @@ public sealed class SwitchTests
     private static async Task KillAndReturnAsync(Fleet fleet, Func<Task> waitForReason)
     {
         fleet.Topology.Primary.Kill();
-        await fleet.WaitForAsync("the loss is detected", async () => (await fleet.StateAsync()).Detections.Any(d => d.Code == AnalysisCode.DeadPrimary));
+        await fleet.WaitForAsync("the loss is detected", async () =>
+            (await fleet.StateAsync()).Detections.Any(d => d.Code == AnalysisCode.DeadPrimary)
+        );
         await waitForReason();
         await fleet.AssertNoRecoveryAsync(LongEnough);
         await fleet.Topology.Primary.RestartAsync(readOnly: false, Cancelled);
         await fleet.WaitUntilWellAsync(0);
-        await fleet.WaitForAsync("all is forgotten", async () => await fleet.StateAsync() is { Block: null, Detections.Count: 0 });
+        await fleet.WaitForAsync("all is forgotten", async () =>
+            await fleet.StateAsync() is { Block: null, Detections.Count: 0 }
+        );
     }
 
-    private static Task WaitForBlockAsync(Fleet fleet, string reason) => fleet.WaitForAsync($"it is told that it is held back: {reason}", async () =>
-        (await fleet.StateAsync()).Block is { } block && block.Reason.Contains(reason, StringComparison.Ordinal));
+    private static Task WaitForBlockAsync(Fleet fleet, string reason) =>
+        fleet.WaitForAsync($"it is told that it is held back: {reason}", async () =>
+            (await fleet.StateAsync()).Block is { } block && block.Reason.Contains(reason, StringComparison.Ordinal)
+        );
 }

@@ -13,19 +13,37 @@ public sealed class TakeoverTests
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task A_role_that_is_handed_over_and_back_loses_no_row(ServerFlavor flavor)
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Flavor = flavor }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Flavor = flavor },
+            cancellationToken: Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
         foreach (var (from, to) in new[] { (0, 1), (1, 0) })
         {
             var outcome = await fleet.TakeOverAsync(to);
-            Assert.True(outcome.Successor == fleet.Key(to) && outcome.Errors.Count == 0, $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}");
-            var first = await writer.WaitForAsync(w => w.Port == fleet.Server(to).Port && w.SentAt > (writer.Acknowledged.LastOrDefault(l => l.Port == fleet.Server(from).Port)?.SentAt ?? default), Cancelled);
+            Assert.True(
+                outcome.Successor == fleet.Key(to) && outcome.Errors.Count == 0,
+                $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}"
+            );
+            var first = await writer.WaitForAsync(
+                w =>
+                    w.Port == fleet.Server(to).Port
+                    && w.SentAt
+                        > (
+                            writer.Acknowledged.LastOrDefault(l => l.Port == fleet.Server(from).Port)?.SentAt ?? default
+                        ),
+                Cancelled
+            );
             var last = writer.Acknowledged.Last(w => w.Port == fleet.Server(from).Port);
-            Output.Write($"server {from} to server {to}: {(first.AcknowledgedAt - last.AcknowledgedAt).TotalMilliseconds:F0} ms without a write");
+            Output.Write(
+                $"server {from} to server {to}: {(first.AcknowledgedAt - last.AcknowledgedAt).TotalMilliseconds:F0} ms without a write"
+            );
             var steps = await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled);
-            Assert.Contains(steps.TakeWhile(s => s.Step != RecoveryTimeline.Demote), s => s.Step == RecoveryTimeline.Repoint);
+            Assert.Contains(steps.TakeWhile(s => s.Step != RecoveryTimeline.Demote), s =>
+                s.Step == RecoveryTimeline.Repoint
+            );
             await fleet.WaitUntilWellAsync(to);
         }
 
@@ -38,7 +56,11 @@ public sealed class TakeoverTests
     [Fact]
     public async Task What_can_be_known_before_is_refused_before_anything_is_changed()
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions(), o => o with { InstancePollSeconds = 1 }, Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions(),
+            o => o with { InstancePollSeconds = 1 },
+            Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
 
@@ -70,10 +92,16 @@ public sealed class TakeoverTests
     }
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task A_takeover_that_cannot_finish_leaves_the_old_primary_writable_and_of_several_at_once_one_is_done(ServerFlavor flavor)
+    public async Task A_takeover_that_cannot_finish_leaves_the_old_primary_writable_and_of_several_at_once_one_is_done(
+        ServerFlavor flavor
+    )
     {
         var topology = new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes };
-        await using var fleet = await Fleet.StartAsync(topology, o => o with { InstancePollSeconds = 1, ReasonableMaintenanceReplicationLagSeconds = 2 }, Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            topology,
+            o => o with { InstancePollSeconds = 1, ReasonableMaintenanceReplicationLagSeconds = 2 },
+            Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 20, Cancelled);
@@ -85,14 +113,19 @@ public sealed class TakeoverTests
             await AssertStillPrimaryAsync(fleet, writer);
             // The sibling was cut off to move ahead. It kept its relay log, since the candidate never had all of it, and receives again.
             var steps = await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled);
-            Assert.Equal([RecoveryTimeline.StopReceiver, "restart-replication"], steps.Where(s => s.Target == fleet.Key(2)).Select(s => s.Step));
+            Assert.Equal(
+                [RecoveryTimeline.StopReceiver, "restart-replication"],
+                steps.Where(s => s.Target == fleet.Key(2)).Select(s => s.Step)
+            );
         }
 
         await fleet.WaitUntilWellAsync(0);
         // It stood still meanwhile, and one that lags is refused. Lag is told in whole seconds: under writes it may never be 0.
         var undone = DateTimeOffset.UtcNow;
         await fleet.WaitForAsync("the next candidate has caught up", async () =>
-            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(2)).Snapshot is { LagSeconds: <= 1 } seen && seen.SeenAt > undone);
+            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(2)).Snapshot is { LagSeconds: <= 1 } seen
+            && seen.SeenAt > undone
+        );
         await AssertOneOfSeveralIsDoneAsync(fleet);
         await fleet.WaitUntilWellAsync(2);
         await writer.StopAsync();
@@ -104,14 +137,19 @@ public sealed class TakeoverTests
     [Fact]
     public async Task A_candidate_that_dies_in_the_middle_leaves_the_old_primary_writable()
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions { Layout = TopologyLayout.ThreeNodes }, cancellationToken: Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Layout = TopologyLayout.ThreeNodes },
+            cancellationToken: Cancelled
+        );
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 20, Cancelled);
         await using var blocker = await fleet.Server(1).LockTableAsync();
 
         var takeover = fleet.TakeOverAsync(1);
-        await fleet.WaitForAsync("the old primary is read-only", async () => await fleet.Topology.Primary.QueryAsync<int>("SELECT @@global.read_only") == 1);
+        await fleet.WaitForAsync("the old primary is read-only", async () =>
+            await fleet.Topology.Primary.QueryAsync<int>("SELECT @@global.read_only") == 1
+        );
         await Task.Delay(100, Cancelled);
         fleet.Server(1).Kill();
         var outcome = await takeover;
@@ -134,7 +172,9 @@ public sealed class TakeoverTests
     private static async Task AssertStillPrimaryAsync(Fleet fleet, WriterProbe writer)
     {
         var now = RunClock.Now;
-        await writer.WaitForAsync(w => w.SentAt > now && w.Port == fleet.Topology.Primary.Port, Cancelled).WaitAsync(TimeSpan.FromMinutes(1), Cancelled);
+        await writer
+            .WaitForAsync(w => w.SentAt > now && w.Port == fleet.Topology.Primary.Port, Cancelled)
+            .WaitAsync(TimeSpan.FromMinutes(1), Cancelled);
         Assert.Empty((await fleet.StateAsync()).Demoted);
     }
 
@@ -142,9 +182,16 @@ public sealed class TakeoverTests
     {
         var request = await fleet.TakeoverRequestAsync(2);
         var id = RecoverCluster.InstanceId(fleet.ClusterId);
-        var started = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => DurableStart.TryAsync(fleet.Client, DurableNames.RecoverCluster, request, id, Cancelled)));
+        var started = await Task.WhenAll(
+            Enumerable
+                .Range(0, 3)
+                .Select(_ => DurableStart.TryAsync(fleet.Client, DurableNames.RecoverCluster, request, id, Cancelled))
+        );
         Assert.Single(started, isStarted => isStarted);
         var outcome = await fleet.OutcomeAsync(id);
-        Assert.True(outcome.Successor == fleet.Key(2), $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}");
+        Assert.True(
+            outcome.Successor == fleet.Key(2),
+            $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}"
+        );
     }
 }

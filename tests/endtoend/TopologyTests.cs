@@ -9,21 +9,32 @@ public sealed class TopologyTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task All_servers_but_the_primary_start_read_only_and_the_manager_finds_the_replicas_by_host_and_port(ServerFlavor flavor)
+    public async Task All_servers_but_the_primary_start_read_only_and_the_manager_finds_the_replicas_by_host_and_port(
+        ServerFlavor flavor
+    )
     {
         await using var topology = await StartAsync(flavor);
 
         await using var manager = await OpenAsManagerAsync(topology, topology.Primary);
         var found = new List<string>();
-        await using (var command = new MySqlCommand(flavor == ServerFlavor.MariaDb ? "SHOW SLAVE HOSTS" : "SHOW REPLICAS", manager))
+        await using (
+            var command = new MySqlCommand(
+                flavor == ServerFlavor.MariaDb ? "SHOW SLAVE HOSTS" : "SHOW REPLICAS",
+                manager
+            )
+        )
         await using (var reader = await command.ExecuteReaderAsync(Cancelled))
         {
             while (await reader.ReadAsync(Cancelled))
+            {
                 found.Add($"{reader["Host"]}:{reader["Port"]}");
+            }
         }
 
         Assert.Equal(topology.Servers.Skip(1).Select(server => $"{server.Host}:{server.Port}").Order(), found.Order());
-        var readOnly = await Task.WhenAll(topology.Servers.Select(server => server.QueryAsync<int>("SELECT @@global.read_only", Cancelled)));
+        var readOnly = await Task.WhenAll(
+            topology.Servers.Select(server => server.QueryAsync<int>("SELECT @@global.read_only", Cancelled))
+        );
         Assert.Equal([0, 1, 1], readOnly);
         Assert.Equal(2, await topology.Primary.QueryAsync<int>("SHOW STATUS LIKE 'rpl_semi_sync%clients'", Cancelled));
     }
@@ -33,20 +44,48 @@ public sealed class TopologyTests
     {
         await using var topology = await StartAsync(flavor);
         await using var manager = await OpenAsManagerAsync(topology, topology.Servers[1]);
-        await using var client = new MySqlConnection(ConnectionString(topology.Servers[1], topology.AppUser, topology.AppPassword));
+        await using var client = new MySqlConnection(
+            ConnectionString(topology.Servers[1], topology.AppUser, topology.AppPassword)
+        );
         await client.OpenAsync(Cancelled);
-        string[] statements = flavor == ServerFlavor.MariaDb
-            ? [
-                "SHOW ALL SLAVES STATUS", "SHOW MASTER STATUS", "SHOW BINARY LOGS", "SHOW SLAVE HOSTS", "STOP SLAVE",
-                "CHANGE MASTER TO MASTER_CONNECT_RETRY=2", "START SLAVE", "STOP SLAVE", "RESET SLAVE ALL", "SET GLOBAL rpl_semi_sync_master_enabled=ON",
-                "SET GLOBAL rpl_semi_sync_slave_enabled=OFF", "SET GLOBAL read_only=OFF", "SET GLOBAL read_only=ON", $"KILL {client.ServerThread}",
-            ]
-            : [
-                "SHOW REPLICA STATUS", "SHOW BINARY LOG STATUS", "SHOW BINARY LOGS", "SHOW REPLICAS", "STOP REPLICA",
-                "SELECT * FROM performance_schema.replication_group_members", "CHANGE REPLICATION SOURCE TO SOURCE_CONNECT_RETRY=2", "START REPLICA",
-                "STOP REPLICA", "RESET REPLICA ALL", "SET GLOBAL rpl_semi_sync_source_enabled=ON", "SET GLOBAL rpl_semi_sync_replica_enabled=OFF",
-                "SET GLOBAL super_read_only=OFF", "SET GLOBAL read_only=OFF", "SET GLOBAL super_read_only=ON", $"KILL {client.ServerThread}",
-            ];
+        string[] statements =
+            flavor == ServerFlavor.MariaDb
+                ?
+                [
+                    "SHOW ALL SLAVES STATUS",
+                    "SHOW MASTER STATUS",
+                    "SHOW BINARY LOGS",
+                    "SHOW SLAVE HOSTS",
+                    "STOP SLAVE",
+                    "CHANGE MASTER TO MASTER_CONNECT_RETRY=2",
+                    "START SLAVE",
+                    "STOP SLAVE",
+                    "RESET SLAVE ALL",
+                    "SET GLOBAL rpl_semi_sync_master_enabled=ON",
+                    "SET GLOBAL rpl_semi_sync_slave_enabled=OFF",
+                    "SET GLOBAL read_only=OFF",
+                    "SET GLOBAL read_only=ON",
+                    $"KILL {client.ServerThread}",
+                ]
+                :
+                [
+                    "SHOW REPLICA STATUS",
+                    "SHOW BINARY LOG STATUS",
+                    "SHOW BINARY LOGS",
+                    "SHOW REPLICAS",
+                    "STOP REPLICA",
+                    "SELECT * FROM performance_schema.replication_group_members",
+                    "CHANGE REPLICATION SOURCE TO SOURCE_CONNECT_RETRY=2",
+                    "START REPLICA",
+                    "STOP REPLICA",
+                    "RESET REPLICA ALL",
+                    "SET GLOBAL rpl_semi_sync_source_enabled=ON",
+                    "SET GLOBAL rpl_semi_sync_replica_enabled=OFF",
+                    "SET GLOBAL super_read_only=OFF",
+                    "SET GLOBAL read_only=OFF",
+                    "SET GLOBAL super_read_only=ON",
+                    $"KILL {client.ServerThread}",
+                ];
         foreach (var statement in statements)
         {
             await using var command = new MySqlCommand(statement, manager);
@@ -54,7 +93,10 @@ public sealed class TopologyTests
         }
 
         await using var onPrimary = await OpenAsManagerAsync(topology, topology.Primary);
-        await using var insert = new MySqlCommand($"INSERT INTO {topology.DemoSchema}.writes (id, token) VALUES (1, 'x')", onPrimary);
+        await using var insert = new MySqlCommand(
+            $"INSERT INTO {topology.DemoSchema}.writes (id, token) VALUES (1, 'x')",
+            onPrimary
+        );
         var refused = await Assert.ThrowsAsync<MySqlException>(() => insert.ExecuteNonQueryAsync(Cancelled));
         Assert.Equal(MySqlErrorCode.TableAccessDenied, refused.ErrorCode);
     }
@@ -92,9 +134,15 @@ public sealed class TopologyTests
         await writer.StopAsync();
 
         Assert.InRange(writer.Outage!.Duration, hang, TimeSpan.FromSeconds(5));
-        Assert.True(writer.Outage.Before.AcknowledgedAt <= hungAt + TimeSpan.FromMilliseconds(20) && writer.Outage.After.AcknowledgedAt > hungAt + hang);
+        Assert.True(
+            writer.Outage.Before.AcknowledgedAt <= hungAt + TimeSpan.FromMilliseconds(20)
+                && writer.Outage.After.AcknowledgedAt > hungAt + hang
+        );
         Assert.Empty(await writer.VerifyNoneLostAsync(topology.Primary, Cancelled));
-        await topology.Primary.ExecuteAsync($"DELETE FROM {topology.DemoSchema}.writes WHERE id = {writer.Acknowledged[2].Id}", Cancelled);
+        await topology.Primary.ExecuteAsync(
+            $"DELETE FROM {topology.DemoSchema}.writes WHERE id = {writer.Acknowledged[2].Id}",
+            Cancelled
+        );
         Assert.Equal([writer.Acknowledged[2].Id], await writer.VerifyNoneLostAsync(topology.Primary, Cancelled));
     }
 
@@ -124,13 +172,19 @@ public sealed class TopologyTests
         await UntilAsync(() => checker.Periods.Any(period => period.Duration > TimeSpan.FromMilliseconds(100)));
         await SetReadOnlyAsync(first, on: true);
         await SetReadOnlyAsync(second, on: false);
-        await UntilAsync(() => checker.Periods.Any(period => period.Server == second && period.Duration > TimeSpan.FromMilliseconds(100)));
+        await UntilAsync(() =>
+            checker.Periods.Any(period => period.Server == second && period.Duration > TimeSpan.FromMilliseconds(100))
+        );
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
 
         // Hung, the second cannot be seen; the first returns in the meantime.
         second.Hang();
         await SetReadOnlyAsync(first, on: false);
-        await UntilAsync(() => checker.Periods.Skip(2).Any(period => period.Server == first && period.Duration > TimeSpan.FromMilliseconds(100)));
+        await UntilAsync(() =>
+            checker
+                .Periods.Skip(2)
+                .Any(period => period.Server == first && period.Duration > TimeSpan.FromMilliseconds(100))
+        );
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
 
         second.Resume();
@@ -161,7 +215,10 @@ public sealed class TopologyTests
     public async Task Servers_and_files_are_gone_after_their_process_is_killed()
     {
         var folder = Path.Combine(Path.GetTempPath(), "ham4db-test-" + Path.GetRandomFileName());
-        var start = new ProcessStartInfo(Environment.ProcessPath!, ["-explicit", "only", "-method", $"*.{nameof(Holds_a_topology_until_it_is_killed)}"])
+        var start = new ProcessStartInfo(
+            Environment.ProcessPath!,
+            ["-explicit", "only", "-method", $"*.{nameof(Holds_a_topology_until_it_is_killed)}"]
+        )
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,
@@ -171,7 +228,10 @@ public sealed class TopologyTests
         try
         {
             await UntilAsync(() => File.Exists(folder + ".pids"));
-            var pids = (await File.ReadAllTextAsync(folder + ".pids", Cancelled)).Split(' ').Select(int.Parse).ToArray();
+            var pids = (await File.ReadAllTextAsync(folder + ".pids", Cancelled))
+                .Split(' ')
+                .Select(int.Parse)
+                .ToArray();
             Assert.Equal(3, pids.Count(IsAlive));
 
             holder.Kill();
@@ -191,7 +251,11 @@ public sealed class TopologyTests
         var folder = Environment.GetEnvironmentVariable("HAM4DB_TEST_FOLDER")!;
         await using var topology = await StartAsync(ServerFlavor.MariaDb, options => options with { Folder = folder });
         // Thread pool threads come and go; the servers must not mind.
-        await File.WriteAllTextAsync(folder + ".part", string.Join(' ', topology.Servers.Select(server => server.Pid)), Cancelled);
+        await File.WriteAllTextAsync(
+            folder + ".part",
+            string.Join(' ', topology.Servers.Select(server => server.Pid)),
+            Cancelled
+        );
         File.Move(folder + ".part", folder + ".pids");
         await Task.Delay(TimeSpan.FromMinutes(5), Cancelled);
         Assert.Fail("Nobody killed this process.");
@@ -201,7 +265,12 @@ public sealed class TopologyTests
     public async Task Cuts_of_the_network_part_exactly_those_that_they_name()
     {
         Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));
-        await using var topology = await StartAsync(ServerFlavor.MariaDb, options => options with { UseNetworkNamespaces = true });
+        await using var topology = await StartAsync(ServerFlavor.MariaDb, options =>
+            options with
+            {
+                UseNetworkNamespaces = true,
+            }
+        );
         var network = topology.Network!;
 
         await network.CutFromManagerAsync(0, Cancelled);
@@ -228,18 +297,20 @@ public sealed class TopologyTests
         return Topology.StartAsync(change?.Invoke(options) ?? options, Cancelled);
     }
 
-    private static WriterProbe NewWriter(DatabaseServer server) => new(_ => ValueTask.FromResult((server.Host, server.Port)));
+    private static WriterProbe NewWriter(DatabaseServer server) =>
+        new(_ => ValueTask.FromResult((server.Host, server.Port)));
 
-    private static string ConnectionString(DatabaseServer server, string user, string password) => new MySqlConnectionStringBuilder
-    {
-        Server = server.Host,
-        Port = (uint)server.Port,
-        UserID = user,
-        Password = password,
-        AllowPublicKeyRetrieval = true,
-        Pooling = false,
-        ConnectionTimeout = 1,
-    }.ConnectionString;
+    private static string ConnectionString(DatabaseServer server, string user, string password) =>
+        new MySqlConnectionStringBuilder
+        {
+            Server = server.Host,
+            Port = (uint)server.Port,
+            UserID = user,
+            Password = password,
+            AllowPublicKeyRetrieval = true,
+            Pooling = false,
+            ConnectionTimeout = 1,
+        }.ConnectionString;
 
     private static async Task<MySqlConnection> OpenAsManagerAsync(Topology topology, DatabaseServer server)
     {
@@ -248,32 +319,42 @@ public sealed class TopologyTests
         return connection;
     }
 
-    private static Task<bool[]> ReachableAsync(Topology topology) => Task.WhenAll(topology.Servers.Select(async server =>
-    {
-        try
-        {
-            await using var connection = await OpenAsManagerAsync(topology, server);
-            return true;
-        }
-        catch (MySqlException)
-        {
-            return false;
-        }
-    }));
+    private static Task<bool[]> ReachableAsync(Topology topology) =>
+        Task.WhenAll(
+            topology.Servers.Select(async server =>
+            {
+                try
+                {
+                    await using var connection = await OpenAsManagerAsync(topology, server);
+                    return true;
+                }
+                catch (MySqlException)
+                {
+                    return false;
+                }
+            })
+        );
 
     private static async Task<bool> HasDatabaseAsync(DatabaseServer server, string name) =>
-        await server.QueryAsync<int>($"SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name='{name}'", Cancelled) == 1;
+        await server.QueryAsync<int>(
+            $"SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name='{name}'",
+            Cancelled
+        ) == 1;
 
-    private static Task SetReadOnlyAsync(DatabaseServer server, bool on) => server.ExecuteAsync(
-        (server.Flavor, on) switch
-        {
-            (ServerFlavor.MariaDb, _) => $"SET GLOBAL read_only={on}",
-            (_, true) => "SET GLOBAL super_read_only=ON",
-            (_, false) => "SET GLOBAL super_read_only=OFF; SET GLOBAL read_only=OFF",
-        },
-        Cancelled);
+    private static Task SetReadOnlyAsync(DatabaseServer server, bool on) =>
+        server.ExecuteAsync(
+            (server.Flavor, on) switch
+            {
+                (ServerFlavor.MariaDb, _) => $"SET GLOBAL read_only={on}",
+                (_, true) => "SET GLOBAL super_read_only=ON",
+                (_, false) => "SET GLOBAL super_read_only=OFF; SET GLOBAL read_only=OFF",
+            },
+            Cancelled
+        );
 
-    private static bool IsAlive(int pid) => Directory.Exists($"/proc/{pid}") && !File.ReadAllText($"/proc/{pid}/stat").Contains(") Z ", StringComparison.Ordinal);
+    private static bool IsAlive(int pid) =>
+        Directory.Exists($"/proc/{pid}")
+        && !File.ReadAllText($"/proc/{pid}/stat").Contains(") Z ", StringComparison.Ordinal);
 
     private static Task UntilAsync(Func<bool> condition) => UntilAsync(() => Task.FromResult(condition()));
 

@@ -27,7 +27,30 @@ internal sealed class PacketWriter
     }
 
     public void Greeting(string version) =>
-        Packet([10, .. Encoding.ASCII.GetBytes(version), 0, 1, 0, 0, 0, .. "saltsalt"u8, 0, 0xff, 0xf7, 33, Autocommit, 0, 0x0f, 0x80, 21, .. new byte[10], .. "saltsaltsalt"u8, 0, .. "mysql_native_password"u8, 0]);
+        Packet([
+            10,
+            .. Encoding.ASCII.GetBytes(version),
+            0,
+            1,
+            0,
+            0,
+            0,
+            .. "saltsalt"u8,
+            0,
+            0xff,
+            0xf7,
+            33,
+            Autocommit,
+            0,
+            0x0f,
+            0x80,
+            21,
+            .. new byte[10],
+            .. "saltsaltsalt"u8,
+            0,
+            .. "mysql_native_password"u8,
+            0,
+        ]);
 
     /// <summary>One answer of several to a packet of statements.</summary>
     public void Answer(Answer answer, bool isLast)
@@ -46,9 +69,15 @@ internal sealed class PacketWriter
         }
 
         Packet([(byte)answer.Columns.Count]);
-        foreach (var column in answer.Columns) Packet(Definitions.GetOrAdd(column, Define));
+        foreach (var column in answer.Columns)
+        {
+            Packet(Definitions.GetOrAdd(column, Define));
+        }
         Packet([0xfe, 0, 0, status, 0]);
-        foreach (var row in answer.Rows) Row(row);
+        foreach (var row in answer.Rows)
+        {
+            Row(row);
+        }
         Packet([0xfe, 0, 0, status, 0]);
     }
 
@@ -103,6 +132,30 @@ internal sealed class PacketWriter
     private static byte[] Define(string column)
     {
         var name = Encoding.UTF8.GetBytes(column);
-        return [3, .. "def"u8, 0, 0, 0, (byte)name.Length, .. name, (byte)name.Length, .. name, 0x0c, 33, 0, 0xff, 0, 0, 0, 0xfd, 0, 0, 0, 0, 0];
+        return
+        [
+            3,
+            .. "def"u8,
+            0,
+            0,
+            0,
+            (byte)name.Length,
+            .. name,
+            (byte)name.Length,
+            .. name,
+            0x0c,
+            33,
+            0,
+            0xff,
+            0,
+            0,
+            0,
+            0xfd,
+            0,
+            0,
+            0,
+            0,
+            0,
+        ];
     }
 }

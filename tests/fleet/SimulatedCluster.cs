@@ -10,7 +10,8 @@ public sealed class SimulatedCluster
     private readonly List<SimulatedServer> _servers = [];
     private long _settledAt = Stopwatch.GetTimestamp();
 
-    internal SimulatedCluster(double writesPerSecond, Action<SimulatedServer> promoted) => (_writesPerSecond, Promoted) = (writesPerSecond, promoted);
+    internal SimulatedCluster(double writesPerSecond, Action<SimulatedServer> promoted) =>
+        (_writesPerSecond, Promoted) = (writesPerSecond, promoted);
 
     /// <summary>Its servers; the first is the first primary.</summary>
     public IReadOnlyList<SimulatedServer> Servers => _servers;
@@ -24,7 +25,10 @@ public sealed class SimulatedCluster
     /// <summary>Looks at it while it stands still.</summary>
     internal T Read<T>(Func<T> read)
     {
-        lock (_lock) return read();
+        lock (_lock)
+        {
+            return read();
+        }
     }
 
     /// <summary>Changes it; until now everything went on as it was.</summary>
@@ -33,7 +37,10 @@ public sealed class SimulatedCluster
         lock (_lock)
         {
             var kept = _servers.ConvertAll(server => server.Executed());
-            for (var i = 0; i < kept.Count; i++) _servers[i].Keep(kept[i]);
+            for (var i = 0; i < kept.Count; i++)
+            {
+                _servers[i].Keep(kept[i]);
+            }
             _settledAt = Stopwatch.GetTimestamp();
             change();
         }

@@ -34,10 +34,19 @@ internal sealed class SimulatedConnection(SimulatedServer server, Socket socket)
         while (true)
         {
             var packet = await ReadPacketAsync();
-            if (packet.Length == 0 || packet.Span[0] == Quit) return;
+            if (packet.Length == 0 || packet.Span[0] == Quit)
+            {
+                return;
+            }
             packets.Reset(sequence: 1);
-            if (packet.Span[0] == Query) Run(Encoding.UTF8.GetString(packet.Span[1..]), packets);
-            else packets.Answer(Answer.Done, isLast: true);
+            if (packet.Span[0] == Query)
+            {
+                Run(Encoding.UTF8.GetString(packet.Span[1..]), packets);
+            }
+            else
+            {
+                packets.Answer(Answer.Done, isLast: true);
+            }
             await SendAsync(packets);
         }
     }
@@ -49,27 +58,42 @@ internal sealed class SimulatedConnection(SimulatedServer server, Socket socket)
         {
             var answer = statements[i].Run(server);
             packets.Answer(answer, isLast: i + 1 == statements.Count);
-            if (answer.Error.Length > 0) return;
+            if (answer.Error.Length > 0)
+            {
+                return;
+            }
         }
     }
 
     private async Task SendAsync(PacketWriter packets)
     {
         // One that hangs has heard, and says nothing until it wakes.
-        while (server.Fault == ServerFault.Hung) await Task.Delay(20);
-        if (server.Fault == ServerFault.None) await socket.SendAsync(packets.Written);
+        while (server.Fault == ServerFault.Hung)
+        {
+            await Task.Delay(20);
+        }
+        if (server.Fault == ServerFault.None)
+        {
+            await socket.SendAsync(packets.Written);
+        }
     }
 
     private async ValueTask<ReadOnlyMemory<byte>> ReadPacketAsync()
     {
-        if (_start == _end) _start = _end = 0;
+        if (_start == _end)
+        {
+            _start = _end = 0;
+        }
         while (true)
         {
             var have = _end - _start;
             if (have >= HeaderLength)
             {
                 var length = _received[_start] | (_received[_start + 1] << 8) | (_received[_start + 2] << 16);
-                if (length > _received.Length - HeaderLength) throw new IOException($"A packet of {length} bytes is more than a simulated server takes.");
+                if (length > _received.Length - HeaderLength)
+                {
+                    throw new IOException($"A packet of {length} bytes is more than a simulated server takes.");
+                }
                 if (have >= HeaderLength + length)
                 {
                     var body = new ReadOnlyMemory<byte>(_received, _start + HeaderLength, length);
@@ -85,7 +109,10 @@ internal sealed class SimulatedConnection(SimulatedServer server, Socket socket)
             }
 
             var received = await socket.ReceiveAsync(_received.AsMemory(_end));
-            if (received == 0) return ReadOnlyMemory<byte>.Empty;
+            if (received == 0)
+            {
+                return ReadOnlyMemory<byte>.Empty;
+            }
             _end += received;
         }
     }

@@ -24,7 +24,12 @@ public sealed class SimulatedFleet : IAsyncDisposable
         _listener.Bind(new IPEndPoint(IPAddress.Any, options.Port));
         _listener.Listen(4096);
         Port = ((IPEndPoint)_listener.LocalEndPoint!).Port;
-        Clusters = [.. Enumerable.Range(0, (options.Instances + options.ClusterSize - 1) / options.ClusterSize).Select(i => NewCluster(options, i * options.ClusterSize))];
+        Clusters =
+        [
+            .. Enumerable
+                .Range(0, (options.Instances + options.ClusterSize - 1) / options.ClusterSize)
+                .Select(i => NewCluster(options, i * options.ClusterSize)),
+        ];
         _accepting = AcceptAsync();
     }
 
@@ -34,28 +39,42 @@ public sealed class SimulatedFleet : IAsyncDisposable
 
     /// <param name="options">What is simulated.</param>
     /// <param name="promoted">Told of each server that was told to take writes.</param>
-    public static SimulatedFleet Start(FleetOptions options, Action<SimulatedServer> promoted) => new(options, promoted);
+    public static SimulatedFleet Start(FleetOptions options, Action<SimulatedServer> promoted) =>
+        new(options, promoted);
 
     /// <summary>Does something to a server, or makes it well.</summary>
     public void Inflict(SimulatedServer server, ServerFault fault)
     {
         server.Cluster.Change(() => server.Fault = fault);
-        if (fault != ServerFault.Dead) return;
-        foreach (var connection in _connections.Keys.Where(c => c.Server == server)) connection.Reset();
+        if (fault != ServerFault.Dead)
+        {
+            return;
+        }
+        foreach (var connection in _connections.Keys.Where(c => c.Server == server))
+        {
+            connection.Reset();
+        }
     }
 
     /// <summary>Makes a replica say that it is behind.</summary>
-    public static void Delay(SimulatedServer server, int seconds) => server.Cluster.Change(() => server.LagSeconds = seconds);
+    public static void Delay(SimulatedServer server, int seconds) =>
+        server.Cluster.Change(() => server.LagSeconds = seconds);
 
     /// <summary>The server of an address.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>
-    public SimulatedServer At(string host) => _servers.TryGetValue(host, out var server) ? server : throw new ArgumentException($"There is no server at {host}.", nameof(host));
+    public SimulatedServer At(string host) =>
+        _servers.TryGetValue(host, out var server)
+            ? server
+            : throw new ArgumentException($"There is no server at {host}.", nameof(host));
 
     public async ValueTask DisposeAsync()
     {
         _listener.Close();
         await _accepting;
-        foreach (var connection in _connections.Keys) connection.Reset();
+        foreach (var connection in _connections.Keys)
+        {
+            connection.Reset();
+        }
     }
 
     private SimulatedCluster NewCluster(FleetOptions options, int first)
@@ -64,9 +83,13 @@ public sealed class SimulatedFleet : IAsyncDisposable
         for (var i = 0; i < Math.Min(options.ClusterSize, options.Instances - first); i++)
         {
             // Below the primary; from five on, the last ones below the first replica.
-            var source = i == 0 ? null : cluster.Servers[options.ClusterSize >= 5 && i >= options.ClusterSize - 2 ? 1 : 0];
+            var source =
+                i == 0 ? null : cluster.Servers[options.ClusterSize >= 5 && i >= options.ClusterSize - 2 ? 1 : 0];
             var number = first + i + 1;
-            var host = string.Create(CultureInfo.InvariantCulture, $"127.{1 + (number >> 16)}.{(number >> 8) & 255}.{number & 255}");
+            var host = string.Create(
+                CultureInfo.InvariantCulture,
+                $"127.{1 + (number >> 16)}.{(number >> 8) & 255}.{number & 255}"
+            );
             _servers[host] = new SimulatedServer(cluster, host, Port, number, source);
         }
 
@@ -81,7 +104,8 @@ public sealed class SimulatedFleet : IAsyncDisposable
             {
                 _ = ServeAsync(await _listener.AcceptAsync());
             }
-            catch (Exception e) when (e is SocketException { SocketErrorCode: SocketError.OperationAborted } or ObjectDisposedException)
+            catch (Exception e)
+                when (e is SocketException { SocketErrorCode: SocketError.OperationAborted } or ObjectDisposedException)
             {
                 return;
             }
@@ -91,7 +115,10 @@ public sealed class SimulatedFleet : IAsyncDisposable
     private async Task ServeAsync(Socket socket)
     {
         using var _ = socket;
-        if (!_servers.TryGetValue(((IPEndPoint)socket.LocalEndPoint!).Address.ToString(), out var server) || server.Fault == ServerFault.Dead)
+        if (
+            !_servers.TryGetValue(((IPEndPoint)socket.LocalEndPoint!).Address.ToString(), out var server)
+            || server.Fault == ServerFault.Dead
+        )
         {
             socket.Close(0);
             return;

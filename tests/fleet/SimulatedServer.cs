@@ -16,7 +16,10 @@ public sealed class SimulatedServer
         Uuid = string.Create(CultureInfo.InvariantCulture, $"00000000-0000-4000-8000-{number:D12}");
         _kept = source?._kept ?? new Dictionary<string, long> { [Uuid] = 1000 };
         IsReadOnly = source is not null;
-        if (source is not null) (SourceHost, SourcePort) = (source.Host, source.Port);
+        if (source is not null)
+        {
+            (SourceHost, SourcePort) = (source.Host, source.Port);
+        }
         cluster.Add(this);
     }
 
@@ -61,10 +64,12 @@ public sealed class SimulatedServer
     /// <summary>Its receiver has a connection to a source that lives.</summary>
     internal bool IsConnected => ReceiverRuns && Source is { Fault: ServerFault.None };
 
-    internal IEnumerable<SimulatedServer> Replicas => Cluster.Servers.Where(s => s.Source == this && s.IsConnected && s.Fault != ServerFault.Dead);
+    internal IEnumerable<SimulatedServer> Replicas =>
+        Cluster.Servers.Where(s => s.Source == this && s.IsConnected && s.Fault != ServerFault.Dead);
 
     /// <summary>Counts full probes anew, from now on.</summary>
-    public void ForgetLooks() => Cluster.Change(() => (Looks, LongestGap, LookedAt) = (0, TimeSpan.Zero, TimeProvider.System.GetTimestamp()));
+    public void ForgetLooks() =>
+        Cluster.Change(() => (Looks, LongestGap, LookedAt) = (0, TimeSpan.Zero, TimeProvider.System.GetTimestamp()));
 
     internal void Looked()
     {
@@ -77,10 +82,19 @@ public sealed class SimulatedServer
     /// <summary>Transactions by the server that committed them first, up to the number.</summary>
     internal IReadOnlyDictionary<string, long> Executed(int depth = 0)
     {
-        if (Fault != ServerFault.None || depth > DeepestChain) return _kept;
-        if (SourceHost.Length > 0) return IsConnected && ApplierRuns ? Source!.Executed(depth + 1) : _kept;
+        if (Fault != ServerFault.None || depth > DeepestChain)
+        {
+            return _kept;
+        }
+        if (SourceHost.Length > 0)
+        {
+            return IsConnected && ApplierRuns ? Source!.Executed(depth + 1) : _kept;
+        }
         var committed = Cluster.CommittedSince;
-        if (IsReadOnly || committed == 0) return _kept;
+        if (IsReadOnly || committed == 0)
+        {
+            return _kept;
+        }
         return new Dictionary<string, long>(_kept) { [Uuid] = _kept.GetValueOrDefault(Uuid) + committed };
     }
 
@@ -88,7 +102,9 @@ public sealed class SimulatedServer
     {
         var text = new StringBuilder();
         foreach (var (uuid, last) in Executed().OrderBy(pair => pair.Key, StringComparer.Ordinal))
+        {
             text.Append(CultureInfo.InvariantCulture, $"{(text.Length > 0 ? ",\n" : "")}{uuid}:1-{last}");
+        }
         return text.ToString();
     }
 }

@@ -20,7 +20,11 @@ public sealed partial class AlertTests(Compiled compiled)
     {
         using var folder = new TemporaryFolder();
         var names = await InstrumentsAsync(folder.Path);
-        var asked = Queries().SelectMany(query => MetricName().Matches(query)).Select(match => match.Groups[1].Value).Distinct().ToList();
+        var asked = Queries()
+            .SelectMany(query => MetricName().Matches(query))
+            .Select(match => match.Groups[1].Value)
+            .Distinct()
+            .ToList();
         Assert.True(asked.Count >= 7, string.Join(", ", asked));
         Assert.Equal([], asked.Except(names));
     }
@@ -31,8 +35,17 @@ public sealed partial class AlertTests(Compiled compiled)
         foreach (var query in Queries().Where(query => MetricName().IsMatch(query)))
         {
             var metric = MetricName().Match(query).Groups[1].Value;
-            var row = Documented.Split('\n').Single(line => line.StartsWith($"| `{metric}` |", StringComparison.Ordinal)).Split('|')[2];
-            Assert.Equal([], Label().Matches(query).Select(match => match.Groups[1].Value).Where(label => !row.Contains($"`{label}`", StringComparison.Ordinal)));
+            var row = Documented
+                .Split('\n')
+                .Single(line => line.StartsWith($"| `{metric}` |", StringComparison.Ordinal))
+                .Split('|')[2];
+            Assert.Equal(
+                [],
+                Label()
+                    .Matches(query)
+                    .Select(match => match.Groups[1].Value)
+                    .Where(label => !row.Contains($"`{label}`", StringComparison.Ordinal))
+            );
         }
     }
 
@@ -40,11 +53,24 @@ public sealed partial class AlertTests(Compiled compiled)
     public void They_ask_for_codes_and_states_that_there_are()
     {
         var text = string.Join('\n', Queries());
-        var codes = Codes().Match(text).Groups[1].Value.Split(',', StringSplitOptions.TrimEntries).Select(code => code.Trim('"')).ToList();
+        var codes = Codes()
+            .Match(text)
+            .Groups[1]
+            .Value.Split(',', StringSplitOptions.TrimEntries)
+            .Select(code => code.Trim('"'))
+            .ToList();
         Assert.True(codes.Count > 2);
         Assert.All(codes, code => Assert.True(Enum.TryParse<AnalysisCode>(code, out _), code));
-        Assert.Contains($"Properties[\"ham4db.recovery.status\"]) == \"{nameof(RecoveryStatus.Failed)}\"", text, StringComparison.Ordinal);
-        Assert.Contains("| `recovery` | `ham4db.recovery.uid`, `.kind`, `.code`, `.status`", Documented, StringComparison.Ordinal);
+        Assert.Contains(
+            $"Properties[\"ham4db.recovery.status\"]) == \"{nameof(RecoveryStatus.Failed)}\"",
+            text,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "| `recovery` | `ham4db.recovery.uid`, `.kind`, `.code`, `.status`",
+            Documented,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -54,14 +80,20 @@ public sealed partial class AlertTests(Compiled compiled)
     [InlineData("probes-late")]
     [InlineData("instance-unreachable")]
     [InlineData("webhooks-dead")]
-    public void What_an_operator_must_know_has_a_rule(string key) => Assert.Contains(key, Rules().Select(rule => rule["key"]!.GetValue<string>()));
+    public void What_an_operator_must_know_has_a_rule(string key) =>
+        Assert.Contains(key, Rules().Select(rule => rule["key"]!.GetValue<string>()));
 
     // Silence is what a dead watcher makes: that rule alone fires on too little.
     [Fact]
     public void Only_silence_fires_on_too_little()
     {
-        Assert.Equal(["nobody-probes"], Rules().Where(rule => rule["below"] is not null).Select(rule => rule["key"]!.GetValue<string>()));
-        Assert.All(Rules(), rule => Assert.True(rule["below"] is null != rule["above"] is null, rule["key"]!.GetValue<string>()));
+        Assert.Equal(
+            ["nobody-probes"],
+            Rules().Where(rule => rule["below"] is not null).Select(rule => rule["key"]!.GetValue<string>())
+        );
+        Assert.All(Rules(), rule =>
+            Assert.True(rule["below"] is null != rule["above"] is null, rule["key"]!.GetValue<string>())
+        );
     }
 
     [Fact]
@@ -70,7 +102,10 @@ public sealed partial class AlertTests(Compiled compiled)
         var alerts = Assert.Single(compiled.OfType("Microsoft.Insights/scheduledQueryRules"));
         Assert.Single(alerts["properties"]!["actions"]!["actionGroups"]!.AsArray());
         Assert.Equal("[length(variables('rules'))]", alerts["copy"]!["count"]!.GetValue<string>());
-        Assert.Equal(["dba@example.com", "ops@example.com"], compiled.Parameter("standard", "alertEmails").AsArray().Select(address => address!.GetValue<string>()));
+        Assert.Equal(
+            ["dba@example.com", "ops@example.com"],
+            compiled.Parameter("standard", "alertEmails").AsArray().Select(address => address!.GetValue<string>())
+        );
     }
 
     private static async Task<HashSet<string>> InstrumentsAsync(string folder)
@@ -84,20 +119,38 @@ public sealed partial class AlertTests(Compiled compiled)
         return names;
     }
 
-    private IEnumerable<JsonNode> Rules() => compiled.Templates.Select(template => template["variables"]?["rules"]).Single(rules => rules is not null)!.AsArray().Select(rule => rule!);
+    private IEnumerable<JsonNode> Rules() =>
+        compiled
+            .Templates.Select(template => template["variables"]?["rules"])
+            .Single(rules => rules is not null)!
+            .AsArray()
+            .Select(rule => rule!);
 
     private List<string> Queries()
     {
-        var module = compiled.Templates.Select(template => template["variables"]).Single(variables => variables?["rules"] is not null)!;
+        var module = compiled
+            .Templates.Select(template => template["variables"])
+            .Single(variables => variables?["rules"] is not null)!;
         return [.. Rules().Select(rule => rule["query"]!.GetValue<string>()).Select(query => Expand(query, module))];
     }
 
     // Queries are put together out of variables: [format('{0} "ham4db_…" | {1}', variables('metric'), variables('latest'))]
     private static string Expand(string query, JsonNode variables)
     {
-        if (!query.StartsWith("[format(", StringComparison.Ordinal)) return query;
-        var text = query[(query.IndexOf('\'', StringComparison.Ordinal) + 1)..query.IndexOf("', variables(", StringComparison.Ordinal)];
-        var used = Variable().Matches(query).Select(match => (object)variables[match.Groups[1].Value]!.GetValue<string>()).ToArray();
+        if (!query.StartsWith("[format(", StringComparison.Ordinal))
+        {
+            return query;
+        }
+        var text = query[
+            (query.IndexOf('\'', StringComparison.Ordinal) + 1)..query.IndexOf(
+                "', variables(",
+                StringComparison.Ordinal
+            )
+        ];
+        var used = Variable()
+            .Matches(query)
+            .Select(match => (object)variables[match.Groups[1].Value]!.GetValue<string>())
+            .ToArray();
         return string.Format(System.Globalization.CultureInfo.InvariantCulture, text, used);
     }
 

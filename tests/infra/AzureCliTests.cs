@@ -8,8 +8,10 @@ namespace Ham4Db.Infra.Tests;
 public sealed class AzureCliTests(Compiled compiled) : IDisposable
 {
     private const string Client = "99999999-8888-7777-6666-555555555555";
-    private const string Deployed = """*outputs.appName*) echo ham4db-x ;; *outputs.address*) echo https://ham4db-x.example/ ;;""";
-    private const string AllProviders = """*"provider list"*) printf 'Microsoft.%s\n' App DurableTask Insights KeyVault ManagedIdentity Network OperationalInsights Storage Web ;;""";
+    private const string Deployed =
+        """*outputs.appName*) echo ham4db-x ;; *outputs.address*) echo https://ham4db-x.example/ ;;""";
+    private const string AllProviders =
+        """*"provider list"*) printf 'Microsoft.%s\n' App DurableTask Insights KeyVault ManagedIdentity Network OperationalInsights Storage Web ;;""";
 
     private readonly TemporaryFolder _folder = new();
 
@@ -19,10 +21,14 @@ public sealed class AzureCliTests(Compiled compiled) : IDisposable
     public async Task A_registration_gets_roles_a_scope_and_the_azure_cli_as_a_client_and_keeps_what_it_had()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/jq"), "register.sh needs jq.");
-        var run = await RunAsync("register.sh", ["Ham4Db"], $$"""
+        var run = await RunAsync(
+            "register.sh",
+            ["Ham4Db"],
+            $$"""
             "ad app list"*) echo {{Client}} ;;
             "ad app show"*) echo '{"oauth2PermissionScopes":[{"id":"own","value":"own"}],"preAuthorizedApplications":[{"appId":"other","delegatedPermissionIds":["own"]}]}' ;;
-            """);
+            """
+        );
         Assert.Equal((0, Client + "\n"), (run.Code, run.Output));
 
         var updates = Asked().Where(call => call is ["ad", "app", "update", ..]).ToList();
@@ -31,9 +37,19 @@ public sealed class AzureCliTests(Compiled compiled) : IDisposable
         var steps = updates.Select(update => JsonNode.Parse(update[^1]["api=".Length..])!).ToList();
         Assert.Equal(2, steps.Count);
         Assert.All(steps, api => Assert.Equal(2, api["requestedAccessTokenVersion"]!.GetValue<int>()));
-        Assert.All(steps, api => Assert.Equal(["own", "ham4db"], api["oauth2PermissionScopes"]!.AsArray().Select(scope => scope!["value"]!.GetValue<string>())));
+        Assert.All(steps, api =>
+            Assert.Equal(
+                ["own", "ham4db"],
+                api["oauth2PermissionScopes"]!.AsArray().Select(scope => scope!["value"]!.GetValue<string>())
+            )
+        );
         var scope = steps[0]["oauth2PermissionScopes"]![1]!["id"]!.GetValue<string>();
-        var clients = steps[1]["preAuthorizedApplications"]!.AsArray().ToDictionary(client => client!["appId"]!.GetValue<string>(), client => client!["delegatedPermissionIds"]!.ToJsonString());
+        var clients = steps[1]["preAuthorizedApplications"]!
+            .AsArray()
+            .ToDictionary(
+                client => client!["appId"]!.GetValue<string>(),
+                client => client!["delegatedPermissionIds"]!.ToJsonString()
+            );
         Assert.Equal("""["own"]""", clients["other"]);
         Assert.Equal($"""["{scope}"]""", clients["04b07795-8ddb-461a-bbee-02f9e1bf7b46"]);
         Assert.DoesNotContain(Asked(), call => call is ["ad", "app", "create", ..]);
@@ -44,18 +60,26 @@ public sealed class AzureCliTests(Compiled compiled) : IDisposable
     {
         var run = await RunAsync("deploy.sh", ["--group", "g", "--size", "small"], "*outputs*) exit 3 ;;");
         Assert.Equal(2, run.Code);
-        Assert.Contains("not set in the environment: HAM4DB_REPLICATION_PASSWORD;", run.Errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "not set in the environment: HAM4DB_REPLICATION_PASSWORD;",
+            run.Errors,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain(Asked(), call => call.Contains("create") || call.Contains("register"));
     }
 
     [Fact]
     public async Task Only_what_the_subscription_lacks_is_registered_and_a_refusal_names_it()
     {
-        var run = await RunAsync("deploy.sh", ["--group", "g", "--size", "small", "--infrastructure-only"], $"""
+        var run = await RunAsync(
+            "deploy.sh",
+            ["--group", "g", "--size", "small", "--infrastructure-only"],
+            $"""
             {Deployed}
             "provider list"*) printf 'Microsoft.%s\n' App Insights KeyVault ManagedIdentity Network OperationalInsights Storage Web ;;
             "provider register"*) exit 1 ;;
-            """);
+            """
+        );
         Assert.Equal(1, run.Code);
         Assert.Contains("you may not register them: Microsoft.DurableTask. ", run.Errors, StringComparison.Ordinal);
         Assert.Single(Asked(), call => call is ["provider", "register", ..]);
@@ -65,7 +89,11 @@ public sealed class AzureCliTests(Compiled compiled) : IDisposable
     [Fact]
     public async Task Whoever_may_use_the_group_only_can_deploy_into_it()
     {
-        var run = await RunAsync("deploy.sh", ["--group", "g", "--size", "small", "--infrastructure-only"], $"{Deployed}\n{AllProviders}");
+        var run = await RunAsync(
+            "deploy.sh",
+            ["--group", "g", "--size", "small", "--infrastructure-only"],
+            $"{Deployed}\n{AllProviders}"
+        );
         Assert.Equal((0, ""), (run.Code, run.Errors));
         Assert.DoesNotContain(Asked(), call => call is ["provider", "register", ..] or ["group", "create", ..]);
         Assert.Single(Asked(), call => call is ["deployment", "group", "create", ..]);
@@ -74,11 +102,22 @@ public sealed class AzureCliTests(Compiled compiled) : IDisposable
     [Fact]
     public async Task Every_provider_of_the_template_is_looked_after()
     {
-        var run = await ProgramRun.OfAsync(Repository.Path("infra", "deploy.sh"), ["--group", "g", "--size", "small", "--dry-run"], Bicep.Installation);
-        var used = compiled.Resources.Select(resource => resource["type"]!.GetValue<string>().Split('/')[0]).Distinct()
+        var run = await ProgramRun.OfAsync(
+            Repository.Path("infra", "deploy.sh"),
+            ["--group", "g", "--size", "small", "--dry-run"],
+            Bicep.Installation
+        );
+        var used = compiled
+            .Resources.Select(resource => resource["type"]!.GetValue<string>().Split('/')[0])
+            .Distinct()
             .Except(["Microsoft.Authorization", "Microsoft.Resources"]) // Every subscription has these.
             .Append("Microsoft.App"); // The subnet is given to it.
-        Assert.Equal([], used.Where(provider => !run.Output.Contains($"az provider register --namespace {provider} ", StringComparison.Ordinal)));
+        Assert.Equal(
+            [],
+            used.Where(provider =>
+                !run.Output.Contains($"az provider register --namespace {provider} ", StringComparison.Ordinal)
+            )
+        );
     }
 
     // The CLI ends with an error where the package is deployed and this machine may not ask the host for its status.
@@ -90,10 +129,14 @@ public sealed class AzureCliTests(Compiled compiled) : IDisposable
         var package = Path.Combine(_folder.Path, "app.zip");
         await File.WriteAllTextAsync(package, "", TestContext.Current.CancellationToken);
         Put("curl", "printf 200");
-        var run = await RunAsync("deploy.sh", ["--group", "g", "--size", "small", "--package-only", "--package", package], $"""
+        var run = await RunAsync(
+            "deploy.sh",
+            ["--group", "g", "--size", "small", "--package-only", "--package", package],
+            $"""
             {Deployed}
             "functionapp deployment"*) echo "{said}" >&2; exit 1 ;;
-            """);
+            """
+        );
         Assert.Equal(code, run.Code);
         Assert.Contains(said, run.Errors, StringComparison.Ordinal);
         Assert.Equal(code == 0 ? "https://ham4db-x.example/\n" : "", run.Output);
@@ -101,14 +144,20 @@ public sealed class AzureCliTests(Compiled compiled) : IDisposable
 
     private Task<ProgramRun> RunAsync(string script, string[] arguments, string answers)
     {
-        Put("az", $"""
+        Put(
+            "az",
+            $"""
             printf '%s\037' "$@" >>"{_folder.Path}/asked"
             printf '\036' >>"{_folder.Path}/asked"
             case "$*" in
             {answers}
             esac
-            """);
-        var environment = new Dictionary<string, string?>(Bicep.Installation) { ["PATH"] = $"{_folder.Path}:{Environment.GetEnvironmentVariable("PATH")}" };
+            """
+        );
+        var environment = new Dictionary<string, string?>(Bicep.Installation)
+        {
+            ["PATH"] = $"{_folder.Path}:{Environment.GetEnvironmentVariable("PATH")}",
+        };
         return ProgramRun.OfAsync(Repository.Path("infra", script), arguments, environment);
     }
 
@@ -121,5 +170,9 @@ public sealed class AzureCliTests(Compiled compiled) : IDisposable
 
     /// <summary>The calls of the CLI, each with its arguments.</summary>
     private List<string[]> Asked() =>
-        [.. File.ReadAllText(Path.Combine(_folder.Path, "asked")).Split('\u001e', StringSplitOptions.RemoveEmptyEntries).Select(call => call.TrimEnd('\u001f').Split('\u001f'))];
+        [
+            .. File.ReadAllText(Path.Combine(_folder.Path, "asked"))
+                .Split('\u001e', StringSplitOptions.RemoveEmptyEntries)
+                .Select(call => call.TrimEnd('\u001f').Split('\u001f')),
+        ];
 }

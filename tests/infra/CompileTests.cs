@@ -17,8 +17,11 @@ public sealed class CompileTests(Compiled compiled)
     public async Task It_is_formatted()
     {
         using var folder = new TemporaryFolder();
-        var files = Directory.GetFiles(Repository.Path("infra"), "*.bicep*", SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(Repository.Path("infra"), file)).Where(file => file != "bicepconfig.json").ToList();
+        var files = Directory
+            .GetFiles(Repository.Path("infra"), "*.bicep*", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(Repository.Path("infra"), file))
+            .Where(file => file != "bicepconfig.json")
+            .ToList();
         foreach (var file in files)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(folder.Path, file))!);
@@ -26,10 +29,20 @@ public sealed class CompileTests(Compiled compiled)
         }
 
         foreach (var kind in new[] { "bicep", "bicepparam" })
-            Assert.Equal(0, (await Bicep.RunAsync("format", "--pattern", Path.Combine(folder.Path, "**", $"*.{kind}"))).Code);
+        {
+            Assert.Equal(
+                0,
+                (await Bicep.RunAsync("format", "--pattern", Path.Combine(folder.Path, "**", $"*.{kind}"))).Code
+            );
+        }
 
         Assert.Contains(Path.Combine("modules", "app.bicep"), files);
-        Assert.Equal([], files.Where(file => File.ReadAllText(Repository.Path("infra", file)) != File.ReadAllText(Path.Combine(folder.Path, file))));
+        Assert.Equal(
+            [],
+            files.Where(file =>
+                File.ReadAllText(Repository.Path("infra", file)) != File.ReadAllText(Path.Combine(folder.Path, file))
+            )
+        );
     }
 
     [Theory]
@@ -38,7 +51,10 @@ public sealed class CompileTests(Compiled compiled)
     [InlineData("highlyavailable")]
     public void A_size_sets_every_parameter_that_has_no_default(string size)
     {
-        var needed = compiled.Template["parameters"]!.AsObject().Where(parameter => parameter.Value!["defaultValue"] is null).Select(parameter => parameter.Key);
+        var needed = compiled.Template["parameters"]!
+            .AsObject()
+            .Where(parameter => parameter.Value!["defaultValue"] is null)
+            .Select(parameter => parameter.Key);
         Assert.Equal([], needed.Except(compiled.Given(size)));
     }
 
@@ -46,10 +62,20 @@ public sealed class CompileTests(Compiled compiled)
     public async Task Variables_that_are_missing_are_named()
     {
         string[] needed = ["HAM4DB_ENTRA_CLIENT_ID", "HAM4DB_SEEDS", "HAM4DB_ALLOWED_HOSTS"];
-        var environment = Bicep.Installation.ToDictionary(pair => pair.Key, pair => needed.Contains(pair.Key) ? null : pair.Value);
-        var run = await Bicep.RunAsync(environment, "build-params", Repository.Path("infra", "parameters", "small.bicepparam"), "--stdout");
+        var environment = Bicep.Installation.ToDictionary(
+            pair => pair.Key,
+            pair => needed.Contains(pair.Key) ? null : pair.Value
+        );
+        var run = await Bicep.RunAsync(
+            environment,
+            "build-params",
+            Repository.Path("infra", "parameters", "small.bicepparam"),
+            "--stdout"
+        );
         Assert.NotEqual(0, run.Code);
-        Assert.All(needed, variable => Assert.Contains($"\"{variable}\" does not exist", run.Errors, StringComparison.Ordinal));
+        Assert.All(needed, variable =>
+            Assert.Contains($"\"{variable}\" does not exist", run.Errors, StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -74,7 +100,10 @@ public sealed class CompileTests(Compiled compiled)
 
         Assert.NotEqual(0, run.Code);
         // One remark at least for each line that is wrong, and one for what is missing: schedulerSku and public.
-        for (var line = 3; line <= lines.Length; line++) Assert.Contains($"own.bicepparam({line},", run.Errors, StringComparison.Ordinal);
+        for (var line = 3; line <= lines.Length; line++)
+        {
+            Assert.Contains($"own.bicepparam({line},", run.Errors, StringComparison.Ordinal);
+        }
         Assert.Contains("\"public\", \"schedulerSku\"", run.Errors, StringComparison.Ordinal);
     }
 }

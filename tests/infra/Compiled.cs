@@ -38,7 +38,11 @@ public sealed class Compiled : IAsyncLifetime
         Resources = [.. ResourcesOf(Template)];
         foreach (var size in Sizes)
         {
-            var built = await Bicep.RunAsync("build-params", Repository.Path("infra", "parameters", $"{size}.bicepparam"), "--stdout");
+            var built = await Bicep.RunAsync(
+                "build-params",
+                Repository.Path("infra", "parameters", $"{size}.bicepparam"),
+                "--stdout"
+            );
             Assert.True(built.Code == 0, built.Errors);
             Assert.Equal("", built.Errors);
             var file = JsonNode.Parse(JsonNode.Parse(built.Output)!["parametersJson"]!.GetValue<string>())!;
@@ -47,18 +51,21 @@ public sealed class Compiled : IAsyncLifetime
     }
 
     /// <summary>A parameter's value in one of the sizes: what its file says, else the default.</summary>
-    public JsonNode Parameter(string size, string name) => _parameters[size][name]?["value"] ?? Template["parameters"]![name]!["defaultValue"]!;
+    public JsonNode Parameter(string size, string name) =>
+        _parameters[size][name]?["value"] ?? Template["parameters"]![name]!["defaultValue"]!;
 
     /// <summary>Names of the parameters that a size's file sets.</summary>
     public IEnumerable<string> Given(string size) => _parameters[size].Select(parameter => parameter.Key);
 
     /// <summary>Resources of a type.</summary>
-    public IReadOnlyList<JsonObject> OfType(string type) => [.. Resources.Where(resource => resource["type"]!.GetValue<string>() == type)];
+    public IReadOnlyList<JsonObject> OfType(string type) =>
+        [.. Resources.Where(resource => resource["type"]!.GetValue<string>() == type)];
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     // Properties of other resources may be an expression that makes them.
-    private static JsonObject? TemplateOf(JsonObject resource) => (resource["properties"] as JsonObject)?["template"]?.AsObject();
+    private static JsonObject? TemplateOf(JsonObject resource) =>
+        (resource["properties"] as JsonObject)?["template"]?.AsObject();
 
     private static IEnumerable<JsonObject> ResourcesOf(JsonNode template)
     {
@@ -68,11 +75,19 @@ public sealed class Compiled : IAsyncLifetime
             JsonArray list => list.Select(item => item!),
             _ => throw new JsonException("A template without resources"),
         };
-        foreach (var resource in resources.Select(node => node.AsObject()).Where(resource => resource["existing"] is null))
+        foreach (
+            var resource in resources.Select(node => node.AsObject()).Where(resource => resource["existing"] is null)
+        )
         {
             yield return resource;
-            if (TemplateOf(resource) is not { } nested) continue;
-            foreach (var inner in ResourcesOf(nested)) yield return inner;
+            if (TemplateOf(resource) is not { } nested)
+            {
+                continue;
+            }
+            foreach (var inner in ResourcesOf(nested))
+            {
+                yield return inner;
+            }
         }
     }
 }

@@ -2,7 +2,13 @@ namespace Ham4Db.Infra.Tests;
 
 public sealed class DeployScriptTests
 {
-    public static TheoryData<string> Scripts { get; } = [.. Directory.GetFiles(Repository.Path("infra"), "*.sh").Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Scripts { get; } =
+    [
+        .. Directory
+            .GetFiles(Repository.Path("infra"), "*.sh")
+            .Select(file => Path.GetFileName(file))
+            .Order(StringComparer.Ordinal),
+    ];
 
     [Theory]
     [MemberData(nameof(Scripts))]
@@ -34,10 +40,22 @@ public sealed class DeployScriptTests
     [Fact]
     public async Task Variables_that_are_missing_are_named_together()
     {
-        var environment = new Dictionary<string, string?>(Bicep.Installation) { ["HAM4DB_SEEDS"] = "", ["HAM4DB_ENTRA_CLIENT_ID"] = null };
-        var run = await ProgramRun.OfAsync(Repository.Path("infra", "deploy.sh"), ["--group", "g", "--size", "small"], environment);
+        var environment = new Dictionary<string, string?>(Bicep.Installation)
+        {
+            ["HAM4DB_SEEDS"] = "",
+            ["HAM4DB_ENTRA_CLIENT_ID"] = null,
+        };
+        var run = await ProgramRun.OfAsync(
+            Repository.Path("infra", "deploy.sh"),
+            ["--group", "g", "--size", "small"],
+            environment
+        );
         Assert.Equal(2, run.Code);
-        Assert.Contains("not set in the environment: HAM4DB_ENTRA_CLIENT_ID HAM4DB_SEEDS;", run.Errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "not set in the environment: HAM4DB_ENTRA_CLIENT_ID HAM4DB_SEEDS;",
+            run.Errors,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -45,9 +63,15 @@ public sealed class DeployScriptTests
     {
         using var folder = new TemporaryFolder();
         foreach (var tool in new[] { "bash", "dirname", "realpath" })
+        {
             File.CreateSymbolicLink(Path.Combine(folder.Path, tool), $"/usr/bin/{tool}");
+        }
         var environment = new Dictionary<string, string?>(Bicep.Installation) { ["PATH"] = folder.Path };
-        var run = await ProgramRun.OfAsync("/bin/bash", [Repository.Path("infra", "deploy.sh"), "--group", "g", "--size", "small"], environment);
+        var run = await ProgramRun.OfAsync(
+            "/bin/bash",
+            [Repository.Path("infra", "deploy.sh"), "--group", "g", "--size", "small"],
+            environment
+        );
         Assert.Equal(3, run.Code);
         Assert.Contains("'az' is not in PATH", run.Errors, StringComparison.Ordinal);
     }
@@ -55,9 +79,21 @@ public sealed class DeployScriptTests
     [Fact]
     public async Task A_dry_run_shows_each_command_in_its_order_and_no_password()
     {
-        var run = await ProgramRun.OfAsync(Repository.Path("infra", "deploy.sh"), ["--group", "my group", "--size", "standard", "--location", "westeurope", "--dry-run"], Bicep.Installation);
+        var run = await ProgramRun.OfAsync(
+            Repository.Path("infra", "deploy.sh"),
+            ["--group", "my group", "--size", "standard", "--location", "westeurope", "--dry-run"],
+            Bicep.Installation
+        );
         Assert.Equal((0, ""), (run.Code, run.Errors));
-        string[] steps = ["az provider register --namespace Microsoft.DurableTask", "az group create", "az deployment group create", "infra/package.sh", "az functionapp deployment source config-zip", "health/ready"];
+        string[] steps =
+        [
+            "az provider register --namespace Microsoft.DurableTask",
+            "az group create",
+            "az deployment group create",
+            "infra/package.sh",
+            "az functionapp deployment source config-zip",
+            "health/ready",
+        ];
         var places = steps.Select(step => run.Output.IndexOf(step, StringComparison.Ordinal)).ToList();
         Assert.DoesNotContain(-1, places);
         Assert.Equal(places.Order(), places);
@@ -69,7 +105,11 @@ public sealed class DeployScriptTests
     [Fact]
     public async Task A_look_ahead_changes_nothing()
     {
-        var run = await ProgramRun.OfAsync(Repository.Path("infra", "deploy.sh"), ["--group", "g", "--size", "small", "--what-if", "--dry-run"], Bicep.Installation);
+        var run = await ProgramRun.OfAsync(
+            Repository.Path("infra", "deploy.sh"),
+            ["--group", "g", "--size", "small", "--what-if", "--dry-run"],
+            Bicep.Installation
+        );
         Assert.Contains("what-if", run.Output, StringComparison.Ordinal);
         Assert.DoesNotMatch("group create|config-zip|package.sh", run.Output);
     }

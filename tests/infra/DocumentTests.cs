@@ -9,7 +9,11 @@ public sealed partial class DocumentTests(Compiled compiled)
 
     public static TheoryData<string> AllPages { get; } =
     [
-        .. Directory.GetFiles(Repository.Folder, "*.md").Concat(Directory.GetFiles(Repository.Path("docs"), "*.md")).Select(file => System.IO.Path.GetRelativePath(Repository.Folder, file)).Order(StringComparer.Ordinal),
+        .. Directory
+            .GetFiles(Repository.Folder, "*.md")
+            .Concat(Directory.GetFiles(Repository.Path("docs"), "*.md"))
+            .Select(file => System.IO.Path.GetRelativePath(Repository.Folder, file))
+            .Order(StringComparer.Ordinal),
     ];
 
     [Theory]
@@ -17,8 +21,20 @@ public sealed partial class DocumentTests(Compiled compiled)
     public void Links_lead_to_files_and_to_headings(string page)
     {
         var folder = System.IO.Path.GetDirectoryName(page)!;
-        var targets = Link().Matches(Repository.Read(page)).Select(match => (File: match.Groups[1].Value, Heading: match.Groups[2].Value)).Where(target => !target.File.Contains(':')).Distinct().ToList();
-        Assert.Equal([], targets.Where(target => !Leads(target.File.Length == 0 ? page : System.IO.Path.Combine(folder, target.File), target.Heading)).Select(target => target.File + target.Heading));
+        var targets = Link()
+            .Matches(Repository.Read(page))
+            .Select(match => (File: match.Groups[1].Value, Heading: match.Groups[2].Value))
+            .Where(target => !target.File.Contains(':'))
+            .Distinct()
+            .ToList();
+        Assert.Equal(
+            [],
+            targets
+                .Where(target =>
+                    !Leads(target.File.Length == 0 ? page : System.IO.Path.Combine(folder, target.File), target.Heading)
+                )
+                .Select(target => target.File + target.Heading)
+        );
     }
 
     [Theory]
@@ -34,7 +50,12 @@ public sealed partial class DocumentTests(Compiled compiled)
     public void Every_variable_is_explained()
     {
         var text = Repository.Read("docs", "azure.md");
-        var wanted = Directory.GetFiles(Repository.Path("infra", "parameters")).SelectMany(file => Variable().Matches(File.ReadAllText(file))).Select(match => match.Groups[1].Value).Distinct().ToList();
+        var wanted = Directory
+            .GetFiles(Repository.Path("infra", "parameters"))
+            .SelectMany(file => Variable().Matches(File.ReadAllText(file)))
+            .Select(match => match.Groups[1].Value)
+            .Distinct()
+            .ToList();
         Assert.True(wanted.Count > 5);
         Assert.Equal([], wanted.Where(name => !text.Contains($"`{name}`", StringComparison.Ordinal)));
     }
@@ -42,16 +63,29 @@ public sealed partial class DocumentTests(Compiled compiled)
     [Fact]
     public void Every_alert_rule_is_listed()
     {
-        var rules = compiled.Templates.Select(template => template["variables"]?["rules"]).Single(rules => rules is not null)!.AsArray();
+        var rules = compiled
+            .Templates.Select(template => template["variables"]?["rules"])
+            .Single(rules => rules is not null)!
+            .AsArray();
         var rows = Repository.Read("docs", "azure.md").Split('\n');
-        Assert.Equal([], rules.Select(rule => $"| {rule!["key"]} | {rule["severity"]} |").Where(row => !rows.Any(line => line.StartsWith(row, StringComparison.Ordinal))));
+        Assert.Equal(
+            [],
+            rules
+                .Select(rule => $"| {rule!["key"]} | {rule["severity"]} |")
+                .Where(row => !rows.Any(line => line.StartsWith(row, StringComparison.Ordinal)))
+        );
     }
 
     private static bool Leads(string file, string heading) =>
-        System.IO.Path.Exists(Repository.Path(file)) && (heading.Length == 0 || Heading().Matches(Repository.Read(file)).Any(match => "#" + Anchor(match.Groups[1].Value) == heading));
+        System.IO.Path.Exists(Repository.Path(file))
+        && (
+            heading.Length == 0
+            || Heading().Matches(Repository.Read(file)).Any(match => "#" + Anchor(match.Groups[1].Value) == heading)
+        );
 
     // As GitHub makes them: small letters, digits, _ and -, with - for each blank.
-    private static string Anchor(string heading) => NotInAnchor().Replace(heading.Trim().ToLowerInvariant(), "").Replace(' ', '-');
+    private static string Anchor(string heading) =>
+        NotInAnchor().Replace(heading.Trim().ToLowerInvariant(), "").Replace(' ', '-');
 
     [GeneratedRegex(@"^#+ (.*)$", RegexOptions.Multiline, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Heading();
@@ -62,7 +96,11 @@ public sealed partial class DocumentTests(Compiled compiled)
     [GeneratedRegex(@"\]\(([^)#]*)(#[^)]*)?\)", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Link();
 
-    [GeneratedRegex(@"\b(infra|packaging|functions/azure)/[a-z]+\.sh\b", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        @"\b(infra|packaging|functions/azure)/[a-z]+\.sh\b",
+        RegexOptions.None,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex Script();
 
     [GeneratedRegex(@"readEnvironmentVariable\('(\w+)'", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]

@@ -16,7 +16,9 @@ public sealed class FunctionsStartTests
     public void A_wrong_configuration_is_told_in_one_line_that_is_shown_at_once()
     {
         using var error = new StringWriter();
-        Assert.Null(StartConfiguration.Load(Settings(("ProbeShards", "99"), ("RecoveryPeriodBlockSeconds", "soon")), error));
+        Assert.Null(
+            StartConfiguration.Load(Settings(("ProbeShards", "99"), ("RecoveryPeriodBlockSeconds", "soon")), error)
+        );
         var line = Assert.Single(error.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries));
         Assert.StartsWith("LanguageWorkerConsoleLogThe configuration has 2 errors: ", line, StringComparison.Ordinal);
         Assert.Contains("ProbeShards is \"99\"", line, StringComparison.Ordinal);
@@ -27,8 +29,15 @@ public sealed class FunctionsStartTests
     public void An_unknown_key_is_told_and_the_rest_counts()
     {
         using var error = new StringWriter();
-        Assert.Equal(3, StartConfiguration.Load(Settings(("ProbeShardz", "2"), ("ProbeShards", "3")), error)!.Options.ProbeShards);
-        Assert.Contains("LanguageWorkerConsoleLogWarning: setting Ham4Db__ProbeShardz", error.ToString(), StringComparison.Ordinal);
+        Assert.Equal(
+            3,
+            StartConfiguration.Load(Settings(("ProbeShardz", "2"), ("ProbeShards", "3")), error)!.Options.ProbeShards
+        );
+        Assert.Contains(
+            "LanguageWorkerConsoleLogWarning: setting Ham4Db__ProbeShardz",
+            error.ToString(),
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -47,11 +56,18 @@ public sealed class FunctionsStartTests
     }
 
     private static IConfiguration Settings(params (string Key, string Value)[] settings) =>
-        new ConfigurationBuilder().AddInMemoryCollection(settings.Select(setting => KeyValuePair.Create($"Ham4Db:{setting.Key}", (string?)setting.Value))).Build();
+        new ConfigurationBuilder()
+            .AddInMemoryCollection(
+                settings.Select(setting => KeyValuePair.Create($"Ham4Db:{setting.Key}", (string?)setting.Value))
+            )
+            .Build();
 
     private sealed class TwoFunctions : IFunctionMetadataProvider
     {
         public Task<ImmutableArray<IFunctionMetadata>> GetFunctionMetadataAsync(string directory) =>
-            Task.FromResult<ImmutableArray<IFunctionMetadata>>([new DefaultFunctionMetadata { Name = "Probe" }, new DefaultFunctionMetadata { Name = nameof(ProbeShard) }]);
+            Task.FromResult<ImmutableArray<IFunctionMetadata>>([
+                new DefaultFunctionMetadata { Name = "Probe" },
+                new DefaultFunctionMetadata { Name = nameof(ProbeShard) },
+            ]);
     }
 }

@@ -15,7 +15,10 @@ public sealed class HostFileTests
     public void The_two_files_differ_in_the_provider_only()
     {
         var (local, cloud) = (Read("host.json"), Read("host.scheduler.json"));
-        Assert.Equal("azureManaged", cloud["extensions"]!["durableTask"]!["storageProvider"]!["type"]!.GetValue<string>());
+        Assert.Equal(
+            "azureManaged",
+            cloud["extensions"]!["durableTask"]!["storageProvider"]!["type"]!.GetValue<string>()
+        );
         foreach (var file in new[] { local, cloud })
         {
             file["extensions"]!["durableTask"]!.AsObject().Remove("storageProvider");
@@ -23,7 +26,10 @@ public sealed class HostFileTests
         }
 
         Assert.Equal(local.ToJsonString(), cloud.ToJsonString());
-        Assert.Equal("NonRunningStates", cloud["extensions"]!["durableTask"]!["overridableExistingInstanceStates"]!.GetValue<string>());
+        Assert.Equal(
+            "NonRunningStates",
+            cloud["extensions"]!["durableTask"]!["overridableExistingInstanceStates"]!.GetValue<string>()
+        );
     }
 
     // The host takes any key, and does nothing with one that it does not know.
@@ -32,9 +38,25 @@ public sealed class HostFileTests
     public void Keys_are_those_of_the_extensions(string file)
     {
         var extensions = Read(file)["extensions"]!;
-        string[] queues = ["batchSize", "newBatchThreshold", "maxPollingInterval", "visibilityTimeout", "maxDequeueCount", "messageEncoding"];
+        string[] queues =
+        [
+            "batchSize",
+            "newBatchThreshold",
+            "maxPollingInterval",
+            "visibilityTimeout",
+            "maxDequeueCount",
+            "messageEncoding",
+        ];
         string[] durable = ["hubName", "overridableExistingInstanceStates", "storageProvider"];
-        string[] provider = ["type", "connectionStringName", "maxQueuePollingInterval", "partitionCount", "controlQueueVisibilityTimeout", "workItemQueueVisibilityTimeout"];
+        string[] provider =
+        [
+            "type",
+            "connectionStringName",
+            "maxQueuePollingInterval",
+            "partitionCount",
+            "controlQueueVisibilityTimeout",
+            "workItemQueueVisibilityTimeout",
+        ];
         Assert.Equal([], Keys(extensions["queues"]!).Except(queues));
         Assert.Equal([], Keys(extensions["durableTask"]!).Except(durable));
         Assert.Equal([], Keys(extensions["durableTask"]!["storageProvider"]!).Except(provider));
@@ -57,7 +79,10 @@ public sealed class HostFileTests
         var levels = Read(file)["logging"]!["logLevel"]!.AsObject();
         Assert.Equal("Warning", levels["default"]!.GetValue<string>());
         // What the app writes arrives as Function.<name>.User; without the end of it the host tells each call.
-        var own = levels.Select(level => level.Key).Where(key => key.StartsWith(LogOfFunction, StringComparison.Ordinal)).ToList();
+        var own = levels
+            .Select(level => level.Key)
+            .Where(key => key.StartsWith(LogOfFunction, StringComparison.Ordinal))
+            .ToList();
         Assert.Contains("Function.Probe.User", own);
         Assert.All(own, key => Assert.EndsWith(".User", key, StringComparison.Ordinal));
         Assert.Subset(AppFunctions.Names, own.Select(key => key[LogOfFunction.Length..^".User".Length]).ToHashSet());
@@ -68,10 +93,15 @@ public sealed class HostFileTests
     {
         var project = Repository.Read("functions", "azure", "Ham4Db.Functions.Azure.csproj");
         Assert.Contains("<None Update=\"host.scheduler.json\" Link=\"host.json\"", project, StringComparison.Ordinal);
-        Assert.Contains("-p:DurableTaskScheduler=true", Repository.Read("infra", "package.sh"), StringComparison.Ordinal);
+        Assert.Contains(
+            "-p:DurableTaskScheduler=true",
+            Repository.Read("infra", "package.sh"),
+            StringComparison.Ordinal
+        );
     }
 
     private static IEnumerable<string> Keys(JsonNode node) => node.AsObject().Select(pair => pair.Key);
 
-    private static JsonObject Read(string name) => JsonNode.Parse(Repository.Read("functions", "azure", name))!.AsObject();
+    private static JsonObject Read(string name) =>
+        JsonNode.Parse(Repository.Read("functions", "azure", name))!.AsObject();
 }

@@ -12,10 +12,24 @@ internal sealed record ProgramRun(int Code, string Output, string Errors)
     /// <param name="arguments">Its arguments.</param>
     /// <param name="environment">Variables that it sees beside those of the tests; null takes one away.</param>
     /// <param name="limit">How long it may take; three minutes unless it says otherwise.</param>
-    public static async Task<ProgramRun> OfAsync(string program, string[] arguments, IReadOnlyDictionary<string, string?>? environment = null, TimeSpan? limit = null)
+    public static async Task<ProgramRun> OfAsync(
+        string program,
+        string[] arguments,
+        IReadOnlyDictionary<string, string?>? environment = null,
+        TimeSpan? limit = null
+    )
     {
-        var start = new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = Repository.Folder };
-        foreach (var (name, value) in environment ?? new Dictionary<string, string?>()) start.Environment[name] = value;
+        var start = new ProcessStartInfo(program, arguments)
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            WorkingDirectory = Repository.Folder,
+        };
+        foreach (var (name, value) in environment ?? new Dictionary<string, string?>())
+        {
+            start.Environment[name] = value;
+        }
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         ending.CancelAfter(limit ?? Usual);
         using var process = Process.Start(start)!;
@@ -28,7 +42,10 @@ internal sealed record ProgramRun(int Code, string Output, string Errors)
         }
         finally
         {
-            if (!process.HasExited) process.Kill(entireProcessTree: true);
+            if (!process.HasExited)
+            {
+                process.Kill(entireProcessTree: true);
+            }
         }
     }
 }

@@ -8,7 +8,10 @@ public sealed class ProjectReferenceTests
     [InlineData("functions")]
     public void The_product_refers_to_no_test_and_no_tool(string folder)
     {
-        var projects = Directory.GetDirectories(Repository.Path(folder)).SelectMany(part => Directory.GetFiles(part, "*.csproj")).ToList();
+        var projects = Directory
+            .GetDirectories(Repository.Path(folder))
+            .SelectMany(part => Directory.GetFiles(part, "*.csproj"))
+            .ToList();
         Assert.NotEmpty(projects);
         Assert.All(projects, project => Assert.DoesNotMatch(@"[/\\](tests|tools)[/\\]", File.ReadAllText(project)));
     }

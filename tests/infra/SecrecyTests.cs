@@ -19,7 +19,8 @@ public sealed partial class SecrecyTests(Compiled compiled)
     [InlineData("Password=")]
     [InlineData("AzureWebJobsStorage\"")]
     [InlineData("WEBSITE_CONTENTAZUREFILECONNECTIONSTRING")]
-    public void No_key_is_asked_for_or_written_down(string text) => Assert.DoesNotContain(text, compiled.Text, StringComparison.OrdinalIgnoreCase);
+    public void No_key_is_asked_for_or_written_down(string text) =>
+        Assert.DoesNotContain(text, compiled.Text, StringComparison.OrdinalIgnoreCase);
 
     [Fact]
     public void Storage_has_no_keys_and_no_door_to_the_internet()
@@ -45,12 +46,19 @@ public sealed partial class SecrecyTests(Compiled compiled)
     public void Telemetry_is_taken_from_identities_only()
     {
         Assert.True(Only("Microsoft.Insights/components")["DisableLocalAuth"]!.GetValue<bool>());
-        Assert.True(Only("Microsoft.OperationalInsights/workspaces")["features"]!["disableLocalAuth"]!.GetValue<bool>());
+        Assert.True(
+            Only("Microsoft.OperationalInsights/workspaces")["features"]!["disableLocalAuth"]!.GetValue<bool>()
+        );
     }
 
     [Fact]
     public void Packages_are_deployed_by_identities_only() =>
-        Assert.Equal([false, false], compiled.OfType("Microsoft.Web/sites/basicPublishingCredentialsPolicies").Select(policy => policy["properties"]!["allow"]!.GetValue<bool>()));
+        Assert.Equal(
+            [false, false],
+            compiled
+                .OfType("Microsoft.Web/sites/basicPublishingCredentialsPolicies")
+                .Select(policy => policy["properties"]!["allow"]!.GetValue<bool>())
+        );
 
     [Fact]
     public void Everything_is_entered_with_the_one_identity()
@@ -58,7 +66,12 @@ public sealed partial class SecrecyTests(Compiled compiled)
         var app = Assert.Single(compiled.OfType("Microsoft.Web/sites"));
         Assert.Equal("UserAssigned", app["identity"]!["type"]!.GetValue<string>());
         Assert.True(app["properties"]!["httpsOnly"]!.GetValue<bool>());
-        Assert.Equal("UserAssignedIdentity", app["properties"]!["functionAppConfig"]!["deployment"]!["storage"]!["authentication"]!["type"]!.GetValue<string>());
+        Assert.Equal(
+            "UserAssignedIdentity",
+            app["properties"]!["functionAppConfig"]!["deployment"]!["storage"]!["authentication"]![
+                "type"
+            ]!.GetValue<string>()
+        );
         Assert.NotNull(app["properties"]!["keyVaultReferenceIdentity"]);
     }
 
@@ -75,9 +88,15 @@ public sealed partial class SecrecyTests(Compiled compiled)
             "0ad04412-c4d5-4796-b79c-f76d14c8d402", // Durable Task Data Contributor
             "3913510d-42f4-4e42-8a64-420c390055eb", // Monitoring Metrics Publisher
         ];
-        var given = compiled.Resources.Where(resource => resource["type"]!.GetValue<string>() == "Microsoft.Authorization/roleAssignments").ToList();
+        var given = compiled
+            .Resources.Where(resource =>
+                resource["type"]!.GetValue<string>() == "Microsoft.Authorization/roleAssignments"
+            )
+            .ToList();
         Assert.Equal(4, given.Count);
-        Assert.All(given, role => Assert.True(role["scope"] is not null, "A role holds on one resource, never on the whole group."));
+        Assert.All(given, role =>
+            Assert.True(role["scope"] is not null, "A role holds on one resource, never on the whole group.")
+        );
         var found = Id().Matches(compiled.Text).Select(match => match.Groups[1].Value).Distinct();
         Assert.Equal(expected.Order(), found.Order());
     }
@@ -86,7 +105,9 @@ public sealed partial class SecrecyTests(Compiled compiled)
     public void Passwords_are_secure_parameters_all_the_way()
     {
         Assert.Equal("secureObject", compiled.Template["parameters"]!["secrets"]!["type"]!.GetValue<string>());
-        var vault = compiled.Templates.Select(template => template["parameters"]?["values"]).Single(parameter => parameter is not null);
+        var vault = compiled
+            .Templates.Select(template => template["parameters"]?["values"])
+            .Single(parameter => parameter is not null);
         Assert.Equal("secureObject", vault!["type"]!.GetValue<string>());
     }
 
@@ -97,7 +118,9 @@ public sealed partial class SecrecyTests(Compiled compiled)
         foreach (var size in Compiled.Sizes)
         {
             foreach (var name in compiled.Given(size).Where(name => name != "secrets"))
+            {
                 Assert.DoesNotContain(planted, compiled.Parameter(size, name).ToJsonString(), StringComparison.Ordinal);
+            }
             Assert.Equal(planted, compiled.Parameter(size, "secrets")["MySQLTopologyPassword"]!.GetValue<string>());
         }
     }
@@ -109,10 +132,15 @@ public sealed partial class SecrecyTests(Compiled compiled)
     [InlineData("privatelink.vaultcore.azure.net")]
     [InlineData("privatelink.durabletask.io")]
     [InlineData("privatelink.azurewebsites.net")]
-    public void Each_part_has_a_zone_for_its_private_endpoint(string zone) => Assert.Contains(zone, compiled.Text, StringComparison.Ordinal);
+    public void Each_part_has_a_zone_for_its_private_endpoint(string zone) =>
+        Assert.Contains(zone, compiled.Text, StringComparison.Ordinal);
 
     private JsonNode Only(string type) => Assert.Single(compiled.OfType(type))["properties"]!;
 
-    [GeneratedRegex("\"([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})\"", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        "\"([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})\"",
+        RegexOptions.None,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex Id();
 }

@@ -16,7 +16,8 @@ public sealed partial class SizeTests(Compiled compiled)
     [InlineData("small")]
     [InlineData("standard")]
     [InlineData("highlyavailable")]
-    public void A_recovery_never_waits_for_an_instance_to_start(string size) => Assert.InRange(AlwaysReady(size, "durable"), 1, 1000);
+    public void A_recovery_never_waits_for_an_instance_to_start(string size) =>
+        Assert.InRange(AlwaysReady(size, "durable"), 1, 1000);
 
     // The platform refuses a plan that is spread over zones and has a group with one instance.
     [Fact]
@@ -25,7 +26,9 @@ public sealed partial class SizeTests(Compiled compiled)
         var spread = Compiled.Sizes.Where(size => compiled.Parameter(size, "zoneRedundant").GetValue<bool>()).ToList();
         Assert.Contains("highlyavailable", spread);
         foreach (var size in spread)
+        {
             Assert.All(Groups, group => Assert.InRange(AlwaysReady(size, group), 2, 1000));
+        }
     }
 
     [Fact]
@@ -33,7 +36,10 @@ public sealed partial class SizeTests(Compiled compiled)
     {
         Assert.Equal("Dedicated", compiled.Parameter("highlyavailable", "schedulerSku").GetValue<string>());
         Assert.Equal(3, compiled.Parameter("highlyavailable", "schedulerCapacity").GetValue<int>());
-        Assert.Contains(compiled.Parameter("highlyavailable", "storageSku").GetValue<string>(), new[] { "Standard_ZRS", "Standard_GZRS" });
+        Assert.Contains(
+            compiled.Parameter("highlyavailable", "storageSku").GetValue<string>(),
+            new[] { "Standard_ZRS", "Standard_GZRS" }
+        );
     }
 
     [Fact]
@@ -48,7 +54,8 @@ public sealed partial class SizeTests(Compiled compiled)
         Assert.Subset(AppFunctions.Names, named.ToHashSet());
     }
 
-    private int AlwaysReady(string size, string group) => compiled.Parameter(size, "alwaysReady")[group]!.GetValue<int>();
+    private int AlwaysReady(string size, string group) =>
+        compiled.Parameter(size, "alwaysReady")[group]!.GetValue<int>();
 
     [GeneratedRegex("function:([A-Za-z]+)", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex FunctionGroup();

@@ -15,7 +15,13 @@ public sealed partial class WorkflowTests
     [Fact]
     public void Nothing_is_deployed_that_was_not_tested()
     {
-        var needs = Jobs.Children.ToDictionary(job => $"{job.Key}", job => job.Value is YamlMappingNode body && body.Children.TryGetValue("needs", out var needed) ? $"{needed}" : "");
+        var needs = Jobs.Children.ToDictionary(
+            job => $"{job.Key}",
+            job =>
+                job.Value is YamlMappingNode body && body.Children.TryGetValue("needs", out var needed)
+                    ? $"{needed}"
+                    : ""
+        );
         Assert.Equal("package", needs["deploy"]);
         Assert.Equal("test", needs["package"]);
         Assert.Equal("", needs["test"]);
@@ -40,37 +46,58 @@ public sealed partial class WorkflowTests
     [SupportedOSPlatform("linux")]
     public void What_it_runs_is_there_and_can_be_run()
     {
-        var programs = Steps().Select(step => step.Children.TryGetValue("run", out var run) ? $"{run}" : "").SelectMany(run => Script().Matches(run)).Select(match => match.Value).ToList();
+        var programs = Steps()
+            .Select(step => step.Children.TryGetValue("run", out var run) ? $"{run}" : "")
+            .SelectMany(run => Script().Matches(run))
+            .Select(match => match.Value)
+            .ToList();
         Assert.Equal(["./test.sh", "infra/deploy.sh", "infra/package.sh"], programs.Order(StringComparer.Ordinal));
-        Assert.All(programs, program => Assert.True(File.GetUnixFileMode(Repository.Path(program)).HasFlag(UnixFileMode.UserExecute), program));
+        Assert.All(programs, program =>
+            Assert.True(File.GetUnixFileMode(Repository.Path(program)).HasFlag(UnixFileMode.UserExecute), program)
+        );
     }
 
     // What comes from outside is given to a shell by the environment, where it is text and not part of the command.
     [Fact]
     public void No_expression_is_written_into_a_command() =>
-        Assert.All(Steps().Where(step => step.Children.ContainsKey("run")), step => Assert.DoesNotContain("${{", $"{step["run"]}", StringComparison.Ordinal));
+        Assert.All(Steps().Where(step => step.Children.ContainsKey("run")), step =>
+            Assert.DoesNotContain("${{", $"{step["run"]}", StringComparison.Ordinal)
+        );
 
     [Fact]
     public void Every_variable_of_the_parameter_files_is_passed_on()
     {
-        var wanted = Directory.GetFiles(Repository.Path("infra", "parameters")).SelectMany(file => Variable().Matches(File.ReadAllText(file))).Select(match => match.Groups[1].Value).Distinct().ToList();
+        var wanted = Directory
+            .GetFiles(Repository.Path("infra", "parameters"))
+            .SelectMany(file => Variable().Matches(File.ReadAllText(file)))
+            .Select(match => match.Groups[1].Value)
+            .Distinct()
+            .ToList();
         var deploy = Steps().Single(step => step.Children.ContainsKey("env"));
         Assert.Equal([], wanted.Except(((YamlMappingNode)deploy["env"]).Children.Keys.Select(key => $"{key}")));
-        foreach (var password in wanted.Where(name => name.EndsWith("PASSWORD", StringComparison.Ordinal))) Assert.Contains($"${{{{ secrets.{password} }}}}", Text, StringComparison.Ordinal);
+        foreach (var password in wanted.Where(name => name.EndsWith("PASSWORD", StringComparison.Ordinal)))
+        {
+            Assert.Contains($"${{{{ secrets.{password} }}}}", Text, StringComparison.Ordinal);
+        }
     }
 
     [Fact]
     public void The_sizes_that_can_be_chosen_have_their_files()
     {
-        var choices = ((YamlSequenceNode)Workflow["on"]["workflow_dispatch"]["inputs"]["size"]["options"]).Select(option => $"{option}");
+        var choices = ((YamlSequenceNode)Workflow["on"]["workflow_dispatch"]["inputs"]["size"]["options"]).Select(
+            option => $"{option}"
+        );
         Assert.Equal(Compiled.Sizes, choices);
     }
 
     [Fact]
     public void Actions_are_of_a_stated_version() =>
-        Assert.All(Steps().Where(step => step.Children.ContainsKey("uses")), step => Assert.Matches("^(actions|azure)/[a-z-]+@v[0-9]+$", $"{step["uses"]}"));
+        Assert.All(Steps().Where(step => step.Children.ContainsKey("uses")), step =>
+            Assert.Matches("^(actions|azure)/[a-z-]+@v[0-9]+$", $"{step["uses"]}")
+        );
 
-    private static IEnumerable<YamlMappingNode> Steps() => Jobs.Children.Values.SelectMany(job => ((YamlSequenceNode)job["steps"]).Cast<YamlMappingNode>());
+    private static IEnumerable<YamlMappingNode> Steps() =>
+        Jobs.Children.Values.SelectMany(job => ((YamlSequenceNode)job["steps"]).Cast<YamlMappingNode>());
 
     private static YamlMappingNode Parse()
     {

@@ -35,13 +35,23 @@ public sealed class SharedStoreTests
         await old.RestartAsync(cancellationToken: Cancelled);
         await house.UntilWholeAsync();
         await house.UntilAsync("the one that was hung shows what the other sees", async () =>
-            (await prober.TryGetAsync("api/v2/recoveries"))?.GetArrayLength() == 2 && (await prober.TryGetAsync("api/v2/clusters"))?[0].GetProperty("instancesWithProblems").GetInt32() == 0);
+            (await prober.TryGetAsync("api/v2/recoveries"))?.GetArrayLength() == 2
+            && (await prober.TryGetAsync("api/v2/clusters"))?[0].GetProperty("instancesWithProblems").GetInt32() == 0
+        );
 
         await writer.StopAsync();
-        await house.UntilAsync("every server has every row that was acknowledged", async () => (await Task.WhenAll(house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled)))).All(lost => lost.Count == 0));
+        await house.UntilAsync("every server has every row that was acknowledged", async () =>
+            (
+                await Task.WhenAll(
+                    house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled))
+                )
+            ).All(lost => lost.Count == 0)
+        );
         Assert.Equal(1, house.MostWritable);
         // Webhooks are sent after the recovery, by whoever has their lease.
-        await house.UntilAsync("both failovers are told", () => Task.FromResult(house.Inbox.Types.Count(type => type == "io.ham4db.post-primary-failover") >= 2));
+        await house.UntilAsync("both failovers are told", () =>
+            Task.FromResult(house.Inbox.Types.Count(type => type == "io.ham4db.post-primary-failover") >= 2)
+        );
         // Whether a fault is noted before its recovery ends depends on who is quicker.
         Assert.InRange(house.Inbox.Types.Count(type => type == "io.ham4db.detection"), 1, 2);
         Assert.Equal(2, house.Inbox.Types.Count(type => type == "io.ham4db.post-primary-failover"));
@@ -57,7 +67,14 @@ public sealed class SharedStoreTests
 
         store.Node.Kill();
         await house.UntilAsync("the managers say that they are on their own", async () =>
-            (await Task.WhenAll(house.Managers.Select(async m => (await m.StatusAsync("health/ready"), await m.StatusAsync("api/raft-health"))))).All(status => status == (503, 500)));
+            (
+                await Task.WhenAll(
+                    house.Managers.Select(async m =>
+                        (await m.StatusAsync("health/ready"), await m.StatusAsync("api/raft-health"))
+                    )
+                )
+            ).All(status => status == (503, 500))
+        );
         var old = await house.PrimaryAsync();
         old.Kill();
         var outage = await RecoverAsync(house, writer, old, recoveries: null);
@@ -66,12 +83,24 @@ public sealed class SharedStoreTests
         await house.UntilWholeAsync();
 
         await store.Node.StartAsync(Cancelled);
-        await house.UntilAsync("all tell of the one recovery", async () => (await Task.WhenAll(house.Managers.Select(m => m.TryGetAsync("api/v2/recoveries"))))
-            .All(all => all is { } recoveries && recoveries.EnumerateArray().Count(r => r.GetProperty("status").GetString() == "succeeded") == 1));
-        await house.UntilAsync("all are ready", async () => (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200));
+        await house.UntilAsync("all tell of the one recovery", async () =>
+            (await Task.WhenAll(house.Managers.Select(m => m.TryGetAsync("api/v2/recoveries")))).All(all =>
+                all is { } recoveries
+                && recoveries.EnumerateArray().Count(r => r.GetProperty("status").GetString() == "succeeded") == 1
+            )
+        );
+        await house.UntilAsync("all are ready", async () =>
+            (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200)
+        );
         await house.UntilWholeAsync();
         await writer.StopAsync();
-        await house.UntilAsync("every server has every row that was acknowledged", async () => (await Task.WhenAll(house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled)))).All(lost => lost.Count == 0));
+        await house.UntilAsync("every server has every row that was acknowledged", async () =>
+            (
+                await Task.WhenAll(
+                    house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled))
+                )
+            ).All(lost => lost.Count == 0)
+        );
         Assert.Equal(1, house.MostWritable);
     }
 
@@ -85,13 +114,25 @@ public sealed class SharedStoreTests
         old.Kill();
         var outage = await RecoverAsync(house, writer, old, recoveries: null);
         Output($"primary killed on which the store was: {outage.TotalSeconds:F1} s without a write");
-        await house.UntilAsync("the store is used again", async () => (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200));
+        await house.UntilAsync("the store is used again", async () =>
+            (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200)
+        );
         await old.RestartAsync(cancellationToken: Cancelled);
         await house.UntilWholeAsync();
-        await house.UntilAsync("all tell of the recovery", async () => (await Task.WhenAll(house.Managers.Select(m => m.TryGetAsync("api/v2/recoveries"))))
-            .All(all => all is { } recoveries && recoveries.EnumerateArray().Any(r => r.GetProperty("status").GetString() == "succeeded")));
+        await house.UntilAsync("all tell of the recovery", async () =>
+            (await Task.WhenAll(house.Managers.Select(m => m.TryGetAsync("api/v2/recoveries")))).All(all =>
+                all is { } recoveries
+                && recoveries.EnumerateArray().Any(r => r.GetProperty("status").GetString() == "succeeded")
+            )
+        );
         await writer.StopAsync();
-        await house.UntilAsync("every server has every row that was acknowledged", async () => (await Task.WhenAll(house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled)))).All(lost => lost.Count == 0));
+        await house.UntilAsync("every server has every row that was acknowledged", async () =>
+            (
+                await Task.WhenAll(
+                    house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled))
+                )
+            ).All(lost => lost.Count == 0)
+        );
         Assert.Equal(1, house.MostWritable);
     }
 
@@ -106,7 +147,10 @@ public sealed class SharedStoreTests
 
         var blind = await house.FindProberAsync();
         var since = RunClock.Now;
-        for (var server = 0; server < house.Topology.Servers.Count; server++) await network.CutAsync(house.HostOf(blind), server, Cancelled);
+        for (var server = 0; server < house.Topology.Servers.Count; server++)
+        {
+            await network.CutAsync(house.HostOf(blind), server, Cancelled);
+        }
         await house.UntilAsync("another one probes", async () => await house.FindProberAsync() != blind);
         Output($"cut off from the databases: another manager probes after {(RunClock.Now - since).TotalSeconds:F1} s");
         var old = await house.PrimaryAsync();
@@ -119,7 +163,10 @@ public sealed class SharedStoreTests
 
         var alone = await house.FindProberAsync();
         await network.CutFromManagerAsync(house.HostOf(alone), Cancelled);
-        foreach (var other in house.Managers.Where(manager => manager != alone)) await network.CutAsync(house.HostOf(alone), house.HostOf(other), Cancelled);
+        foreach (var other in house.Managers.Where(manager => manager != alone))
+        {
+            await network.CutAsync(house.HostOf(alone), house.HostOf(other), Cancelled);
+        }
         await house.UntilAsync("another one probes", async () => await house.FindProberAsync() != alone);
         old = await house.PrimaryAsync();
         old.Kill();
@@ -128,10 +175,18 @@ public sealed class SharedStoreTests
         await network.HealAsync(Cancelled);
         await old.RestartAsync(cancellationToken: Cancelled);
         await house.UntilWholeAsync();
-        await house.UntilAsync("all are ready", async () => (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200));
+        await house.UntilAsync("all are ready", async () =>
+            (await Task.WhenAll(house.Managers.Select(m => m.StatusAsync("health/ready")))).All(status => status == 200)
+        );
         await house.UntilWholeAsync();
         await writer.StopAsync();
-        await house.UntilAsync("every server has every row that was acknowledged", async () => (await Task.WhenAll(house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled)))).All(lost => lost.Count == 0));
+        await house.UntilAsync("every server has every row that was acknowledged", async () =>
+            (
+                await Task.WhenAll(
+                    house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled))
+                )
+            ).All(lost => lost.Count == 0)
+        );
         Assert.Equal(1, house.MostWritable);
     }
 
@@ -141,13 +196,28 @@ public sealed class SharedStoreTests
         var lead = await house.FindLeadAsync();
         foreach (var manager in house.Managers)
         {
-            Assert.Equal(manager == lead ? "Leader" : "Follower", (await manager.TryGetAsync("api/raft-state"))?.GetString());
+            Assert.Equal(
+                manager == lead ? "Leader" : "Follower",
+                (await manager.TryGetAsync("api/raft-state"))?.GetString()
+            );
             Assert.Equal(lead!.Address.Authority, (await manager.TryGetAsync("api/raft-leader"))?.GetString());
             Assert.Equal("healthy", (await manager.TryGetAsync("api/raft-health"))?.GetString());
-            Assert.Equal(house.Managers.Select(m => m.Address.Authority).Order(), (await manager.TryGetAsync("api/raft-peers"))?.EnumerateArray().Select(peer => peer.GetString()!).Order());
+            Assert.Equal(
+                house.Managers.Select(m => m.Address.Authority).Order(),
+                (await manager.TryGetAsync("api/raft-peers"))
+                    ?.EnumerateArray()
+                    .Select(peer => peer.GetString()!)
+                    .Order()
+            );
             Assert.Equal(manager == lead ? 200 : 503, await manager.StatusAsync("api/leader-check/503"));
             var details = (await manager.TryGetAsync("api/status"))?.GetProperty("Details");
-            Assert.Equal((manager == lead, 3), (details!.Value.GetProperty("IsRaftLeader").GetBoolean(), details.Value.GetProperty("AvailableNodes").GetArrayLength()));
+            Assert.Equal(
+                (manager == lead, 3),
+                (
+                    details!.Value.GetProperty("IsRaftLeader").GetBoolean(),
+                    details.Value.GetProperty("AvailableNodes").GetArrayLength()
+                )
+            );
         }
 
         var next = house.Managers.First(manager => manager != lead);
@@ -155,7 +225,12 @@ public sealed class SharedStoreTests
         await house.UntilAsync("the lead was handed over", async () => await house.FindLeadAsync() == next);
     }
 
-    private static async Task<TimeSpan> RecoverAsync(House house, WriterProbe writer, DatabaseServer old, int? recoveries)
+    private static async Task<TimeSpan> RecoverAsync(
+        House house,
+        WriterProbe writer,
+        DatabaseServer old,
+        int? recoveries
+    )
     {
         var (since, last) = (RunClock.Now, writer.Acknowledged[^1].AcknowledgedAt);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
@@ -163,15 +238,27 @@ public sealed class SharedStoreTests
         AcknowledgedWrite first;
         try
         {
-            first = await writer.WaitForAsync(write => write.SentAt > since && (write.Port, write.Host) != (old.Port, old.Host), limit.Token);
+            first = await writer.WaitForAsync(
+                write => write.SentAt > since && (write.Port, write.Host) != (old.Port, old.Host),
+                limit.Token
+            );
         }
         catch (OperationCanceledException exception) when (!Cancelled.IsCancellationRequested)
         {
-            throw new TimeoutException($"No write for a minute: {writer.LastError}\n{await house.DescribeAsync()}", exception);
+            throw new TimeoutException(
+                $"No write for a minute: {writer.LastError}\n{await house.DescribeAsync()}",
+                exception
+            );
         }
 
-        if (recoveries is not null) await house.UntilAsync("the recovery ended", async () =>
-            await house.RecoveriesAsync() is { } all && all.Count == recoveries && all.All(recovery => recovery.GetProperty("status").GetString() == "succeeded"));
+        if (recoveries is not null)
+        {
+            await house.UntilAsync("the recovery ended", async () =>
+                await house.RecoveriesAsync() is { } all
+                && all.Count == recoveries
+                && all.All(recovery => recovery.GetProperty("status").GetString() == "succeeded")
+            );
+        }
         return first.AcknowledgedAt - last;
     }
 

@@ -10,7 +10,8 @@ public sealed class BuiltPackages : IAsyncLifetime
 {
     private readonly TemporaryFolder _work = new();
 
-    public static string Runtime => RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64";
+    public static string Runtime =>
+        RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64";
 
     public string Folder { get; private set; } = "";
 
@@ -26,9 +27,13 @@ public sealed class BuiltPackages : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Folder = Environment.GetEnvironmentVariable("HAM4DB_PACKAGES") ?? Path.Combine(_work.Path, "packages");
-        if (!Directory.Exists(Folder)) await Bash.RunAsync($"packaging/build.sh {Folder} {Runtime}");
+        if (!Directory.Exists(Folder))
+        {
+            await Bash.RunAsync($"packaging/build.sh {Folder} {Runtime}");
+        }
         var (archive, release) = await DebianArchive.FindArchiveAsync("An empty Debian", CancellationToken.None);
-        await Bash.RunAsync($"""
+        await Bash.RunAsync(
+            $"""
             for name in ham4db ham4db-agent; do
               mkdir -p {Trees}/$name/usr
               tar -xf {Folder}/$name-[0-9]*-{Runtime}.tar.gz --strip-components=1 -C {Trees}/$name/usr
@@ -40,7 +45,8 @@ public sealed class BuiltPackages : IAsyncLifetime
             needs=$(dpkg-deb --field {Older}/*.deb Depends | sed -E 's/ [(|][^,]*//g')
             apt-config dump Acquire >{_work.Path}/apt.conf
             unshare --mount mmdebstrap --variant=essential --include="$needs" --aptopt={_work.Path}/apt.conf --dpkgopt=force-unsafe-io {release} {Debian} {archive}
-            """);
+            """
+        );
     }
 
     public ValueTask DisposeAsync()

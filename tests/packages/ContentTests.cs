@@ -13,29 +13,50 @@ public sealed class ContentTests(BuiltPackages packages)
     public async Task Every_file_has_its_checksum()
     {
         var lines = await Bash.RunAsync($"cd {packages.Folder}; LC_ALL=C sha256sum --check SHA256SUMS");
-        Assert.Equal(Directory.GetFiles(packages.Folder).Select(Path.GetFileName).Except(["SHA256SUMS"]).Select(name => $"{name}: OK").Order(), lines.Split('\n').Order());
+        Assert.Equal(
+            Directory
+                .GetFiles(packages.Folder)
+                .Select(Path.GetFileName)
+                .Except(["SHA256SUMS"])
+                .Select(name => $"{name}: OK")
+                .Order(),
+            lines.Split('\n').Order()
+        );
     }
 
     [Fact]
     public async Task The_same_files_give_the_same_packages_later_and_elsewhere()
     {
         using var again = new TemporaryFolder();
-        var same = await Bash.RunAsync($"""
+        var same = await Bash.RunAsync(
+            $"""
             cp -r {packages.Trees}/ham4db-agent {again.Path}/tree
             version=$(dpkg-deb --field "$(ls {packages.Folder}/*.deb | head -n 1)" Version)
             SOURCE_DATE_EPOCH=$(stat -c %Y {packages.Trees}/ham4db-agent/usr/bin) packaging/wrap.sh ham4db-agent $version {BuiltPackages.Runtime} {again.Path}/tree {again.Path}
             cd {again.Path}; sha256sum --check --ignore-missing {packages.Folder}/SHA256SUMS
-            """);
+            """
+        );
         Assert.Equal(3, same.Split('\n').Length);
     }
 
     [Fact]
     public void Nothing_names_the_folder_in_which_it_was_built()
     {
-        string[] ours = [.. Directory.GetFiles(Programs, "?am4?b*"), Path.Combine(packages.Trees, "ham4db-agent/usr/bin/ham4db-agent")];
-        byte[][] paths = [.. ((string[])["engines", "functions", "tests", "tools", ".build"]).Select(part => Repository.Path(part) + "/").SelectMany(path => new[] { Encoding.UTF8.GetBytes(path), Encoding.Unicode.GetBytes(path) })];
+        string[] ours =
+        [
+            .. Directory.GetFiles(Programs, "?am4?b*"),
+            Path.Combine(packages.Trees, "ham4db-agent/usr/bin/ham4db-agent"),
+        ];
+        byte[][] paths =
+        [
+            .. ((string[])["engines", "functions", "tests", "tools", ".build"])
+                .Select(part => Repository.Path(part) + "/")
+                .SelectMany(path => new[] { Encoding.UTF8.GetBytes(path), Encoding.Unicode.GetBytes(path) }),
+        ];
         Assert.Contains(Path.Combine(Programs, "Ham4Db.Topologies.dll"), ours);
-        Assert.DoesNotContain(ours, file => File.ReadAllBytes(file) is var bytes && paths.Any(path => bytes.AsSpan().IndexOf(path) >= 0));
+        Assert.DoesNotContain(ours, file =>
+            File.ReadAllBytes(file) is var bytes && paths.Any(path => bytes.AsSpan().IndexOf(path) >= 0)
+        );
     }
 
     [Fact]
@@ -45,7 +66,11 @@ public sealed class ContentTests(BuiltPackages packages)
         Follow("ham4db");
         Follow("Ham4Db.Demo");
         var shared = Path.GetFullPath("../../..", typeof(object).Assembly.Location);
-        var leftOut = Directory.GetFiles(shared, "*.dll", SearchOption.AllDirectories).Select(file => Path.GetFileNameWithoutExtension(file)).Where(name => !File.Exists(PathOf(name))).ToList();
+        var leftOut = Directory
+            .GetFiles(shared, "*.dll", SearchOption.AllDirectories)
+            .Select(file => Path.GetFileNameWithoutExtension(file))
+            .Where(name => !File.Exists(PathOf(name)))
+            .ToList();
         Assert.Contains("Microsoft.AspNetCore.Server.Kestrel.Core", needed);
         Assert.Contains("Microsoft.AspNetCore.Components", leftOut);
         Assert.Empty(leftOut.Intersect(needed));
@@ -54,10 +79,16 @@ public sealed class ContentTests(BuiltPackages packages)
 
         void Follow(string name)
         {
-            if (!needed.Add(name) || !File.Exists(PathOf(name))) return;
+            if (!needed.Add(name) || !File.Exists(PathOf(name)))
+            {
+                return;
+            }
             using var assembly = new PEReader(File.OpenRead(PathOf(name)));
             var metadata = assembly.GetMetadataReader();
-            foreach (var reference in metadata.AssemblyReferences) Follow(metadata.GetString(metadata.GetAssemblyReference(reference).Name));
+            foreach (var reference in metadata.AssemblyReferences)
+            {
+                Follow(metadata.GetString(metadata.GetAssemblyReference(reference).Name));
+            }
         }
     }
 
@@ -67,7 +98,9 @@ public sealed class ContentTests(BuiltPackages packages)
     [InlineData("ham4db-agent", "pkg:nuget/Microsoft.NETCore.App.Runtime", "MySqlConnector")]
     public async Task The_SBOM_lists_what_is_shipped(string name, string shipped, string notShipped)
     {
-        var listed = await Bash.RunAsync($"jq -r .components[].purl {packages.Trees}/{name}/usr/share/doc/{name}/sbom.cdx.json");
+        var listed = await Bash.RunAsync(
+            $"jq -r .components[].purl {packages.Trees}/{name}/usr/share/doc/{name}/sbom.cdx.json"
+        );
         Assert.Contains(shipped, listed, StringComparison.Ordinal);
         Assert.DoesNotContain(notShipped, listed, StringComparison.Ordinal);
     }

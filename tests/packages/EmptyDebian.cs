@@ -14,18 +14,37 @@ internal sealed class EmptyDebian : IDisposable
     private string Log => Path.Combine(_work.Path, "service.log");
 
     // Its mounts and processes end with the command.
-    private string[] Enter => ["unshare", "--mount", "--pid", "--kill-child", $"--mount-proc={Root}/proc", "chroot", Root, "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin"];
+    private string[] Enter =>
+        [
+            "unshare",
+            "--mount",
+            "--pid",
+            "--kill-child",
+            $"--mount-proc={Root}/proc",
+            "chroot",
+            Root,
+            "env",
+            "-i",
+            "PATH=/usr/sbin:/usr/bin:/sbin:/bin",
+        ];
 
     public Task UnpackAsync(BuiltPackages packages) =>
-        Bash.RunAsync($"mkdir {Root}; tar -xf {packages.Debian} -C {Root}; cp -r {packages.Folder} {Root}/new; cp -r {packages.Older} {Root}/older");
+        Bash.RunAsync(
+            $"mkdir {Root}; tar -xf {packages.Debian} -C {Root}; cp -r {packages.Folder} {Root}/new; cp -r {packages.Older} {Root}/older"
+        );
 
     public Task<string> RunAsync(string script) => Bash.RunAsync(script, Enter);
 
     /// <summary>Runs commands again and again until they succeed.</summary>
     public async Task UntilAsync(string script)
     {
-        var said = await RunAsync($"until said=$({{ {script}; }} 2>&1); do [ $SECONDS -lt 120 ] || {{ echo \"In vain: $said\"; break; }}; sleep 0.5; done");
-        Assert.True(said.Length == 0, $"{script}\n{said}\n{await File.ReadAllTextAsync(Log, TestContext.Current.CancellationToken)}");
+        var said = await RunAsync(
+            $"until said=$({{ {script}; }} 2>&1); do [ $SECONDS -lt 120 ] || {{ echo \"In vain: $said\"; break; }}; sleep 0.5; done"
+        );
+        Assert.True(
+            said.Length == 0,
+            $"{script}\n{said}\n{await File.ReadAllTextAsync(Log, TestContext.Current.CancellationToken)}"
+        );
     }
 
     /// <summary>Starts the service anew as its unit says: account, environment and command.</summary>

@@ -5,16 +5,21 @@ namespace Ham4Db.Packages.Tests;
 /// <summary>The life of the packages on a machine that has nothing else.</summary>
 public sealed class InstallTests(BuiltPackages packages)
 {
-    private const string Files = "find /etc /usr /var/lib /var/cache -name '*ham4db*' -prune -printf '%p\\n' | grep -v ^/var/lib/dpkg | sort";
+    private const string Files =
+        "find /etc /usr /var/lib /var/cache -name '*ham4db*' -prune -printf '%p\\n' | grep -v ^/var/lib/dpkg | sort";
     private const string Rights = "cd /etc/ham4db; stat -c '%n %a %U:%G' * /var/lib/ham4db";
-    private const string SecretsAreHidden = "agent.json 640 root:ham4db-agent\nham4db.conf.json 640 root:ham4db\nham4db.env 600 root:root\n/var/lib/ham4db 700 ham4db:ham4db";
+    private const string SecretsAreHidden =
+        "agent.json 640 root:ham4db-agent\nham4db.conf.json 640 root:ham4db\nham4db.env 600 root:root\n/var/lib/ham4db 700 ham4db:ham4db";
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_deb_is_installed_and_upgraded_replaces_a_dead_primary_and_is_purged()
     {
-        await using var servers = await Topology.StartAsync(new TopologyOptions { Layout = TopologyLayout.ThreeNodes }, Cancelled);
+        await using var servers = await Topology.StartAsync(
+            new TopologyOptions { Layout = TopologyLayout.ThreeNodes },
+            Cancelled
+        );
         using var debian = new EmptyDebian();
         await debian.UnpackAsync(packages);
         await debian.RunAsync("dpkg -i /older/*.deb /new/ham4db-agent_*_$(dpkg --print-architecture).deb");
@@ -22,21 +27,29 @@ public sealed class InstallTests(BuiltPackages packages)
 
         var (address, preferred, other) = ($"127.0.0.1:{FreePorts.Choose()}", servers.Servers[2], servers.Servers[1]);
         var ham4db = $"HAM4DB_API=http://{address} ham4db";
-        var edited = await debian.RunAsync($"""
+        var edited = await debian.RunAsync(
+            $"""
             cd /etc/ham4db
             sed -i 's/127.0.0.1:3000/{address}/; s/db-1.example.com:3306/127.0.0.1:{servers.Primary.Port}/; s,10.20.0.0/16,127.0.0.1,; s/"replication"/"{servers.ReplicationUser}"/' ham4db.conf.json
             sed -i "/TOPOLOGY/s/''/'{servers.ManagerPassword}'/; /REPLICATION/s/''/'{servers.ReplicationPassword}'/" ham4db.env
             cat *
-            """);
+            """
+        );
         await debian.StartServiceAsync();
-        await debian.UntilAsync($"{ham4db} -c register-candidate -i 127.0.0.1:{preferred.Port} --promotion-rule prefer && {ham4db} -c tag -i 127.0.0.1:{other.Port} --tag rack=seven");
+        await debian.UntilAsync(
+            $"{ham4db} -c register-candidate -i 127.0.0.1:{preferred.Port} --promotion-rule prefer && {ham4db} -c tag -i 127.0.0.1:{other.Port} --tag rack=seven"
+        );
 
         await debian.RunAsync("dpkg -i /new/ham4db_*_$(dpkg --print-architecture).deb; test ! -e /usr/lib/ham4db/gone");
         Assert.Equal(edited, await debian.RunAsync("cat /etc/ham4db/*"));
         await debian.StartServiceAsync();
         await debian.UntilAsync($"{ham4db} -c tags -i 127.0.0.1:{other.Port} | grep rack=seven");
         using var http = new HttpClient();
-        Assert.Contains("<script type=\"module\"", await http.GetStringAsync($"http://{address}/", Cancelled), StringComparison.Ordinal);
+        Assert.Contains(
+            "<script type=\"module\"",
+            await http.GetStringAsync($"http://{address}/", Cancelled),
+            StringComparison.Ordinal
+        );
 
         servers.Primary.Kill();
         await debian.UntilAsync($"{ham4db} recoveries --json | grep -w succeeded");
@@ -46,7 +59,10 @@ public sealed class InstallTests(BuiltPackages packages)
         Assert.Equal("/etc/ham4db\n/var/lib/ham4db", await debian.RunAsync(Files));
         await debian.RunAsync("dpkg --purge ham4db ham4db-agent");
         Assert.Equal("", await debian.RunAsync($"{Files}; sed -n /ham4db/p /etc/passwd /etc/group"));
-        Assert.Equal("writable", await preferred.QueryAsync<string>("SELECT IF(@@global.read_only, 'read-only', 'writable')", Cancelled));
+        Assert.Equal(
+            "writable",
+            await preferred.QueryAsync<string>("SELECT IF(@@global.read_only, 'read-only', 'writable')", Cancelled)
+        );
         var source = Assert.Single(await other.QueryRowsAsync("SHOW SLAVE STATUS", Cancelled));
         Assert.Equal(($"{preferred.Port}", "Yes"), (source["Master_Port"], source["Slave_IO_Running"]));
     }
@@ -63,10 +79,25 @@ public sealed class InstallTests(BuiltPackages packages)
 
         await Bash.RunAsync($"{rpm} --upgrade {packages.Folder}/*.$(uname -m).rpm; {rpm} --verify ham4db ham4db-agent");
         Assert.Equal(SecretsAreHidden, await debian.RunAsync(Rights));
-        await debian.RunAsync("test ! -e /usr/lib/ham4db/gone; HAM4DB_TOPOLOGY_PASSWORD=a HAM4DB_REPLICATION_PASSWORD=b ham4db configuration --check /etc/ham4db/ham4db.conf.json");
-        Assert.Contains("/etc/ham4db/agent.pem", await debian.RunAsync("! ham4db-agent --check 2>&1"), StringComparison.Ordinal);
-        Assert.Equal("takeover", await debian.RunAsync(""". /usr/share/bash-completion/completions/ham4db; COMP_LINE='ham4db takeo' COMP_POINT=12 COMP_WORDS=(ham4db takeo) COMP_CWORD=1; _ham4db; echo "${COMPREPLY[@]}" """));
-        Assert.Contains("takeover", await debian.RunAsync("zcat /usr/share/man/man1/ham4db.1.gz"), StringComparison.Ordinal);
+        await debian.RunAsync(
+            "test ! -e /usr/lib/ham4db/gone; HAM4DB_TOPOLOGY_PASSWORD=a HAM4DB_REPLICATION_PASSWORD=b ham4db configuration --check /etc/ham4db/ham4db.conf.json"
+        );
+        Assert.Contains(
+            "/etc/ham4db/agent.pem",
+            await debian.RunAsync("! ham4db-agent --check 2>&1"),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(
+            "takeover",
+            await debian.RunAsync(
+                """. /usr/share/bash-completion/completions/ham4db; COMP_LINE='ham4db takeo' COMP_POINT=12 COMP_WORDS=(ham4db takeo) COMP_CWORD=1; _ham4db; echo "${COMPREPLY[@]}" """
+            )
+        );
+        Assert.Contains(
+            "takeover",
+            await debian.RunAsync("zcat /usr/share/man/man1/ham4db.1.gz"),
+            StringComparison.Ordinal
+        );
 
         await Bash.RunAsync($"{rpm} --erase ham4db ham4db-agent");
         Assert.Equal("/etc/ham4db\n/var/lib/ham4db", await debian.RunAsync(Files));
@@ -77,7 +108,9 @@ public sealed class InstallTests(BuiltPackages packages)
     [Fact]
     public async Task Service_and_agent_of_the_tarballs_make_a_failover_together()
     {
-        var said = await Bash.RunAsync($"PATH={packages.Trees}/ham4db/usr/bin:{packages.Trees}/ham4db-agent/usr/bin:$PATH ham4db demo --engine opengauss --once --listen 127.0.0.1:0");
+        var said = await Bash.RunAsync(
+            $"PATH={packages.Trees}/ham4db/usr/bin:{packages.Trees}/ham4db-agent/usr/bin:$PATH ham4db demo --engine opengauss --once --listen 127.0.0.1:0"
+        );
         Assert.Contains("promoted", said, StringComparison.Ordinal);
     }
 
@@ -86,13 +119,15 @@ public sealed class InstallTests(BuiltPackages packages)
     {
         using var home = new TemporaryFolder();
         var address = $"127.0.0.1:{FreePorts.Choose()}";
-        var clusters = await Bash.RunAsync($"""
+        var clusters = await Bash.RunAsync(
+            $"""
             cd {home.Path}
             NUGET_PACKAGES=$PWD/cache dotnet tool install Ham4Db --source {packages.Folder} --tool-path . >&2
             ./ham4db up --data data --listen {address} >&2 &
             trap 'kill $!; wait' EXIT
             until ./ham4db clusters --json --api http://{address}; do [ $SECONDS -lt 120 ]; sleep 0.5; done
-            """);
+            """
+        );
         Assert.Equal("[]", clusters);
     }
 }

@@ -19,7 +19,10 @@ public sealed class ShardSharingTests : IAsyncLifetime
 
     private readonly TempFolder _folder = new();
     private readonly AzuriteServer _azurite = new() { HasQueues = true };
-    private readonly SimulatedFleet _fleet = SimulatedFleet.Start(new FleetOptions(Instances: 120, ClusterSize, Port: 0, WritesPerSecond: 0), _ => { });
+    private readonly SimulatedFleet _fleet = SimulatedFleet.Start(
+        new FleetOptions(Instances: 120, ClusterSize, Port: 0, WritesPerSecond: 0),
+        _ => { }
+    );
     private readonly List<ProbingProcess> _processes = [];
     private FleetStore? _store;
 
@@ -33,7 +36,10 @@ public sealed class ShardSharingTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var process in _processes) await process.DisposeAsync();
+        foreach (var process in _processes)
+        {
+            await process.DisposeAsync();
+        }
         await _fleet.DisposeAsync();
         await _azurite.DisposeAsync();
         _folder.Dispose();
@@ -50,17 +56,27 @@ public sealed class ShardSharingTests : IAsyncLifetime
         await IsSharedByAsync(first, second, third);
 
         // A quiet time: everybody is probed once each period, and not by two.
-        foreach (var server in Servers) server.ForgetLooks();
+        foreach (var server in Servers)
+        {
+            server.ForgetLooks();
+        }
         var watch = Stopwatch.StartNew();
         await Task.Delay(Poll * 4, TestContext.Current.CancellationToken);
         var periods = watch.Elapsed / Poll;
         Assert.All(Servers, server => Assert.InRange(server.Looks, 1, (2 * periods) - 1));
 
-        foreach (var server in Servers) server.ForgetLooks();
+        foreach (var server in Servers)
+        {
+            server.ForgetLooks();
+        }
         await third.KillAsync();
         await IsSharedByAsync(first, second);
-        await EventuallyAsync("every server is probed again", () => Task.FromResult(Servers.All(server => server.Looks > 0)));
-        TestContext.Current.SendDiagnosticMessage($"longest time without a probe where a process was killed: {Servers.Max(server => server.LongestGap).TotalSeconds:F1} s");
+        await EventuallyAsync("every server is probed again", () =>
+            Task.FromResult(Servers.All(server => server.Looks > 0))
+        );
+        TestContext.Current.SendDiagnosticMessage(
+            $"longest time without a probe where a process was killed: {Servers.Max(server => server.LongestGap).TotalSeconds:F1} s"
+        );
         Assert.All(Servers, server => Assert.InRange(server.LongestGap, TimeSpan.Zero, TimeSpan.FromSeconds(30)));
 
         await second.StopAsync();
@@ -71,35 +87,54 @@ public sealed class ShardSharingTests : IAsyncLifetime
 
     private async Task<ProbingProcess> StartAsync()
     {
-        var process = await ProbingProcess.StartAsync(new Ham4DbOptions
-        {
-            Storage = _azurite.ConnectionString,
-            DataFolder = Path.Combine(_folder.Path, $"{_processes.Count}"),
-            ProbeShards = Shards,
-            InstancePollSeconds = (int)Poll.TotalSeconds,
-            MySQLTopologyUser = "manager",
-            MySQLTopologyPassword = "manager",
-            DiscoveryAllowedHosts = ["127.0.0.0/8"],
-            DiscoverySeeds = [.. _fleet.Clusters.Select(cluster => $"{cluster.Servers[^1].Host}:{_fleet.Port}")],
-        });
+        var process = await ProbingProcess.StartAsync(
+            new Ham4DbOptions
+            {
+                Storage = _azurite.ConnectionString,
+                DataFolder = Path.Combine(_folder.Path, $"{_processes.Count}"),
+                ProbeShards = Shards,
+                InstancePollSeconds = (int)Poll.TotalSeconds,
+                MySQLTopologyUser = "manager",
+                MySQLTopologyPassword = "manager",
+                DiscoveryAllowedHosts = ["127.0.0.0/8"],
+                DiscoverySeeds = [.. _fleet.Clusters.Select(cluster => $"{cluster.Servers[^1].Host}:{_fleet.Port}")],
+            }
+        );
         _processes.Add(process);
         return process;
     }
 
-    private Task IsSharedByAsync(params ProbingProcess[] processes) => EventuallyAsync(
-        $"{processes.Length} processes have {Shards / processes.Length} shards each",
-        async () => (await LeasesAsync()).CountBy(lease => lease.Owner).OrderBy(pair => pair.Key, StringComparer.Ordinal).SequenceEqual(
-            processes.Select(process => process.Name).Order(StringComparer.Ordinal).Select(name => KeyValuePair.Create(name, Shards / processes.Length))));
+    private Task IsSharedByAsync(params ProbingProcess[] processes) =>
+        EventuallyAsync($"{processes.Length} processes have {Shards / processes.Length} shards each", async () =>
+            (await LeasesAsync())
+                .CountBy(lease => lease.Owner)
+                .OrderBy(pair => pair.Key, StringComparer.Ordinal)
+                .SequenceEqual(
+                    processes
+                        .Select(process => process.Name)
+                        .Order(StringComparer.Ordinal)
+                        .Select(name => KeyValuePair.Create(name, Shards / processes.Length))
+                )
+        );
 
     private async Task<IReadOnlyList<ShardLease>> LeasesAsync() =>
-        [.. (await _store!.ShardLeases.ListAsync(Shards, TestContext.Current.CancellationToken)).Select(found => found.Lease)];
+        [
+            .. (await _store!.ShardLeases.ListAsync(Shards, TestContext.Current.CancellationToken)).Select(found =>
+                found.Lease
+            ),
+        ];
 
     private async Task EventuallyAsync(string what, Func<Task<bool>> condition)
     {
         var watch = Stopwatch.StartNew();
         while (!await condition())
         {
-            if (watch.Elapsed > Patience) Assert.Fail($"In vain: {what}\n{string.Join('\n', await LeasesAsync())}\n{string.Join("\n\n", _processes)}");
+            if (watch.Elapsed > Patience)
+            {
+                Assert.Fail(
+                    $"In vain: {what}\n{string.Join('\n', await LeasesAsync())}\n{string.Join("\n\n", _processes)}"
+                );
+            }
             await Task.Delay(100, TestContext.Current.CancellationToken);
         }
     }

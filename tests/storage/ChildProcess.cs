@@ -10,12 +10,14 @@ internal static class ChildProcess
     public const string Table = "children";
     public const int BatchRows = 5;
 
-    public static Process Start(params string[] task) => Process.Start(
-        new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "Ham4Db.Storage.Tests"), [Argument, .. task])
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-        })!;
+    public static Process Start(params string[] task) =>
+        Process.Start(
+            new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "Ham4Db.Storage.Tests"), [Argument, .. task])
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+            }
+        )!;
 
     public static async Task<int> RunAsync(string[] task)
     {
@@ -23,11 +25,15 @@ internal static class ChildProcess
         switch (task)
         {
             case ["insert", _, var run]:
-                await Task.WhenAll(Enumerable.Range(0, 6).Select(writer => InsertForEverAsync(store, $"{run}-{writer}")));
+                await Task.WhenAll(
+                    Enumerable.Range(0, 6).Select(writer => InsertForEverAsync(store, $"{run}-{writer}"))
+                );
                 break;
             case ["count", _, var times]:
                 for (var i = 0; i < int.Parse(times, CultureInfo.InvariantCulture); i++)
+                {
                     await Counter.IncrementAsync(store, Table, CancellationToken.None);
+                }
                 break;
         }
 
@@ -52,6 +58,7 @@ internal static class ChildProcess
             Console.WriteLine($"{writer} {number}");
         }
 
-        RowWrite Row(int number, int part) => RowWrite.Of(WriteKind.Insert, writer, $"{number:D8}:{part}", new string('x', 500));
+        RowWrite Row(int number, int part) =>
+            RowWrite.Of(WriteKind.Insert, writer, $"{number:D8}:{part}", new string('x', 500));
     }
 }

@@ -11,7 +11,14 @@ internal static class Counter
             {
                 var row = await store.GetAsync<int>(table, "counter", "counter", ct);
                 await store.WriteAsync(
-                    table, row is null ? WriteKind.Insert : WriteKind.Replace, "counter", "counter", (row?.Value ?? 0) + 1, row?.ETag, ct);
+                    table,
+                    row is null ? WriteKind.Insert : WriteKind.Replace,
+                    "counter",
+                    "counter",
+                    (row?.Value ?? 0) + 1,
+                    row?.ETag,
+                    ct
+                );
                 return;
             }
             catch (RowConflictException)

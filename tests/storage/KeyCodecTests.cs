@@ -6,18 +6,32 @@ public sealed class KeyCodecTests
 {
     // Any UTF-16 unit, halves of surrogate pairs included, but mostly those that the code treats in a way of their own.
     private static readonly Gen<string> Keys = Gen.OneOf(
-        Gen.Char["\0\u001f !\"#$%&'./0>?@[\\]a|}~\u007f\u0080é\ud83d\ude00\uffff"], Gen.Char['\0', '\uffff']).Array[0, 6].Select(chars => new string(chars));
+            Gen.Char["\0\u001f !\"#$%&'./0>?@[\\]a|}~\u007f\u0080é\ud83d\ude00\uffff"],
+            Gen.Char['\0', '\uffff']
+        )
+        .Array[0, 6]
+        .Select(chars => new string(chars));
 
     [Fact]
     public void Encoding_is_reversible_and_keeps_the_order() =>
-        Gen.Select(Keys, Keys).Sample(
-            (a, b) => KeyCodec.Decode(KeyCodec.Encode(a)) == a
-                && Math.Sign(string.CompareOrdinal(KeyCodec.Encode(a), KeyCodec.Encode(b))) == Math.Sign(string.CompareOrdinal(a, b)),
-            iter: 200_000);
+        Gen.Select(Keys, Keys)
+            .Sample(
+                (a, b) =>
+                    KeyCodec.Decode(KeyCodec.Encode(a)) == a
+                    && Math.Sign(string.CompareOrdinal(KeyCodec.Encode(a), KeyCodec.Encode(b)))
+                        == Math.Sign(string.CompareOrdinal(a, b)),
+                iter: 200_000
+            );
 
     [Fact]
     public void What_is_stored_has_nothing_that_azure_tables_forbids_or_that_needs_care_in_a_url_or_a_literal() =>
-        Keys.Sample(key => KeyCodec.Encode(key).All(c => c is >= ' ' and <= '~' and not ('#' or '%' or '\'' or '/' or '?' or '\\')), iter: 50_000);
+        Keys.Sample(
+            key =>
+                KeyCodec
+                    .Encode(key)
+                    .All(c => c is >= ' ' and <= '~' and not ('#' or '%' or '\'' or '/' or '?' or '\\')),
+            iter: 50_000
+        );
 
     [Theory]
     [InlineData("mysql:db1.example.com:3306")]
@@ -40,5 +54,9 @@ public sealed class KeyCodecTests
     [InlineData("}~~00E")]
     [InlineData("}~~-0E9")]
     public void A_key_that_something_else_wrote_is_an_error(string stored) =>
-        Assert.Contains(stored, Assert.Throws<InvalidDataException>(() => KeyCodec.Decode(stored)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            stored,
+            Assert.Throws<InvalidDataException>(() => KeyCodec.Decode(stored)).Message,
+            StringComparison.Ordinal
+        );
 }

@@ -9,7 +9,9 @@ public sealed class TableStoreFactoryTests
     {
         using var folder = new TempFolder();
         await using (Assert.IsType<SqliteTableStore>(TableStoreFactory.Open("sqlite:" + folder.File("a b;c.db"))))
+        {
             Assert.True(File.Exists(folder.File("a b;c.db")));
+        }
     }
 
     [Theory]

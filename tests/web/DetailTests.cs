@@ -26,33 +26,84 @@ public sealed partial class DetailTests(Chromium chromium)
     [Fact]
     public async Task A_recovery_shows_which_webhooks_were_not_told_of_it()
     {
-        await using var fleet = await StillFleet.StartAsync(o => o with { Webhooks = [new WebhookEndpoint { Name = "pager", Url = "http://127.0.0.1:1/hook", MaxAttempts = 1 }] });
+        await using var fleet = await StillFleet.StartAsync(o =>
+            o with
+            {
+                Webhooks =
+                [
+                    new WebhookEndpoint
+                    {
+                        Name = "pager",
+                        Url = "http://127.0.0.1:1/hook",
+                        MaxAttempts = 1,
+                    },
+                ],
+            }
+        );
         await fleet.AddAsync("shop", "shop", 3);
         var members = await fleet.Store.Members.ListAsync("shop", Cancelled);
         var at = DateTimeOffset.UtcNow;
         await fleet.Store.Recoveries.SaveAsync(
-            new RecoveryRecord { Uid = Uid, ClusterId = "shop", ClusterName = "shop", ClusterAlias = "shop", Code = AnalysisCode.DeadPrimary, Failed = members[0].Key, Successor = members[1].Key, StartedAt = at, EndedAt = at.AddSeconds(1), Status = RecoveryStatus.Succeeded },
-            Cancelled);
-        await fleet.QueueAsync("pager", new HookEvent("event-1", HookPoint.PostFailover, at, new HookFields { RecoveryUID = Uid, FailureClusterAlias = "shop" }), Cancelled);
+            new RecoveryRecord
+            {
+                Uid = Uid,
+                ClusterId = "shop",
+                ClusterName = "shop",
+                ClusterAlias = "shop",
+                Code = AnalysisCode.DeadPrimary,
+                Failed = members[0].Key,
+                Successor = members[1].Key,
+                StartedAt = at,
+                EndedAt = at.AddSeconds(1),
+                Status = RecoveryStatus.Succeeded,
+            },
+            Cancelled
+        );
+        await fleet.QueueAsync(
+            "pager",
+            new HookEvent(
+                "event-1",
+                HookPoint.PostFailover,
+                at,
+                new HookFields { RecoveryUID = Uid, FailureClusterAlias = "shop" }
+            ),
+            Cancelled
+        );
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.Page.GotoAsync("/ui/recoveries/" + Uid);
-        await Assertions.Expect(visit.Page.GetByRole(AriaRole.Heading, new PageGetByRoleOptions { Name = $"{members[0].Key} → {members[1].Key}" })).ToBeVisibleAsync(Patiently);
+        await Assertions
+            .Expect(
+                visit.Page.GetByRole(
+                    AriaRole.Heading,
+                    new PageGetByRoleOptions { Name = $"{members[0].Key} → {members[1].Key}" }
+                )
+            )
+            .ToBeVisibleAsync(Patiently);
         await Assertions.Expect(visit.Page.Locator("[data-step=tell-pager]").First).ToBeVisibleAsync(Patiently);
-        await Assertions.Expect(visit.Page.Locator("section", new PageLocatorOptions { HasText = "Last answer" }).GetByText("pager", new LocatorGetByTextOptions { Exact = true })).ToBeVisibleAsync(Patiently);
+        await Assertions
+            .Expect(
+                visit
+                    .Page.Locator("section", new PageLocatorOptions { HasText = "Last answer" })
+                    .GetByText("pager", new LocatorGetByTextOptions { Exact = true })
+            )
+            .ToBeVisibleAsync(Patiently);
         await visit.PictureAsync("webhook-not-told");
     }
 
     [Fact]
     public async Task A_session_that_ends_asks_for_a_token_and_goes_on_where_it_was()
     {
-        await using var fleet = await StillFleet.StartAsync(o => o with
-        {
-            AuthenticationMethod = "token",
-            AccessTokens = new Dictionary<string, string> { ["ann"] = Token },
-            AccessRoles = new Dictionary<string, string> { ["token:ann"] = "operator" },
-        });
+        await using var fleet = await StillFleet.StartAsync(o =>
+            o with
+            {
+                AuthenticationMethod = "token",
+                AccessTokens = new Dictionary<string, string> { ["ann"] = Token },
+                AccessRoles = new Dictionary<string, string> { ["token:ann"] = "operator" },
+            }
+        );
         await fleet.AddAsync("shop", "shop", 3);
-        var address = $"/ui/clusters/shop?instance={Uri.EscapeDataString((await fleet.Store.Members.ListAsync("shop", Cancelled))[1].Key.ToString())}";
+        var address =
+            $"/ui/clusters/shop?instance={Uri.EscapeDataString((await fleet.Store.Members.ListAsync("shop", Cancelled))[1].Key.ToString())}";
         await using var visit = await chromium.VisitAsync(fleet.Address);
         var page = visit.Page;
         await page.GotoAsync(address);
@@ -61,7 +112,9 @@ public sealed partial class DetailTests(Chromium chromium)
         await Assertions.Expect(visit.Button("Pause alerts and failover …")).ToBeVisibleAsync(Patiently);
 
         // The service takes the token no more: for the page that is the same as one that it does not know.
-        await page.EvaluateAsync("for (const name of Object.keys(sessionStorage)) sessionStorage.setItem(name, 'a-token-that-was-taken-back-0123456789')");
+        await page.EvaluateAsync(
+            "for (const name of Object.keys(sessionStorage)) sessionStorage.setItem(name, 'a-token-that-was-taken-back-0123456789')"
+        );
         await Assertions.Expect(visit.Button("Sign in")).ToBeVisibleAsync(Patiently);
         await visit.PictureAsync("session-lost");
 
@@ -80,18 +133,27 @@ public sealed partial class DetailTests(Chromium chromium)
         var now = DateTimeOffset.UtcNow;
         await fleet.Store.Tags.SaveAsync(new InstanceTag(members[1].Key, "rack", Hostile.Markup), Cancelled);
         await fleet.Store.AnalysisChanges.SaveAsync(
-            [new AnalysisChange("shop", members[0].Key, AnalysisCode.DuplicatePrimary, now.AddMinutes(-2)), new AnalysisChange("shop", members[0].Key, AnalysisCode.NoProblem, now.AddMinutes(-1))], Cancelled);
+            [
+                new AnalysisChange("shop", members[0].Key, AnalysisCode.DuplicatePrimary, now.AddMinutes(-2)),
+                new AnalysisChange("shop", members[0].Key, AnalysisCode.NoProblem, now.AddMinutes(-1)),
+            ],
+            Cancelled
+        );
         await fleet.Store.Agents.SaveAsync(Agent("10.0.0.11", members[0].Key.Host, now), Cancelled);
         await fleet.Store.Agents.SaveAsync(Agent("10.0.0.12", Hostile.Emoji, now.AddMinutes(-10)), Cancelled);
         await using var visit = await chromium.VisitAsync(fleet.Address);
         var page = visit.Page;
         await page.GotoAsync("/ui/clusters/shop");
-        await Assertions.Expect(page.Locator($".instance-node[data-instance='{members[1].Key}'] .tag")).ToHaveTextAsync($"rack={Hostile.Markup}", new() { Timeout = 60_000 });
+        await Assertions
+            .Expect(page.Locator($".instance-node[data-instance='{members[1].Key}'] .tag"))
+            .ToHaveTextAsync($"rack={Hostile.Markup}", new() { Timeout = 60_000 });
 
         await page.GotoAsync("/ui/history/analysis");
         await Assertions.Expect(page.Locator("tbody tr")).ToHaveCountAsync(2, new() { Timeout = 60_000 });
         await Assertions.Expect(page.Locator("tbody tr").First).ToContainTextAsync("Nothing is wrong");
-        await Assertions.Expect(page.Locator("tbody tr").Last).ToContainTextAsync("More than one instance accepts writes as the primary");
+        await Assertions
+            .Expect(page.Locator("tbody tr").Last)
+            .ToContainTextAsync("More than one instance accepts writes as the primary");
         Assert.Empty(await Accessibility.CheckAsync(page));
 
         await page.GotoAsync("/ui/status");
@@ -119,8 +181,12 @@ public sealed partial class DetailTests(Chromium chromium)
         for (var time = 1; time <= 2; time++)
         {
             await visit.OpenAsync($"clusters/shop?instance={Uri.EscapeDataString(members[1].Key.ToString())}");
-            await Assertions.Expect(visit.Page.GetByRole(AriaRole.Img, new PageGetByRoleOptions { NameRegex = MostLag() })).ToBeVisibleAsync();
-            await Assertions.Expect(visit.Page.GetByRole(AriaRole.Img, new PageGetByRoleOptions { NameRegex = LongestProbe() })).ToBeVisibleAsync();
+            await Assertions
+                .Expect(visit.Page.GetByRole(AriaRole.Img, new PageGetByRoleOptions { NameRegex = MostLag() }))
+                .ToBeVisibleAsync();
+            await Assertions
+                .Expect(visit.Page.GetByRole(AriaRole.Img, new PageGetByRoleOptions { NameRegex = LongestProbe() }))
+                .ToBeVisibleAsync();
         }
 
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
@@ -130,24 +196,47 @@ public sealed partial class DetailTests(Chromium chromium)
         // Of this one the process that answers has nothing, and it is not the one that probes.
         await visit.OpenAsync($"clusters/shop?instance={Uri.EscapeDataString(members[2].Key.ToString())}");
         await Assertions.Expect(visit.Text("test probes this cluster and has the measurements")).ToBeVisibleAsync();
-        await Assertions.Expect(visit.Text($"{Environment.MachineName}, which answers here, lacks them.")).ToBeVisibleAsync();
+        await Assertions
+            .Expect(visit.Text($"{Environment.MachineName}, which answers here, lacks them."))
+            .ToBeVisibleAsync();
         Assert.Equal([], visit.Problems);
     }
 
     [Fact]
     public async Task What_the_service_is_at_is_shown_with_its_age()
     {
-        await using var fleet = await StillFleet.StartAsync(o => o with { Webhooks = [new WebhookEndpoint { Name = "pager", Url = "http://127.0.0.1:1/hook", MaxAttempts = 1000 }] });
+        await using var fleet = await StillFleet.StartAsync(o =>
+            o with
+            {
+                Webhooks =
+                [
+                    new WebhookEndpoint
+                    {
+                        Name = "pager",
+                        Url = "http://127.0.0.1:1/hook",
+                        MaxAttempts = 1000,
+                    },
+                ],
+            }
+        );
         await fleet.AddAsync("shop", "shop", 3);
         await fleet.AcceptForLaterAsync(DurableNames.OperateCluster, Hostile.Markup);
-        await fleet.QueueAsync("pager", new HookEvent("event-1", HookPoint.PostFailover, DateTimeOffset.UtcNow.AddHours(-2), new HookFields()), Cancelled);
+        await fleet.QueueAsync(
+            "pager",
+            new HookEvent("event-1", HookPoint.PostFailover, DateTimeOffset.UtcNow.AddHours(-2), new HookFields()),
+            Cancelled
+        );
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync("status");
-        var accepted = visit.Page.Locator("tr[data-orchestration]").Filter(new LocatorFilterOptions { HasText = Hostile.Markup });
+        var accepted = visit
+            .Page.Locator("tr[data-orchestration]")
+            .Filter(new LocatorFilterOptions { HasText = Hostile.Markup });
         await Assertions.Expect(accepted).ToContainTextAsync("Operation");
         await Assertions.Expect(accepted).ToContainTextAsync("not begun");
         await Assertions.Expect(visit.Page.Locator("tr[data-queue=webhooks]")).ToContainTextAsync("2 h");
-        await Assertions.Expect(visit.Page.Locator("tr[data-queue=orchestrations]")).ToContainTextAsync("Messages to orchestrations");
+        await Assertions
+            .Expect(visit.Page.Locator("tr[data-queue=orchestrations]"))
+            .ToContainTextAsync("Messages to orchestrations");
         await Assertions.Expect(visit.Page.Locator("tr[data-prober=test]")).ToContainTextAsync("3");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
         await accepted.ScrollIntoViewIfNeededAsync();
@@ -161,9 +250,22 @@ public sealed partial class DetailTests(Chromium chromium)
     [GeneratedRegex("at most 731 ms$", RegexOptions.None, 1000)]
     private static partial Regex LongestProbe();
 
-    private static AgentRecord Agent(string address, string host, DateTimeOffset seen) => new(
-        new AgentReport { Engine = DatabaseEngine.PostgreSql, Address = address, AgentPort = 15000, Port = 5432, NodeName = host, ClusterName = "shop", Version = "1.2.3", IntervalSeconds = 10, SelfFencingSeconds = 12 },
-        address,
-        seen.AddDays(-3),
-        seen);
+    private static AgentRecord Agent(string address, string host, DateTimeOffset seen) =>
+        new(
+            new AgentReport
+            {
+                Engine = DatabaseEngine.PostgreSql,
+                Address = address,
+                AgentPort = 15000,
+                Port = 5432,
+                NodeName = host,
+                ClusterName = "shop",
+                Version = "1.2.3",
+                IntervalSeconds = 10,
+                SelfFencingSeconds = 12,
+            },
+            address,
+            seen.AddDays(-3),
+            seen
+        );
 }

@@ -18,8 +18,16 @@ public sealed class NightTests(Chromium chromium)
     [Fact]
     public async Task Why_nothing_is_done_about_a_dead_primary_is_said_with_the_way_to_do_it()
     {
-        await using var fleet = await StillFleet.StartAsync(o => o with { RecoverMasterClusterFilters = ["alias=shop"] });
-        foreach (var alias in new[] { "shop", "billing" }) await fleet.AddAsync(alias, alias, 4, change: Broken);
+        await using var fleet = await StillFleet.StartAsync(o =>
+            o with
+            {
+                RecoverMasterClusterFilters = ["alias=shop"],
+            }
+        );
+        foreach (var alias in new[] { "shop", "billing" })
+        {
+            await fleet.AddAsync(alias, alias, 4, change: Broken);
+        }
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync("");
         await Assertions.Expect(Row(visit, "billing")).ToContainTextAsync("The primary is dead");
@@ -31,7 +39,9 @@ public sealed class NightTests(Chromium chromium)
         await visit.OpenAsync("clusters/shop");
         await Assertions.Expect(visit.Page.Locator("[data-answer=begins]")).ToBeVisibleAsync();
         await visit.OpenAsync("clusters/billing");
-        await Assertions.Expect(visit.Page.Locator("[data-answer=byHand]")).ToContainTextAsync("RecoverMasterClusterFilters");
+        await Assertions
+            .Expect(visit.Page.Locator("[data-answer=byHand]"))
+            .ToContainTextAsync("RecoverMasterClusterFilters");
         await visit.PictureAsync("night-cluster");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
         await visit.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "Recover now" }).ClickAsync();
@@ -39,7 +49,11 @@ public sealed class NightTests(Chromium chromium)
 
         // What the service calls a problem is said in words.
         await visit.OpenAsync("problems");
-        await Assertions.Expect(visit.Page.GetByRole(AriaRole.Cell, new PageGetByRoleOptions { Name = "does not answer", Exact = true })).ToHaveCountAsync(2);
+        await Assertions
+            .Expect(
+                visit.Page.GetByRole(AriaRole.Cell, new PageGetByRoleOptions { Name = "does not answer", Exact = true })
+            )
+            .ToHaveCountAsync(2);
         Assert.Equal([], visit.Problems);
     }
 
@@ -50,8 +64,27 @@ public sealed class NightTests(Chromium chromium)
         await fleet.AddAsync("shop", "shop", 3);
         var members = await fleet.Store.Members.ListAsync("shop", Cancelled);
         var at = DateTimeOffset.UtcNow.AddMinutes(-5);
-        var recovery = new RecoveryRecord { Uid = "recovery-of-shop", ClusterId = "shop", ClusterName = "shop", ClusterAlias = "shop", Code = AnalysisCode.DeadPrimary, Failed = members[2].Key, Successor = members[0].Key, StartedAt = at, EndedAt = at.AddSeconds(1), Status = RecoveryStatus.Succeeded };
-        Assert.True(await fleet.Store.States.TrySaveAsync("shop", new ClusterState { LastRecovery = recovery }, version: null, Cancelled));
+        var recovery = new RecoveryRecord
+        {
+            Uid = "recovery-of-shop",
+            ClusterId = "shop",
+            ClusterName = "shop",
+            ClusterAlias = "shop",
+            Code = AnalysisCode.DeadPrimary,
+            Failed = members[2].Key,
+            Successor = members[0].Key,
+            StartedAt = at,
+            EndedAt = at.AddSeconds(1),
+            Status = RecoveryStatus.Succeeded,
+        };
+        Assert.True(
+            await fleet.Store.States.TrySaveAsync(
+                "shop",
+                new ClusterState { LastRecovery = recovery },
+                version: null,
+                Cancelled
+            )
+        );
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync("clusters/shop");
         var last = visit.Page.Locator("[data-last-recovery]");
@@ -60,7 +93,17 @@ public sealed class NightTests(Chromium chromium)
         await visit.PictureAsync("night-after");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
         var (state, version) = await fleet.Store.States.GetVersionedAsync("shop", Cancelled);
-        Assert.True(await fleet.Store.States.TrySaveAsync("shop", state with { LastRecovery = recovery with { Acknowledgement = new Acknowledgement("ann", at, "seen") } }, version, Cancelled));
+        Assert.True(
+            await fleet.Store.States.TrySaveAsync(
+                "shop",
+                state with
+                {
+                    LastRecovery = recovery with { Acknowledgement = new Acknowledgement("ann", at, "seen") },
+                },
+                version,
+                Cancelled
+            )
+        );
         await Assertions.Expect(last).ToHaveCountAsync(0);
         Assert.Equal([], visit.Problems);
     }
@@ -85,26 +128,42 @@ public sealed class NightTests(Chromium chromium)
     [Fact]
     public async Task Who_may_see_one_cluster_sees_it_and_nothing_of_others()
     {
-        await using var fleet = await StillFleet.StartAsync(o => o with
+        await using var fleet = await StillFleet.StartAsync(o =>
+            o with
+            {
+                AuthenticationMethod = "token",
+                AccessTokens = new Dictionary<string, string> { ["ann"] = Token },
+                AccessRoles = new Dictionary<string, string> { ["token:ann"] = "operator on alias=shop" },
+            }
+        );
+        foreach (var alias in new[] { "shop", "billing" })
         {
-            AuthenticationMethod = "token",
-            AccessTokens = new Dictionary<string, string> { ["ann"] = Token },
-            AccessRoles = new Dictionary<string, string> { ["token:ann"] = "operator on alias=shop" },
-        });
-        foreach (var alias in new[] { "shop", "billing" }) await fleet.AddAsync(alias, alias, 3);
+            await fleet.AddAsync(alias, alias, 3);
+        }
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.Page.GotoAsync("/ui/");
         await visit.Page.GetByRole(AriaRole.Textbox).FillAsync(Token);
         await visit.Button("Sign in").ClickAsync();
         await Assertions.Expect(visit.Page.Locator(".cluster-row[data-state]")).ToHaveCountAsync(1);
         await Assertions.Expect(Row(visit, "shop")).ToBeVisibleAsync();
-        foreach (var (page, shown) in new[] { ("problems", "Instances with problems"), ("recoveries", "There is nothing here."), ("clusters/shop", "shop-db1"), ("status", "Who probes") })
+        foreach (
+            var (page, shown) in new[]
+            {
+                ("problems", "Instances with problems"),
+                ("recoveries", "There is nothing here."),
+                ("clusters/shop", "shop-db1"),
+                ("status", "Who probes"),
+            }
+        )
         {
             await visit.OpenAsync(page);
             await Assertions.Expect(visit.Text(shown).First).ToBeVisibleAsync();
             await Assertions.Expect(visit.Text("The connection to the service is lost.")).ToHaveCountAsync(0);
             // What is of everybody, such as the configuration, is refused in words.
-            if (page != "status") await Assertions.Expect(visit.Text("That did not work")).ToHaveCountAsync(0);
+            if (page != "status")
+            {
+                await Assertions.Expect(visit.Text("That did not work")).ToHaveCountAsync(0);
+            }
         }
 
         await Assertions.Expect(visit.Page.Locator("tr[data-prober=test]")).ToContainTextAsync("3");
@@ -117,14 +176,25 @@ public sealed class NightTests(Chromium chromium)
     {
         await using var fleet = await StillFleet.StartAsync(o => o with { RecoverMasterClusterFilters = ["*"] });
         await fleet.AddAsync("shop", "shop", 30, 29);
-        await using var visit = await chromium.VisitAsync(fleet.Address, o => o.ViewportSize = new ViewportSize { Width = width, Height = 800 });
+        await using var visit = await chromium.VisitAsync(fleet.Address, o =>
+            o.ViewportSize = new ViewportSize { Width = width, Height = 800 }
+        );
         await visit.OpenAsync("clusters/shop");
         var (headline, servers) = (visit.Page.Locator(".headline"), visit.Page.Locator("#servers"));
         await Assertions.Expect(headline).ToContainTextAsync("shop-db1.example.com:3306 takes over");
         var top = (await servers.BoundingBoxAsync())!.Y;
 
         var old = (await fleet.Store.Members.ListAsync("shop", Cancelled))[1].Key;
-        await fleet.DecideAsync("shop", s => s with { AreRecoveriesDisabled = true, RecentRecoveries = [new("one", RecoveryKind.DeadPrimary, old, DateTimeOffset.UtcNow, RecoveryStatus.Succeeded)] });
+        await fleet.DecideAsync("shop", s =>
+            s with
+            {
+                AreRecoveriesDisabled = true,
+                RecentRecoveries =
+                [
+                    new("one", RecoveryKind.DeadPrimary, old, DateTimeOffset.UtcNow, RecoveryStatus.Succeeded),
+                ],
+            }
+        );
         await Assertions.Expect(headline).ToHaveAttributeAsync("data-state", "manual");
         await Assertions.Expect(headline).Not.ToContainTextAsync("takes over");
         await fleet.AddAsync("shop", "shop", 30, 29, Broken);
@@ -149,14 +219,35 @@ public sealed class NightTests(Chromium chromium)
         await visit.Link("Runbook").ClickAsync();
         await Assertions.Expect(visit.Page.Locator("#deadprimary")).ToBeInViewportAsync();
         await visit.PictureAsync($"night-runbook-{width}");
-        var sections = await visit.Page.EvaluateAsync<string[]>("[...document.querySelectorAll('.runbook [id]')].map(e => e.id)");
-        Assert.Empty(Enum.GetNames<AnalysisCode>().Select(code => code.ToLowerInvariant()).Append("weaknesses").Except(sections));
+        var sections = await visit.Page.EvaluateAsync<string[]>(
+            "[...document.querySelectorAll('.runbook [id]')].map(e => e.id)"
+        );
+        Assert.Empty(
+            Enum.GetNames<AnalysisCode>().Select(code => code.ToLowerInvariant()).Append("weaknesses").Except(sections)
+        );
         Assert.Equal([], visit.Problems);
     }
 
-    private static ILocator Row(Visit visit, string alias) => visit.Page.Locator(".cluster-row[data-state]").Filter(new LocatorFilterOptions { HasText = alias });
+    private static ILocator Row(Visit visit, string alias) =>
+        visit.Page.Locator(".cluster-row[data-state]").Filter(new LocatorFilterOptions { HasText = alias });
 
-    private static ClusterMember Broken(int index, ClusterMember member) => index == 0
-        ? member with { IsLastCheckValid = false, LastCheckError = "Connection refused" }
-        : member with { Snapshot = member.Snapshot with { Replication = member.Snapshot.Replication! with { Receiver = ReplicationThreadState.Other, ReceiverErrorNumber = 2003, ReceiverError = "error connecting to source" } } };
+    private static ClusterMember Broken(int index, ClusterMember member) =>
+        index == 0
+            ? member with
+            {
+                IsLastCheckValid = false,
+                LastCheckError = "Connection refused",
+            }
+            : member with
+            {
+                Snapshot = member.Snapshot with
+                {
+                    Replication = member.Snapshot.Replication! with
+                    {
+                        Receiver = ReplicationThreadState.Other,
+                        ReceiverErrorNumber = 2003,
+                        ReceiverError = "error connecting to source",
+                    },
+                },
+            };
 }

@@ -15,17 +15,27 @@ public sealed class OtherSiteTests(Chromium chromium)
     [Fact]
     public async Task A_page_of_another_site_changes_nothing_by_whatever_it_makes_the_browser_ask()
     {
-        await using var fleet = await StillFleet.StartAsync(options => options with { HTTPHostNames = ["manager.example"] });
+        await using var fleet = await StillFleet.StartAsync(options =>
+            options with
+            {
+                HTTPHostNames = ["manager.example"],
+            }
+        );
         var change = $"http://manager.example:{new Uri(fleet.Address).Port}/api/disable-global-recoveries";
-        await using var site = Site($"""
+        await using var site = Site(
+            $"""
             <img src="{change}"><video src="{change}"></video><script src="{change}"></script><link rel="stylesheet" href="{change}">
             <a href="{change}" rel="noreferrer">good news</a>
             <form method="post" action="{change}" target="_blank"><button>more</button></form>
-            """);
+            """
+        );
         await site.StartAsync(Cancelled);
         await using var visit = await chromium.VisitAsync($"http://news.example:{new Uri(site.Urls.First()).Port}");
         await visit.Page.GotoAsync("/");
-        await visit.Page.EvaluateAsync("url => fetch(url, { mode: 'no-cors', referrerPolicy: 'no-referrer', headers: { 'Accept': '*/*', 'Accept-Language': '' } }).catch(() => 'the answer is not for this page')", change);
+        await visit.Page.EvaluateAsync(
+            "url => fetch(url, { mode: 'no-cors', referrerPolicy: 'no-referrer', headers: { 'Accept': '*/*', 'Accept-Language': '' } }).catch(() => 'the answer is not for this page')",
+            change
+        );
         await visit.Page.RunAndWaitForPopupAsync(() => visit.Button("more").ClickAsync());
         await visit.Page.GetByRole(AriaRole.Link).ClickAsync();
         await Assertions.Expect(visit.Page.Locator("body")).ToContainTextAsync("HTTPAllowBrowserLinks");
@@ -38,7 +48,12 @@ public sealed class OtherSiteTests(Chromium chromium)
     [InlineData("manager.example")]
     public async Task The_own_page_changes_things_over_plain_http_by_a_name(string name)
     {
-        await using var fleet = await StillFleet.StartAsync(options => options with { HTTPHostNames = name.EndsWith("internal", StringComparison.Ordinal) ? [] : [name] });
+        await using var fleet = await StillFleet.StartAsync(options =>
+            options with
+            {
+                HTTPHostNames = name.EndsWith("internal", StringComparison.Ordinal) ? [] : [name],
+            }
+        );
         await using var visit = await chromium.VisitAsync($"http://{name}:{new Uri(fleet.Address).Port}");
         await SwitchOffAsync(visit);
         await Assertions.Expect(visit.Text("Automatic recoveries are switched off everywhere")).ToBeVisibleAsync();
@@ -51,7 +66,9 @@ public sealed class OtherSiteTests(Chromium chromium)
         await using var fleet = await StillFleet.StartAsync();
         await using var visit = await chromium.VisitAsync($"http://manager.example:{new Uri(fleet.Address).Port}");
         await SwitchOffAsync(visit);
-        await Assertions.Expect(visit.Page.GetByRole(AriaRole.Alert).Filter(new() { HasText = "HTTPHostNames" })).ToBeVisibleAsync();
+        await Assertions
+            .Expect(visit.Page.GetByRole(AriaRole.Alert).Filter(new() { HasText = "HTTPHostNames" }))
+            .ToBeVisibleAsync();
         Assert.False(await IsOffAsync(fleet));
     }
 
@@ -62,7 +79,8 @@ public sealed class OtherSiteTests(Chromium chromium)
         await visit.Confirm("Switch off").ClickAsync();
     }
 
-    private static async Task<bool> IsOffAsync(StillFleet fleet) => (await fleet.Store.GlobalSwitch.GetAsync(Cancelled)).AreRecoveriesDisabled;
+    private static async Task<bool> IsOffAsync(StillFleet fleet) =>
+        (await fleet.Store.GlobalSwitch.GetAsync(Cancelled)).AreRecoveriesDisabled;
 
     private static WebApplication Site(string body)
     {

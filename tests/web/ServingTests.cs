@@ -16,7 +16,10 @@ public sealed partial class ServingTests
         using var http = Client(fleet);
         using var first = await http.GetAsync("/ui/", Cancelled);
         using var second = await http.GetAsync("/ui/clusters/anything", Cancelled);
-        Assert.Equal((HttpStatusCode.OK, "text/html", "no-store"), (first.StatusCode, first.Content.Headers.ContentType?.MediaType, first.Headers.CacheControl?.ToString()));
+        Assert.Equal(
+            (HttpStatusCode.OK, "text/html", "no-store"),
+            (first.StatusCode, first.Content.Headers.ContentType?.MediaType, first.Headers.CacheControl?.ToString())
+        );
         var policy = first.Headers.GetValues("Content-Security-Policy").Single();
         Assert.Matches("^default-src 'none'; script-src 'self'; style-src 'self' 'nonce-[A-Za-z0-9+/=]{24}'; ", policy);
         Assert.DoesNotContain("unsafe", policy, StringComparison.Ordinal);
@@ -40,7 +43,10 @@ public sealed partial class ServingTests
             using var response = await http.SendAsync(request, Cancelled);
             Assert.Equal(HttpStatusCode.OK, response.StatusCode);
             Assert.Equal("public, max-age=31536000, immutable", response.Headers.GetValues("Cache-Control").Single());
-            Assert.Equal(encoding == "identity" ? "" : encoding, string.Join(',', response.Content.Headers.ContentEncoding));
+            Assert.Equal(
+                encoding == "identity" ? "" : encoding,
+                string.Join(',', response.Content.Headers.ContentEncoding)
+            );
             Assert.Equal("text/javascript", response.Content.Headers.ContentType?.MediaType);
             sizes[encoding] = (await response.Content.ReadAsByteArrayAsync(Cancelled)).Length;
         }
@@ -64,7 +70,11 @@ public sealed partial class ServingTests
         using var response = await http.GetAsync(new Uri(fleet.Address + path), Cancelled);
         var text = await response.Content.ReadAsStringAsync(Cancelled);
         Assert.DoesNotContain("root:", text, StringComparison.Ordinal);
-        Assert.True(response.StatusCode == HttpStatusCode.NotFound || text.Contains("<div id=\"root\">", StringComparison.Ordinal), $"{response.StatusCode} {text}");
+        Assert.True(
+            response.StatusCode == HttpStatusCode.NotFound
+                || text.Contains("<div id=\"root\">", StringComparison.Ordinal),
+            $"{response.StatusCode} {text}"
+        );
     }
 
     [Theory]
@@ -79,8 +89,15 @@ public sealed partial class ServingTests
         await using var fleet = await StillFleet.StartAsync(o => o with { URLPrefix = "/ham" });
         using var http = Client(fleet);
         using var response = await http.GetAsync("/ham" + path, Cancelled);
-        Assert.Equal((HttpStatusCode.Redirect, "/ham" + location), (response.StatusCode, response.Headers.Location?.OriginalString));
-        Assert.Contains("<base href=\"/ham/ui/\"", await http.GetStringAsync("/ham/ui/", Cancelled), StringComparison.Ordinal);
+        Assert.Equal(
+            (HttpStatusCode.Redirect, "/ham" + location),
+            (response.StatusCode, response.Headers.Location?.OriginalString)
+        );
+        Assert.Contains(
+            "<base href=\"/ham/ui/\"",
+            await http.GetStringAsync("/ham/ui/", Cancelled),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -95,7 +112,8 @@ public sealed partial class ServingTests
         Assert.InRange(bytes, 10_000, 300_000);
     }
 
-    private static HttpClient Client(StillFleet fleet) => new(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = new Uri(fleet.Address) };
+    private static HttpClient Client(StillFleet fleet) =>
+        new(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = new Uri(fleet.Address) };
 
     [GeneratedRegex("'nonce-([^']+)'", RegexOptions.NonBacktracking)]
     private static partial Regex Nonce();

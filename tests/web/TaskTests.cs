@@ -13,15 +13,28 @@ public sealed class TaskTests(Chromium chromium)
     [Fact]
     public async Task A_takeover_and_a_recovery_take_three_clicks_and_the_front_page_tells_of_them()
     {
-        await using var fleet = await Fleet.StartAsync(new TopologyOptions(), o => o with { InstancePollSeconds = 1, RecoverMasterClusterFilters = [] }, Cancelled);
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions(),
+            o => o with { InstancePollSeconds = 1, RecoverMasterClusterFilters = [] },
+            Cancelled
+        );
         await using var visit = await VisitAsync($"http://{fleet.Options.ListenAddress}");
         var page = visit.Page;
         await page.APIRequest.GetAsync($"/api/set-cluster-alias/{fleet.ClusterId}?alias=shop");
 
         await InThreeClicksAsync("Planned takeover", "Hand the role over");
-        await fleet.WaitForAsync("all follow the new primary", async () => (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled)).Count(m => m.Snapshot.Replication is { IsRunning: true }) == 4
-            && (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled)).Single(m => m.Key == fleet.Key(0)).Snapshot.Replication is { IsRunning: true });
-        var primary = (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled)).Single(m => m.Snapshot.Replication is null).Key;
+        await fleet.WaitForAsync("all follow the new primary", async () =>
+            (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled)).Count(m =>
+                m.Snapshot.Replication is { IsRunning: true }
+            ) == 4
+            && (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled))
+                .Single(m => m.Key == fleet.Key(0))
+                .Snapshot.Replication
+                is { IsRunning: true }
+        );
+        var primary = (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled))
+            .Single(m => m.Snapshot.Replication is null)
+            .Key;
         fleet.Server(primary).Kill();
         await InThreeClicksAsync("Recover now", "Recover now");
 
@@ -70,9 +83,15 @@ public sealed class TaskTests(Chromium chromium)
         await visit.OpenAsync("clusters/shop");
         var nodes = page.Locator(".instance-node");
         await Assertions.Expect(nodes).ToHaveCountAsync(5);
-        foreach (var key in new[] { "Tab", "Tab", "Enter" }) await keys.PressAsync(key);
+        foreach (var key in new[] { "Tab", "Tab", "Enter" })
+        {
+            await keys.PressAsync(key);
+        }
         await Assertions.Expect(nodes.First).ToBeFocusedAsync();
-        foreach (var key in new[] { "Tab", "Enter" }) await keys.PressAsync(key);
+        foreach (var key in new[] { "Tab", "Enter" })
+        {
+            await keys.PressAsync(key);
+        }
         await Assertions.Expect(visit.Button("Close")).ToBeFocusedAsync();
         foreach (var (button, shown) in new[] { ("Move below …", "shop-db0"), ("Begin maintenance …", "25 minutes") })
         {
@@ -121,7 +140,9 @@ public sealed class TaskTests(Chromium chromium)
     public async Task An_empty_installation_says_what_to_copy_and_what_is_missing()
     {
         await using var fleet = await StillFleet.StartAsync(o => o with { PostgreSQLTopologyUser = "ham4db" });
-        await using var visit = await chromium.VisitAsync(fleet.Address, o => o.Permissions = ["clipboard-read", "clipboard-write"]);
+        await using var visit = await chromium.VisitAsync(fleet.Address, o =>
+            o.Permissions = ["clipboard-read", "clipboard-write"]
+        );
         await visit.OpenAsync("");
         foreach (var (product, missing) in new[] { ("openGauss", 3), ("PostgreSQL 15+", 2), ("MariaDB 10.5+", 3) })
         {
@@ -132,7 +153,11 @@ public sealed class TaskTests(Chromium chromium)
         await visit.PictureAsync("task-empty");
         await visit.Button("Copy").First.ClickAsync();
         await Assertions.Expect(visit.Button("Copied")).ToBeVisibleAsync();
-        Assert.Contains("GRANT BINLOG MONITOR", await visit.Page.EvaluateAsync<string>("navigator.clipboard.readText()"), StringComparison.Ordinal);
+        Assert.Contains(
+            "GRANT BINLOG MONITOR",
+            await visit.Page.EvaluateAsync<string>("navigator.clipboard.readText()"),
+            StringComparison.Ordinal
+        );
         Assert.Equal([], visit.Problems);
     }
 
@@ -142,5 +167,6 @@ public sealed class TaskTests(Chromium chromium)
         await target.ClickAsync();
     }
 
-    private Task<Visit> VisitAsync(string address) => chromium.VisitAsync(address, o => o.ViewportSize = new ViewportSize { Width = 1280, Height = 800 });
+    private Task<Visit> VisitAsync(string address) =>
+        chromium.VisitAsync(address, o => o.ViewportSize = new ViewportSize { Width = 1280, Height = 800 });
 }

@@ -36,7 +36,11 @@ internal sealed class DemoFleet : IAsyncDisposable
     public ApiClient Api => _api!;
 
     public static async Task<DemoFleet> StartAsync(
-        DemoOptions options, CliEnvironment environment, IProgress<string> progress, CancellationToken cancellationToken)
+        DemoOptions options,
+        CliEnvironment environment,
+        IProgress<string> progress,
+        CancellationToken cancellationToken
+    )
     {
         var fleet = new DemoFleet();
         try
@@ -49,10 +53,28 @@ internal sealed class DemoFleet : IAsyncDisposable
 
             progress.Report("Starting the app");
             var level = options.IsVerbose ? LogLevel.Information : LogLevel.Critical;
-            if (options.Managers > 1) fleet._managers = await DemoManagers.StartAsync(fleet.Configure(options), options.Managers, progress, cancellationToken);
-            else fleet._app = await AppHost.StartAsync(new ConfigurationState(fleet.Configure(options)), logging => LogLines.Use(logging, environment, level), cancellationToken);
+            if (options.Managers > 1)
+            {
+                fleet._managers = await DemoManagers.StartAsync(
+                    fleet.Configure(options),
+                    options.Managers,
+                    progress,
+                    cancellationToken
+                );
+            }
+            else
+            {
+                fleet._app = await AppHost.StartAsync(
+                    new ConfigurationState(fleet.Configure(options)),
+                    logging => LogLines.Use(logging, environment, level),
+                    cancellationToken
+                );
+            }
             fleet._api = new ApiClient(fleet._managers?.Addresses ?? [fleet._app!.Address], ApiCredentials.None);
-            foreach (var cluster in fleet.Clusters) await cluster.StartAgentsAsync(fleet.Address);
+            foreach (var cluster in fleet.Clusters)
+            {
+                await cluster.StartAgentsAsync(fleet.Address);
+            }
             return fleet;
         }
         catch
@@ -62,33 +84,51 @@ internal sealed class DemoFleet : IAsyncDisposable
         }
     }
 
-    public static bool Matches(IDatabaseServer server, InstanceAddress? address) => address is { } a && server.Host == a.Host && server.Port == a.Port;
+    public static bool Matches(IDatabaseServer server, InstanceAddress? address) =>
+        address is { } a && server.Host == a.Host && server.Port == a.Port;
 
     public static string Name(IDatabaseServer server) => $"{server.Host}:{server.Port}";
 
     public async ValueTask DisposeAsync()
     {
         _api?.Dispose();
-        if (_app is not null) await _app.DisposeAsync();
-        if (_managers is not null) await _managers.DisposeAsync();
-        foreach (var cluster in _clusters) await cluster.DisposeAsync();
+        if (_app is not null)
+        {
+            await _app.DisposeAsync();
+        }
+        if (_managers is not null)
+        {
+            await _managers.DisposeAsync();
+        }
+        foreach (var cluster in _clusters)
+        {
+            await cluster.DisposeAsync();
+        }
         await _scratch.DisposeAsync();
     }
 
     /// <summary>Waits until it ends by itself.</summary>
     /// <exception cref="OperationCanceledException">It was told to stop.</exception>
-    public Task WaitAsync(CancellationToken cancellationToken) => _managers?.WaitAsync(cancellationToken) ?? _app!.WaitAsync(cancellationToken);
+    public Task WaitAsync(CancellationToken cancellationToken) =>
+        _managers?.WaitAsync(cancellationToken) ?? _app!.WaitAsync(cancellationToken);
 
     // What a user would write in ham4db.conf.json for these servers, and nothing else: everything is at its default.
-    private Ham4DbOptions Configure(DemoOptions options) => Clusters.Aggregate(
-        new Ham4DbOptions
-        {
-            ListenAddress = options.Listen ?? (IsFree(UsualAddress) ? UsualAddress : $"127.0.0.1:{(options.Managers > 1 ? FreePorts.Choose() : 0)}"),
-            DataFolder = _dataFolder,
-            DiscoveryAllowedHosts = ["127.0.0.0/8"],
-            RecoverMasterClusterFilters = ["*"],
-        },
-        (configured, cluster) => cluster.Configure(configured));
+    private Ham4DbOptions Configure(DemoOptions options) =>
+        Clusters.Aggregate(
+            new Ham4DbOptions
+            {
+                ListenAddress = options.Listen
+                    ?? (
+                        IsFree(UsualAddress)
+                            ? UsualAddress
+                            : $"127.0.0.1:{(options.Managers > 1 ? FreePorts.Choose() : 0)}"
+                    ),
+                DataFolder = _dataFolder,
+                DiscoveryAllowedHosts = ["127.0.0.0/8"],
+                RecoverMasterClusterFilters = ["*"],
+            },
+            (configured, cluster) => cluster.Configure(configured)
+        );
 
     private static bool IsFree(string address)
     {

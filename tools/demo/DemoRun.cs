@@ -26,16 +26,15 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
     {
         get => field with { Timeline = _timeline?.Entries ?? [] };
         private set;
-    }
-
-    = new()
-    {
-        Engine = cluster.EngineName,
-        Version = cluster.Version,
-        Fault = options.Fault.ToString().ToLowerInvariant(),
-        Api = fleet.Address.ToString(),
-        OldPrimary = DemoFleet.Name(cluster.Primary),
-    };
+    } =
+        new()
+        {
+            Engine = cluster.EngineName,
+            Version = cluster.Version,
+            Fault = options.Fault.ToString().ToLowerInvariant(),
+            Api = fleet.Address.ToString(),
+            OldPrimary = DemoFleet.Name(cluster.Primary),
+        };
 
     /// <summary>Runs it to its end.</summary>
     /// <exception cref="DemoFailedException">Something did not happen, or something that must not.</exception>
@@ -44,18 +43,36 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
         await DiscoverAsync(cancellationToken);
         await using var checker = new WritableChecker(cluster.Servers);
         await using var writer = new WriterProbe(_watch.FindPrimaryAsync, cluster.Writing);
-        screen.Line(SafeText.Markup($"A client writes row after row to whatever the API says is the primary: {DemoFleet.Name(_old)}"));
-        await WaitForWritesAsync(writer, write => write.Id >= WarmUpRows, "the first rows are acknowledged", cancellationToken);
+        screen.Line(
+            SafeText.Markup(
+                $"A client writes row after row to whatever the API says is the primary: {DemoFleet.Name(_old)}"
+            )
+        );
+        await WaitForWritesAsync(
+            writer,
+            write => write.Id >= WarmUpRows,
+            "the first rows are acknowledged",
+            cancellationToken
+        );
 
         var timeline = _timeline = await InflictFaultAsync(cancellationToken);
         var failed = new InstanceAddress(_old.Host, _old.Port);
-        var recovery = await screen.BusyAsync("Waiting for the recovery", _ => _watch.UntilRecoveredAsync(failed, RecoveryLimit, cancellationToken));
+        var recovery = await screen.BusyAsync("Waiting for the recovery", _ =>
+            _watch.UntilRecoveredAsync(failed, RecoveryLimit, cancellationToken)
+        );
         var successor = cluster.ServerAt(recovery.Recovery.Successor!.Host, recovery.Recovery.Successor.Port);
         timeline.Recovery = recovery;
         Report = Report with { NewPrimary = DemoFleet.Name(successor) };
-        var first = await WaitForWritesAsync(writer, write => write.Port == successor.Port, "the new primary acknowledges a write", cancellationToken);
+        var first = await WaitForWritesAsync(
+            writer,
+            write => write.Port == successor.Port,
+            "the new primary acknowledges a write",
+            cancellationToken
+        );
         timeline.Add(first.AcknowledgedAt, "first write accepted", DemoFleet.Name(successor));
-        screen.Line($"[bold green]{SafeText.Markup(DemoFleet.Name(successor))} is the primary, and took a write after {Milliseconds.Text(first.AcknowledgedAt - timeline.FaultAt)}[/]");
+        screen.Line(
+            $"[bold green]{SafeText.Markup(DemoFleet.Name(successor))} is the primary, and took a write after {Milliseconds.Text(first.AcknowledgedAt - timeline.FaultAt)}[/]"
+        );
 
         await screen.BusyAsync("Waiting for the old primary to rejoin", _ => ReturnAsync(timeline, cancellationToken));
         // Read again: the rejoin is a step of it too.
@@ -78,11 +95,24 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
 
     private async Task DiscoverAsync(CancellationToken cancellationToken)
     {
-        var detail = await screen.BusyAsync($"Discovering the topology from {DemoFleet.Name(cluster.Seed)}, a replica of a replica", async _ =>
-        {
-            await _watch.UntilAsync($"{DemoFleet.Name(cluster.Seed)} is made known", DiscoveryLimit, AskForSeedAsync, cancellationToken);
-            return await _watch.UntilAsync("all five servers are found and well", DiscoveryLimit, IsComplete, cancellationToken);
-        });
+        var detail = await screen.BusyAsync(
+            $"Discovering the topology from {DemoFleet.Name(cluster.Seed)}, a replica of a replica",
+            async _ =>
+            {
+                await _watch.UntilAsync(
+                    $"{DemoFleet.Name(cluster.Seed)} is made known",
+                    DiscoveryLimit,
+                    AskForSeedAsync,
+                    cancellationToken
+                );
+                return await _watch.UntilAsync(
+                    "all five servers are found and well",
+                    DiscoveryLimit,
+                    IsComplete,
+                    cancellationToken
+                );
+            }
+        );
         Report = Report with { ClusterId = detail.Cluster.ClusterId };
         TopologyView.Show(screen, detail);
     }
@@ -90,19 +120,35 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
     private bool IsComplete(ClusterDetailModel detail) =>
         detail.Members.Count == cluster.Servers.Count
         && DemoFleet.Matches(_old, detail.Cluster.Primary)
-        && detail.Members.All(member => member.Freshness.IsLastCheckValid && (member.IsReplicating || DemoFleet.Matches(_old, member.Key)));
+        && detail.Members.All(member =>
+            member.Freshness.IsLastCheckValid && (member.IsReplicating || DemoFleet.Matches(_old, member.Key))
+        );
 
     private async Task<DemoTimeline> InflictFaultAsync(CancellationToken cancellationToken)
     {
-        var manager = fleet.Managers is null ? null : await fleet.Managers.KillInChargeAsync(fleet.Api, cancellationToken);
-        if (manager is not null) screen.Line($"[bold red]SIGKILL to the manager that watches it, {SafeText.Markup(manager.Authority)}[/]");
+        var manager = fleet.Managers is null
+            ? null
+            : await fleet.Managers.KillInChargeAsync(fleet.Api, cancellationToken);
+        if (manager is not null)
+        {
+            screen.Line($"[bold red]SIGKILL to the manager that watches it, {SafeText.Markup(manager.Authority)}[/]");
+        }
         var isKill = options.Fault == DemoFault.Kill;
         var what = $"{(isKill ? "SIGKILL" : "SIGSTOP")} to the primary";
         screen.Line($"[bold red]{what}, {SafeText.Markup(DemoFleet.Name(_old))}[/]");
         var timeline = new DemoTimeline(RunClock.Now);
-        if (isKill) _old.Kill();
-        else _old.Hang();
-        if (manager is not null) timeline.Add(timeline.FaultAt, "fault", manager.Authority, "SIGKILL to the manager in charge");
+        if (isKill)
+        {
+            _old.Kill();
+        }
+        else
+        {
+            _old.Hang();
+        }
+        if (manager is not null)
+        {
+            timeline.Add(timeline.FaultAt, "fault", manager.Authority, "SIGKILL to the manager in charge");
+        }
         timeline.Add(timeline.FaultAt, "fault", DemoFleet.Name(_old), what);
         return timeline;
     }
@@ -112,17 +158,42 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
         var name = DemoFleet.Name(_old);
         if (!cluster.ReturnsByItself)
         {
-            if (options.Fault == DemoFault.Kill) await _old.StartAgainAsync(cancellationToken);
-            else _old.Resume();
-            timeline.Add(RunClock.Now, options.Fault == DemoFault.Kill ? "old primary restarted" : "old primary woken", name);
+            if (options.Fault == DemoFault.Kill)
+            {
+                await _old.StartAgainAsync(cancellationToken);
+            }
+            else
+            {
+                _old.Resume();
+            }
+            timeline.Add(
+                RunClock.Now,
+                options.Fault == DemoFault.Kill ? "old primary restarted" : "old primary woken",
+                name
+            );
         }
 
-        await _watch.UntilAsync($"{name} is made read-only", RejoinLimit, () => IsReadOnlyAsync(cancellationToken), cancellationToken);
+        await _watch.UntilAsync(
+            $"{name} is made read-only",
+            RejoinLimit,
+            () => IsReadOnlyAsync(cancellationToken),
+            cancellationToken
+        );
         timeline.Add(RunClock.Now, "old primary read-only", name);
 
         var detail = await _watch.UntilAsync($"{name} rejoins", RejoinLimit, HasReturned, cancellationToken);
         var apart = detail.State.Demoted.FirstOrDefault(demoted => DemoFleet.Matches(_old, demoted.Key));
-        if (apart is not null) timeline.Add(RunClock.Now, "kept apart", name, apart.Problem is { Length: > 0 } problem ? problem : $"it alone has {apart.ErrantGtidSet}, which nobody was told is stored");
+        if (apart is not null)
+        {
+            timeline.Add(
+                RunClock.Now,
+                "kept apart",
+                name,
+                apart.Problem is { Length: > 0 } problem
+                    ? problem
+                    : $"it alone has {apart.ErrantGtidSet}, which nobody was told is stored"
+            );
+        }
         Report = Report with { Rejoined = apart is null, ErrantGtidSet = apart?.ErrantGtidSet ?? "" };
     }
 
@@ -130,7 +201,11 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
     private async Task<object?> AskForSeedAsync()
     {
         var body = new JsonObject { ["instance"] = DemoFleet.Name(cluster.Seed) };
-        return await fleet.Api.PostAsync(ApiClient.Path(cluster.ApiEngine, "v2", "instances"), body.ToJsonString(), CancellationToken.None);
+        return await fleet.Api.PostAsync(
+            ApiClient.Path(cluster.ApiEngine, "v2", "instances"),
+            body.ToJsonString(),
+            CancellationToken.None
+        );
     }
 
     private async Task<object?> IsReadOnlyAsync(CancellationToken cancellationToken)
@@ -142,15 +217,24 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
     // All replicate from where they should, and the old primary too, unless it has transactions that a rejoin would have to throw away.
     private bool HasReturned(ClusterDetailModel detail)
     {
-        var isKeptApart = detail.State.Demoted.Any(demoted => DemoFleet.Matches(_old, demoted.Key) && demoted.IsKeptApart);
+        var isKeptApart = detail.State.Demoted.Any(demoted =>
+            DemoFleet.Matches(_old, demoted.Key) && demoted.IsKeptApart
+        );
         return (isKeptApart || detail.State.Demoted.Count == 0)
             && detail.Cluster.Primary?.ToString() == Report.NewPrimary
             && detail.Members.All(member =>
-                member.Key == detail.Cluster.Primary || member.IsReplicating || (isKeptApart && DemoFleet.Matches(_old, member.Key)));
+                member.Key == detail.Cluster.Primary
+                || member.IsReplicating
+                || (isKeptApart && DemoFleet.Matches(_old, member.Key))
+            );
     }
 
     private async Task<AcknowledgedWrite> WaitForWritesAsync(
-        WriterProbe writer, Func<AcknowledgedWrite, bool> condition, string step, CancellationToken cancellationToken)
+        WriterProbe writer,
+        Func<AcknowledgedWrite, bool> condition,
+        string step,
+        CancellationToken cancellationToken
+    )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(WriteLimit);
@@ -160,7 +244,9 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new DemoFailedException($"Within {WriteLimit.TotalSeconds:F0} s this did not happen: {step}. The writer's last error: {writer.LastError ?? "none"}");
+            throw new DemoFailedException(
+                $"Within {WriteLimit.TotalSeconds:F0} s this did not happen: {step}. The writer's last error: {writer.LastError ?? "none"}"
+            );
         }
     }
 
@@ -169,12 +255,15 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
         Report = Report with
         {
             MostWritableAtOnce = checker.MaxSimultaneouslyWritable,
-            OldPrimaryWritableMilliseconds = checker.Periods
-                .Where(period => period.Server == _old && period.FirstAnswered > faultAt).Sum(period => period.Duration.TotalMilliseconds),
+            OldPrimaryWritableMilliseconds = checker
+                .Periods.Where(period => period.Server == _old && period.FirstAnswered > faultAt)
+                .Sum(period => period.Duration.TotalMilliseconds),
         };
         // A hung primary wakes up writable, and is so until it is fenced; a killed one that starts read-only never may be.
         if (options.Fault == DemoFault.Kill && cluster.StartsReadOnly && Report.MostWritableAtOnce > 1)
+        {
             throw new DemoFailedException($"{Report.MostWritableAtOnce} servers were writable at the same time.");
+        }
     }
 
     private async Task VerifyAsync(WriterProbe writer, CancellationToken cancellationToken)
@@ -191,7 +280,8 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
                     Report = Report with { LostRows = lost };
                     return lost.Count == 0 ? lost : null;
                 },
-                cancellationToken);
+                cancellationToken
+            );
         }
 
         var kept = Report.Rejoined ? "all five servers have them" : "the new primary and its replicas have them";

@@ -27,17 +27,37 @@ internal sealed class DemoTimeline(TimeSpan faultAt)
     private IEnumerable<TimelineEntry> Recorded(RecoveryDetailModel detail)
     {
         var recovery = detail.Recovery;
-        if (recovery.NoticedAt is { } noticed) yield return Moment(noticed, "noticed", recovery.Failed, "asked whether it lives, and no answer came");
-        yield return Moment(recovery.StartedAt, "decided", recovery.Failed, $"{Words.Code(recovery.Code)}: recovery {recovery.Uid[..8]} is opened");
+        if (recovery.NoticedAt is { } noticed)
+        {
+            yield return Moment(noticed, "noticed", recovery.Failed, "asked whether it lives, and no answer came");
+        }
+        yield return Moment(
+            recovery.StartedAt,
+            "decided",
+            recovery.Failed,
+            $"{Words.Code(recovery.Code)}: recovery {recovery.Uid[..8]} is opened"
+        );
         foreach (var step in detail.Steps)
         {
             var text = step.Error.Length > 0 ? step.Error : step.Message;
-            yield return Moment(step.StartedAt, Words.Step(step.Step), step.Target, text) with { TookMilliseconds = step.DurationMilliseconds };
+            yield return Moment(step.StartedAt, Words.Step(step.Step), step.Target, text) with
+            {
+                TookMilliseconds = step.DurationMilliseconds,
+            };
         }
 
-        if (LastEnd(detail, "promote") is { } promoted) yield return Moment(promoted, "promoted", recovery.Successor, "it is the primary and takes writes");
-        if (LastEnd(detail, "repoint") is { } repointed) yield return Moment(repointed, "all re-pointed", recovery.Successor, "the other replicas follow it");
-        if (LastEnd(detail, "rejoin-old-primary") is { } rejoined) yield return Moment(rejoined, "rejoined", recovery.Failed, $"it follows {recovery.Successor}");
+        if (LastEnd(detail, "promote") is { } promoted)
+        {
+            yield return Moment(promoted, "promoted", recovery.Successor, "it is the primary and takes writes");
+        }
+        if (LastEnd(detail, "repoint") is { } repointed)
+        {
+            yield return Moment(repointed, "all re-pointed", recovery.Successor, "the other replicas follow it");
+        }
+        if (LastEnd(detail, "rejoin-old-primary") is { } rejoined)
+        {
+            yield return Moment(rejoined, "rejoined", recovery.Failed, $"it follows {recovery.Successor}");
+        }
     }
 
     private static DateTimeOffset? LastEnd(RecoveryDetailModel detail, string step) =>

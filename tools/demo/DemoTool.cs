@@ -9,11 +9,16 @@ internal sealed class DemoTool : IDemoTool
 {
     public async Task RunAsync(CliEnvironment environment, DemoOptions options, CancellationToken cancellationToken)
     {
-        var screen = options.AsJson ? new Screen(environment.Error, isTerminal: false, environment.Variable) : new Screen(environment);
+        var screen = options.AsJson
+            ? new Screen(environment.Error, isTerminal: false, environment.Variable)
+            : new Screen(environment);
         List<DemoReport> reports = [];
         await using (var fleet = await StartAsync(environment, options, screen, cancellationToken))
         {
-            foreach (var cluster in fleet.Clusters) reports.Add(await PlayAsync(environment, options, fleet, cluster, screen, cancellationToken));
+            foreach (var cluster in fleet.Clusters)
+            {
+                reports.Add(await PlayAsync(environment, options, fleet, cluster, screen, cancellationToken));
+            }
             if (!options.IsOnce)
             {
                 Conclude(environment, options, reports, screen);
@@ -26,13 +31,21 @@ internal sealed class DemoTool : IDemoTool
     }
 
     private static async Task<DemoFleet> StartAsync(
-        CliEnvironment environment, DemoOptions options, Screen screen, CancellationToken cancellationToken)
+        CliEnvironment environment,
+        DemoOptions options,
+        Screen screen,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            var fleet = await screen.BusyAsync(
-                "Looking for the database server", progress => DemoFleet.StartAsync(options, environment, progress, cancellationToken));
-            var servers = string.Join(", five of ", fleet.Clusters.Select(cluster => $"{cluster.EngineName} {cluster.Version}"));
+            var fleet = await screen.BusyAsync("Looking for the database server", progress =>
+                DemoFleet.StartAsync(options, environment, progress, cancellationToken)
+            );
+            var servers = string.Join(
+                ", five of ",
+                fleet.Clusters.Select(cluster => $"{cluster.EngineName} {cluster.Version}")
+            );
             screen.Line(SafeText.Markup($"Five servers of {servers}, and Ham4Db on {fleet.Address}"));
             return fleet;
         }
@@ -43,7 +56,13 @@ internal sealed class DemoTool : IDemoTool
     }
 
     private static async Task<DemoReport> PlayAsync(
-        CliEnvironment environment, DemoOptions options, DemoFleet fleet, DemoCluster cluster, Screen screen, CancellationToken cancellationToken)
+        CliEnvironment environment,
+        DemoOptions options,
+        DemoFleet fleet,
+        DemoCluster cluster,
+        Screen screen,
+        CancellationToken cancellationToken
+    )
     {
         var run = new DemoRun(options, fleet, cluster, screen);
         try
@@ -53,16 +72,37 @@ internal sealed class DemoTool : IDemoTool
         }
         catch (Exception exception) when (exception is DemoFailedException or CliException or TopologyException)
         {
-            if (run.Report.Timeline.Count > 0) TimelineView.Show(screen, run.Report.Timeline);
-            if (options.AsJson) await environment.Output.WriteLineAsync((run.Report with { Problem = exception.Message }).ToJson());
+            if (run.Report.Timeline.Count > 0)
+            {
+                TimelineView.Show(screen, run.Report.Timeline);
+            }
+            if (options.AsJson)
+            {
+                await environment.Output.WriteLineAsync((run.Report with { Problem = exception.Message }).ToJson());
+            }
             throw new CliException(ExitCodes.Failed, exception.Message, exception);
         }
     }
 
-    private static void Conclude(CliEnvironment environment, DemoOptions options, List<DemoReport> reports, Screen screen)
+    private static void Conclude(
+        CliEnvironment environment,
+        DemoOptions options,
+        List<DemoReport> reports,
+        Screen screen
+    )
     {
-        foreach (var report in reports) screen.Line($"write outage{(reports.Count > 1 ? $" of {report.Engine}" : "")}: {Milliseconds.Text(report.WriteOutageMilliseconds)}");
-        if (options.AsJson) environment.Output.WriteLine(reports is [var only] ? only.ToJson() : $"[{string.Join(",", reports.Select(r => r.ToJson()))}]");
+        foreach (var report in reports)
+        {
+            screen.Line(
+                $"write outage{(reports.Count > 1 ? $" of {report.Engine}" : "")}: {Milliseconds.Text(report.WriteOutageMilliseconds)}"
+            );
+        }
+        if (options.AsJson)
+        {
+            environment.Output.WriteLine(
+                reports is [var only] ? only.ToJson() : $"[{string.Join(",", reports.Select(r => r.ToJson()))}]"
+            );
+        }
     }
 
     private static async Task ServeAsync(DemoFleet fleet, Screen screen, CancellationToken cancellationToken)

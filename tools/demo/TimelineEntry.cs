@@ -6,4 +6,10 @@ namespace Ham4Db.Cli.Demo;
 /// <param name="Event">What, in a few words.</param>
 /// <param name="Instance">To which instance; null for none.</param>
 /// <param name="Text">More about it; may be empty.</param>
-internal sealed record TimelineEntry(double AtMilliseconds, double? TookMilliseconds, string Event, string? Instance, string Text);
+internal sealed record TimelineEntry(
+    double AtMilliseconds,
+    double? TookMilliseconds,
+    string Event,
+    string? Instance,
+    string Text
+);

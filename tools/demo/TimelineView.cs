@@ -8,8 +8,11 @@ internal static class TimelineView
 {
     public static void Show(Screen screen, IReadOnlyList<TimelineEntry> entries)
     {
-        var table = new Table().SimpleBorder()
-            .AddColumn(new TableColumn("After").RightAligned()).AddColumn(new TableColumn("Took").RightAligned()).AddColumns("What", "Instance", "");
+        var table = new Table()
+            .SimpleBorder()
+            .AddColumn(new TableColumn("After").RightAligned())
+            .AddColumn(new TableColumn("Took").RightAligned())
+            .AddColumns("What", "Instance", "");
         foreach (var entry in entries)
         {
             // Moments are what one waits for; what took time is how they came about.
@@ -19,7 +22,8 @@ internal static class TimelineView
                 entry.TookMilliseconds is { } took ? Milliseconds.Text(took) : "",
                 SafeText.Markup(entry.Event, style),
                 SafeText.Markup(entry.Instance),
-                SafeText.Markup(entry.Text, entry.TookMilliseconds is null ? "default" : "grey"));
+                SafeText.Markup(entry.Text, entry.TookMilliseconds is null ? "default" : "grey")
+            );
         }
 
         screen.Write(table);

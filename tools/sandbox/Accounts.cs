@@ -14,13 +14,14 @@ internal static class Accounts
     public const string AppPassword = "application-password";
     public const string DemoSchema = "ham4db_demo";
 
-    public static string CreationSql(ServerFlavor flavor) => $"""
-        CREATE USER '{ReplicationUser}'@'%' IDENTIFIED BY '{ReplicationPassword}';
-        GRANT REPLICATION SLAVE ON *.* TO '{ReplicationUser}'@'%';
-        CREATE USER '{AppUser}'@'%' IDENTIFIED BY '{AppPassword}';
-        GRANT SELECT, INSERT, UPDATE, DELETE ON {DemoSchema}.* TO '{AppUser}'@'%';
-        CREATE USER '{ManagerUser}'@'%' IDENTIFIED BY '{ManagerPassword}';
-        {string.Join('\n', ManagerGrants.For(flavor).Select(grant => grant + ";"))}
+    public static string CreationSql(ServerFlavor flavor) =>
+        $"""
+            CREATE USER '{ReplicationUser}'@'%' IDENTIFIED BY '{ReplicationPassword}';
+            GRANT REPLICATION SLAVE ON *.* TO '{ReplicationUser}'@'%';
+            CREATE USER '{AppUser}'@'%' IDENTIFIED BY '{AppPassword}';
+            GRANT SELECT, INSERT, UPDATE, DELETE ON {DemoSchema}.* TO '{AppUser}'@'%';
+            CREATE USER '{ManagerUser}'@'%' IDENTIFIED BY '{ManagerPassword}';
+            {string.Join('\n', ManagerGrants.For(flavor).Select(grant => grant + ";"))}
 
-        """;
+            """;
 }

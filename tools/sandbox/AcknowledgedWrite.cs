@@ -7,4 +7,11 @@ namespace Ham4Db.Topologies;
 /// <param name="Host">The server that answered.</param>
 /// <param name="Port">Its port.</param>
 /// <param name="Late">The writer had given up waiting and gone on by then; counts for losses, not for the outage.</param>
-public sealed record AcknowledgedWrite(long Id, TimeSpan SentAt, TimeSpan AcknowledgedAt, string Host, int Port, bool Late);
+public sealed record AcknowledgedWrite(
+    long Id,
+    TimeSpan SentAt,
+    TimeSpan AcknowledgedAt,
+    string Host,
+    int Port,
+    bool Late
+);

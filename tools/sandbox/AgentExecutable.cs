@@ -7,17 +7,29 @@ namespace Ham4Db.Topologies;
 public static class AgentExecutable
 {
     // The one that was built with this, else the one of its package.
-    private static readonly string[] Command =
-        typeof(AgentExecutable).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().SingleOrDefault(m => m.Key == "Agent")?.Value is { } built ? ["dotnet", built] : ["ham4db-agent"];
+    private static readonly string[] Command = typeof(AgentExecutable)
+        .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+        .SingleOrDefault(m => m.Key == "Agent")
+        ?.Value
+        is { } built
+        ? ["dotnet", built]
+        : ["ham4db-agent"];
 
     /// <summary>Starts one and returns at once.</summary>
     /// <param name="configuration">Its configuration's file.</param>
     /// <param name="keepsOutput">What it logs is the caller's to read.</param>
     public static Process Start(string configuration, bool keepsOutput = false) =>
-        Process.Start(new ProcessStartInfo(Command[0], [.. Command[1..], "--config", configuration]) { UseShellExecute = false, RedirectStandardOutput = keepsOutput })!;
+        Process.Start(
+            new ProcessStartInfo(Command[0], [.. Command[1..], "--config", configuration])
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = keepsOutput,
+            }
+        )!;
 
     /// <summary>Starts one that ends when this process does, however that ends.</summary>
     /// <param name="configuration">Its configuration's file.</param>
     /// <param name="logFile">What it logs.</param>
-    public static Task<Process> StartWithUsAsync(string configuration, string logFile) => ServerLauncher.StartAsync([.. Command, "--config", configuration], logFile);
+    public static Task<Process> StartWithUsAsync(string configuration, string logFile) =>
+        ServerLauncher.StartAsync([.. Command, "--config", configuration], logFile);
 }

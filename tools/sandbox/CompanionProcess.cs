@@ -8,5 +8,6 @@ public static class CompanionProcess
     /// <summary>Starts one and returns at once.</summary>
     /// <param name="command">The program and its arguments.</param>
     /// <param name="outputFile">What it says; emptied first.</param>
-    public static Task<Process> StartAsync(IReadOnlyList<string> command, string outputFile) => ServerLauncher.StartAsync(command, outputFile);
+    public static Task<Process> StartAsync(IReadOnlyList<string> command, string outputFile) =>
+        ServerLauncher.StartAsync(command, outputFile);
 }

@@ -11,13 +11,24 @@ public sealed class DataCopy
 
     /// <inheritdoc cref="TakeAsync(string, Action, Action, CancellationToken)"/>
     public static Task<DataCopy> TakeAsync(DatabaseServer server, CancellationToken cancellationToken) =>
-        TakeAsync(Path.Combine(Path.GetDirectoryName(server.SocketPath)!, "data"), server.Hang, server.Resume, cancellationToken);
+        TakeAsync(
+            Path.Combine(Path.GetDirectoryName(server.SocketPath)!, "data"),
+            server.Hang,
+            server.Resume,
+            cancellationToken
+        );
 
     /// <inheritdoc cref="TakeAsync(string, Action, Action, CancellationToken)"/>
-    public static Task<DataCopy> TakeAsync(PostgreSqlNode server, CancellationToken cancellationToken) => TakeAsync(server.DataFolder, server.Hang, server.Resume, cancellationToken);
+    public static Task<DataCopy> TakeAsync(PostgreSqlNode server, CancellationToken cancellationToken) =>
+        TakeAsync(server.DataFolder, server.Hang, server.Resume, cancellationToken);
 
     /// <summary>Copies it while the server stands still for a moment, so that the copy is what a disk would hold after a crash.</summary>
-    public static async Task<DataCopy> TakeAsync(string data, Action hang, Action resume, CancellationToken cancellationToken)
+    public static async Task<DataCopy> TakeAsync(
+        string data,
+        Action hang,
+        Action resume,
+        CancellationToken cancellationToken
+    )
     {
         hang();
         try

@@ -13,19 +13,31 @@ internal static class DataFolder
     {
         if (chosen is null)
         {
-            var parent = Directory.Exists(Memory) && new DriveInfo(Memory).AvailableFreeSpace > Room ? Memory : Path.GetTempPath();
+            var parent =
+                Directory.Exists(Memory) && new DriveInfo(Memory).AvailableFreeSpace > Room
+                    ? Memory
+                    : Path.GetTempPath();
             chosen = Path.Combine(parent, "ham4db-" + Path.GetRandomFileName());
         }
 
         var folder = Path.GetFullPath(chosen);
         if (folder.Length > LongestPath)
-            throw new TopologyException($"The folder {folder} is too long for the path of a Unix socket; choose one of at most {LongestPath} characters.");
+        {
+            throw new TopologyException(
+                $"The folder {folder} is too long for the path of a Unix socket; choose one of at most {LongestPath} characters."
+            );
+        }
         if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
+        {
             throw new TopologyException($"The folder {folder} is not empty; a topology needs one of its own.");
+        }
         try
         {
             // Nobody else may reach the sockets, where root needs no password.
-            Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(
+                folder,
+                UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
+            );
         }
         catch (Exception e) when (e is UnauthorizedAccessException or IOException)
         {

@@ -14,7 +14,15 @@ public sealed class DatabaseServer : IDatabaseServer
     private readonly string _folder;
     private Process? _process;
 
-    private DatabaseServer(ServerInstallation installation, int index, string folder, string host, int port, string? networkNamespace, Func<int, string> configuration)
+    private DatabaseServer(
+        ServerInstallation installation,
+        int index,
+        string folder,
+        string host,
+        int port,
+        string? networkNamespace,
+        Func<int, string> configuration
+    )
     {
         _installation = installation;
         _configuration = configuration;
@@ -55,7 +63,9 @@ public sealed class DatabaseServer : IDatabaseServer
     public void Kill()
     {
         if (_process is null)
+        {
             return;
+        }
         ServerLauncher.Signal(_process, ServerLauncher.SignalKill);
         _process.WaitForExit();
     }
@@ -84,7 +94,9 @@ public sealed class DatabaseServer : IDatabaseServer
     public async Task RestartAsync(bool readOnly = true, CancellationToken cancellationToken = default)
     {
         if (IsRunning)
+        {
             await StopAsync(cancellationToken);
+        }
         await LaunchAsync(readOnly, cancellationToken);
     }
 
@@ -94,17 +106,21 @@ public sealed class DatabaseServer : IDatabaseServer
     public async Task MoveAsync(bool readOnly = true, CancellationToken cancellationToken = default)
     {
         if (IsRunning)
+        {
             await StopAsync(cancellationToken);
+        }
         Port = FreePorts.Choose();
         await WriteConfigurationAsync(cancellationToken);
         await LaunchAsync(readOnly, cancellationToken);
     }
 
     /// <inheritdoc/>
-    Task IDatabaseServer.StartAgainAsync(CancellationToken cancellationToken) => RestartAsync(cancellationToken: cancellationToken);
+    Task IDatabaseServer.StartAgainAsync(CancellationToken cancellationToken) =>
+        RestartAsync(cancellationToken: cancellationToken);
 
     /// <inheritdoc/>
-    async Task<DbConnection> IDatabaseServer.ConnectAsync(CancellationToken cancellationToken) => await OpenAsync(cancellationToken);
+    async Task<DbConnection> IDatabaseServer.ConnectAsync(CancellationToken cancellationToken) =>
+        await OpenAsync(cancellationToken);
 
     /// <inheritdoc/>
     async Task<bool> IDatabaseServer.IsWritableAsync(DbConnection connection)
@@ -130,14 +146,27 @@ public sealed class DatabaseServer : IDatabaseServer
         await using var connection = await OpenAsync(cancellationToken);
         await using var command = new MySqlCommand(sql, connection);
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-        if (!await reader.ReadAsync(cancellationToken) || await reader.IsDBNullAsync(reader.FieldCount - 1, cancellationToken))
+        if (
+            !await reader.ReadAsync(cancellationToken)
+            || await reader.IsDBNullAsync(reader.FieldCount - 1, cancellationToken)
+        )
+        {
             return default;
+        }
         var type = Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T);
-        return (T)Convert.ChangeType(reader.GetValue(reader.FieldCount - 1), type, System.Globalization.CultureInfo.InvariantCulture);
+        return (T)
+            Convert.ChangeType(
+                reader.GetValue(reader.FieldCount - 1),
+                type,
+                System.Globalization.CultureInfo.InvariantCulture
+            );
     }
 
     /// <summary>All rows of a query as root, NULL as null, everything else as text.</summary>
-    public async Task<IReadOnlyList<IReadOnlyDictionary<string, string?>>> QueryRowsAsync(string sql, CancellationToken cancellationToken = default)
+    public async Task<IReadOnlyList<IReadOnlyDictionary<string, string?>>> QueryRowsAsync(
+        string sql,
+        CancellationToken cancellationToken = default
+    )
     {
         await using var connection = await OpenAsync(cancellationToken);
         await using var command = new MySqlCommand(sql, connection);
@@ -145,8 +174,15 @@ public sealed class DatabaseServer : IDatabaseServer
         var rows = new List<IReadOnlyDictionary<string, string?>>();
         while (await reader.ReadAsync(cancellationToken))
         {
-            rows.Add(Enumerable.Range(0, reader.FieldCount).ToDictionary(
-                reader.GetName, i => reader.IsDBNull(i) ? null : Convert.ToString(reader.GetValue(i)), StringComparer.OrdinalIgnoreCase));
+            rows.Add(
+                Enumerable
+                    .Range(0, reader.FieldCount)
+                    .ToDictionary(
+                        reader.GetName,
+                        i => reader.IsDBNull(i) ? null : Convert.ToString(reader.GetValue(i)),
+                        StringComparer.OrdinalIgnoreCase
+                    )
+            );
         }
 
         return rows;
@@ -155,16 +191,18 @@ public sealed class DatabaseServer : IDatabaseServer
     /// <summary>A new connection as root, outside any pool.</summary>
     public async Task<MySqlConnection> OpenAsync(CancellationToken cancellationToken = default)
     {
-        var connection = new MySqlConnection(new MySqlConnectionStringBuilder
-        {
-            Server = SocketPath,
-            ConnectionProtocol = MySqlConnectionProtocol.UnixSocket,
-            UserID = "root",
-            SslMode = MySqlSslMode.Disabled,
-            Pooling = false,
-            ConnectionTimeout = 5,
-            AllowUserVariables = true,
-        }.ConnectionString);
+        var connection = new MySqlConnection(
+            new MySqlConnectionStringBuilder
+            {
+                Server = SocketPath,
+                ConnectionProtocol = MySqlConnectionProtocol.UnixSocket,
+                UserID = "root",
+                SslMode = MySqlSslMode.Disabled,
+                Pooling = false,
+                ConnectionTimeout = 5,
+                AllowUserVariables = true,
+            }.ConnectionString
+        );
         try
         {
             await connection.OpenAsync(cancellationToken);
@@ -178,14 +216,20 @@ public sealed class DatabaseServer : IDatabaseServer
     }
 
     /// <summary>One that is not started yet, with a folder of its own below <paramref name="folder"/>.</summary>
-    internal static DatabaseServer Create(ServerInstallation installation, TopologyOptions options, int index, string folder, TopologyNetwork? network)
+    internal static DatabaseServer Create(
+        ServerInstallation installation,
+        TopologyOptions options,
+        int index,
+        string folder,
+        TopologyNetwork? network
+    )
     {
         var own = Path.Combine(folder, $"{index + 1}");
         var host = network?.AddressOf(index) ?? "127.0.0.1";
         var port = network is null ? FreePorts.Choose() : 3306;
-        return new DatabaseServer(
-            installation, index, own, host, port, network?.NamespaceOf(index),
-            actualPort => ServerConfiguration.Text(installation, options, index, own, host, actualPort));
+        return new DatabaseServer(installation, index, own, host, port, network?.NamespaceOf(index), actualPort =>
+            ServerConfiguration.Text(installation, options, index, own, host, actualPort)
+        );
     }
 
     /// <summary>Kills it for good.</summary>
@@ -195,7 +239,11 @@ public sealed class DatabaseServer : IDatabaseServer
         // Its log goes with its folder, and a test that failed for a crash could not say why.
         var log = File.Exists(ErrorLogPath) ? await File.ReadAllTextAsync(ErrorLogPath) : "";
         if (log.IndexOf(" got signal ", StringComparison.Ordinal) is >= 0 and var at)
-            await Console.Error.WriteLineAsync($"[ERROR] The server at {Host}:{Port}{log[at..Math.Min(log.Length, at + 4000)]}");
+        {
+            await Console.Error.WriteLineAsync(
+                $"[ERROR] The server at {Host}:{Port}{log[at..Math.Min(log.Length, at + 4000)]}"
+            );
+        }
     }
 
     /// <summary>Starts it for the first time, on a copy of the template; takes another port when somebody else got there first.</summary>
@@ -211,7 +259,11 @@ public sealed class DatabaseServer : IDatabaseServer
                 await LaunchAsync(readOnly: true, cancellationToken);
                 return;
             }
-            catch (TopologyException e) when (attempt < Attempts && _namespace is null && e.Message.Contains("Bind on TCP/IP port", StringComparison.Ordinal))
+            catch (TopologyException e)
+                when (attempt < Attempts
+                    && _namespace is null
+                    && e.Message.Contains("Bind on TCP/IP port", StringComparison.Ordinal)
+                )
             {
                 Port = FreePorts.Choose();
             }
@@ -232,20 +284,27 @@ public sealed class DatabaseServer : IDatabaseServer
         _process = await ServerLauncher.StartAsync(
             [
                 .. _namespace is null ? Array.Empty<string>() : ["nsenter", $"--net=/run/netns/{_namespace}"],
-                .. _installation.Command, $"--defaults-file={Path.Combine(_folder, "my.cnf")}", .. readOnly ? [] : writable,
+                .. _installation.Command,
+                $"--defaults-file={Path.Combine(_folder, "my.cnf")}",
+                .. readOnly ? [] : writable,
             ],
-            Path.Combine(_folder, "output.log"));
+            Path.Combine(_folder, "output.log")
+        );
         Pid = _process.Id;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(StartTimeout);
         while (!await AnswersAsync(deadline.Token))
         {
             if (_process.HasExited)
+            {
                 throw new TopologyException($"Server {ServerNumber} ended while it was starting: {LogTail()}");
+            }
             if (deadline.IsCancellationRequested)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                throw new TopologyException($"Server {ServerNumber} did not answer within {StartTimeout.TotalSeconds:0} s: {LogTail()}");
+                throw new TopologyException(
+                    $"Server {ServerNumber} did not answer within {StartTimeout.TotalSeconds:0} s: {LogTail()}"
+                );
             }
         }
     }
@@ -274,6 +333,10 @@ public sealed class DatabaseServer : IDatabaseServer
         return false;
     }
 
-    private string LogTail() => string.Concat(
-        new[] { Path.Combine(_folder, "output.log"), ErrorLogPath }.Where(File.Exists).Select(path => Shell.Tail(File.ReadAllText(path)) + "\n"));
+    private string LogTail() =>
+        string.Concat(
+            new[] { Path.Combine(_folder, "output.log"), ErrorLogPath }
+                .Where(File.Exists)
+                .Select(path => Shell.Tail(File.ReadAllText(path)) + "\n")
+        );
 }

@@ -28,7 +28,10 @@ public sealed class FailingDisk : IAsyncDisposable
         try
         {
             Directory.CreateDirectory(disk.Folder);
-            await using (var image = File.Create(disk.Image)) image.SetLength(Megabytes << 20);
+            await using (var image = File.Create(disk.Image))
+            {
+                image.SetLength(Megabytes << 20);
+            }
             await Shell.RunAsync("mkfs.ext4", ["-q", "-F", disk.Image], cancellationToken);
             await disk.MountAsync(cancellationToken);
             return disk;
@@ -41,7 +44,8 @@ public sealed class FailingDisk : IAsyncDisposable
     }
 
     /// <summary>Does what the kernel does with a disk whose errors it cannot get over.</summary>
-    public Task FailAsync(CancellationToken cancellationToken) => Shell.RunAsync("mount", ["-o", "remount,abort", Folder], cancellationToken);
+    public Task FailAsync(CancellationToken cancellationToken) =>
+        Shell.RunAsync("mount", ["-o", "remount,abort", Folder], cancellationToken);
 
     /// <summary>What an administrator does then; nobody may have a file open.</summary>
     public async Task RepairAsync(CancellationToken cancellationToken)
@@ -52,5 +56,6 @@ public sealed class FailingDisk : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _janitor.DisposeAsync();
 
-    private async Task MountAsync(CancellationToken cancellationToken) => await Shell.RunAsync("mount", ["-o", "loop", Image, Folder], cancellationToken);
+    private async Task MountAsync(CancellationToken cancellationToken) =>
+        await Shell.RunAsync("mount", ["-o", "loop", Image, Folder], cancellationToken);
 }

@@ -19,7 +19,10 @@ public static class FreePorts
         while (true)
         {
             var port = Random.Shared.Next(First, End);
-            if (Enumerable.Range(port, inARow).All(IsFree)) return port;
+            if (Enumerable.Range(port, inARow).All(IsFree))
+            {
+                return port;
+            }
         }
     }
 

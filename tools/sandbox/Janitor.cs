@@ -19,14 +19,16 @@ internal sealed class Janitor : IAsyncDisposable
 
     /// <param name="folder">Removed at the end.</param>
     /// <param name="commands">Shell commands that run before.</param>
-    public Janitor(string folder, string commands) => _shell = Process.Start(new ProcessStartInfo(
-        "setsid", ["/bin/sh", "-c", Script, "sh", folder, commands])
-    {
-        UseShellExecute = false,
-        RedirectStandardInput = true,
-        RedirectStandardOutput = true,
-        RedirectStandardError = true,
-    })!;
+    public Janitor(string folder, string commands) =>
+        _shell = Process.Start(
+            new ProcessStartInfo("setsid", ["/bin/sh", "-c", Script, "sh", folder, commands])
+            {
+                UseShellExecute = false,
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            }
+        )!;
 
     /// <summary>Cleans up now.</summary>
     public async ValueTask DisposeAsync()

@@ -57,10 +57,11 @@ public static class ManagerGrants
     ];
 
     /// <summary>The grants for <paramref name="flavor"/>, one statement an item, without semicolon.</summary>
-    public static IReadOnlyList<string> For(ServerFlavor flavor) => flavor switch
-    {
-        ServerFlavor.MariaDb => MariaDb,
-        ServerFlavor.MySql57 => MySql57,
-        _ => MySql,
-    };
+    public static IReadOnlyList<string> For(ServerFlavor flavor) =>
+        flavor switch
+        {
+            ServerFlavor.MariaDb => MariaDb,
+            ServerFlavor.MySql57 => MySql57,
+            _ => MySql,
+        };
 }

@@ -8,26 +8,38 @@ internal static class ReplicationStatements
 
     public static string Follow(ServerFlavor flavor, DatabaseServer source, bool useGtid)
     {
-        var (change, word, replica) = flavor.HasOldWords ? ("CHANGE MASTER TO", "MASTER", "SLAVE") : ("CHANGE REPLICATION SOURCE TO", "SOURCE", "REPLICA");
+        var (change, word, replica) = flavor.HasOldWords
+            ? ("CHANGE MASTER TO", "MASTER", "SLAVE")
+            : ("CHANGE REPLICATION SOURCE TO", "SOURCE", "REPLICA");
         // An account of MySQL 8 asks for the password encrypted.
         var publicKey = flavor is ServerFlavor.MariaDb or ServerFlavor.MySql57 ? "" : $", GET_{word}_PUBLIC_KEY=1";
         return $"""
             {change} {word}_HOST='{source.Host}', {word}_PORT={source.Port}, {word}_USER='{Accounts.ReplicationUser}',
-              {word}_PASSWORD='{Accounts.ReplicationPassword}', {word}_CONNECT_RETRY=1, {word}_HEARTBEAT_PERIOD=1, {Positioning(flavor, word, useGtid)}{publicKey};
+              {word}_PASSWORD='{Accounts.ReplicationPassword}', {word}_CONNECT_RETRY=1, {word}_HEARTBEAT_PERIOD=1, {Positioning(
+                flavor,
+                word,
+                useGtid
+            )}{publicKey};
             START {replica}
             """;
     }
 
     private static string Positioning(ServerFlavor flavor, string word, bool useGtid)
     {
-        var byGtid = flavor.IsMariaDb ? $"{word}_USE_GTID={(useGtid ? "slave_pos" : "no")}" : $"{word}_AUTO_POSITION={(useGtid ? 1 : 0)}";
+        var byGtid = flavor.IsMariaDb
+            ? $"{word}_USE_GTID={(useGtid ? "slave_pos" : "no")}"
+            : $"{word}_AUTO_POSITION={(useGtid ? 1 : 0)}";
         return useGtid ? byGtid : $"{byGtid}, {word}_LOG_FILE='{FirstBinlog}', {word}_LOG_POS=4";
     }
 
     public static string BecomePrimary(ServerFlavor flavor, bool semiSync)
     {
-        var readOnly = flavor.IsMariaDb ? "SET GLOBAL read_only=OFF" : "SET GLOBAL super_read_only=OFF; SET GLOBAL read_only=OFF";
-        return semiSync ? $"SET GLOBAL rpl_semi_sync_{(flavor.HasOldWords ? "master" : "source")}_enabled=ON; {readOnly}" : readOnly;
+        var readOnly = flavor.IsMariaDb
+            ? "SET GLOBAL read_only=OFF"
+            : "SET GLOBAL super_read_only=OFF; SET GLOBAL read_only=OFF";
+        return semiSync
+            ? $"SET GLOBAL rpl_semi_sync_{(flavor.HasOldWords ? "master" : "source")}_enabled=ON; {readOnly}"
+            : readOnly;
     }
 
     public const string CreateDemoSchema = $"""

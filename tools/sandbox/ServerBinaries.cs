@@ -14,7 +14,9 @@ public static class ServerBinaries
         get
         {
             if (Environment.GetEnvironmentVariable("HAM4DB_SERVERS") is { Length: > 0 } chosen)
+            {
                 return Path.GetFullPath(chosen);
+            }
             var cache = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } xdg
                 ? xdg
                 : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
@@ -24,22 +26,39 @@ public static class ServerBinaries
 
     /// <summary>Makes sure that <paramref name="flavor"/> can be started; does nothing when it can already.</summary>
     /// <exception cref="TopologyException">It cannot be had here; the message says why.</exception>
-    public static Task EnsureAsync(ServerFlavor flavor, IProgress<string>? progress, CancellationToken cancellationToken) =>
-        InstallAsync(flavor, progress, cancellationToken);
+    public static Task EnsureAsync(
+        ServerFlavor flavor,
+        IProgress<string>? progress,
+        CancellationToken cancellationToken
+    ) => InstallAsync(flavor, progress, cancellationToken);
 
-    internal static async Task<ServerInstallation> InstallAsync(ServerFlavor flavor, IProgress<string>? progress, CancellationToken cancellationToken)
+    internal static async Task<ServerInstallation> InstallAsync(
+        ServerFlavor flavor,
+        IProgress<string>? progress,
+        CancellationToken cancellationToken
+    )
     {
         if (flavor.CondaPackage is { } package)
-            return await ServerInstallation.FindInPackageAsync(flavor, await CondaForge.EnsureAsync(package, progress, cancellationToken), cancellationToken);
+        {
+            return await ServerInstallation.FindInPackageAsync(
+                flavor,
+                await CondaForge.EnsureAsync(package, progress, cancellationToken),
+                cancellationToken
+            );
+        }
         if (await ServerInstallation.FindInSystemAsync(flavor, cancellationToken) is { } installed)
+        {
             return installed;
+        }
         var root = Path.Combine(CacheFolder, flavor.ToString().ToLowerInvariant());
         if (!Directory.Exists(root))
         {
             Directory.CreateDirectory(CacheFolder);
             using var _ = await FileLock.TakeAsync(root + ".lock", cancellationToken);
             if (!Directory.Exists(root))
+            {
                 await DebianArchive.UnpackServerAsync(flavor, root, progress, cancellationToken);
+            }
         }
 
         return await ServerInstallation.FindUnpackedAsync(flavor, root, cancellationToken);

@@ -9,9 +9,18 @@ internal static class ServerConfiguration
     /// <summary>MySQL reads and holds its doublewrite files whole: at their usual size they are a third of its memory and a fifth of its start.</summary>
     public const string SmallDoublewrite = "loose-innodb-doublewrite-pages=4";
 
-    public static string Text(ServerInstallation installation, TopologyOptions options, int index, string folder, string host, int port)
+    public static string Text(
+        ServerInstallation installation,
+        TopologyOptions options,
+        int index,
+        string folder,
+        string host,
+        int port
+    )
     {
-        var dialect = installation.Flavor.IsMariaDb ? MariaDb(options) : [.. MySql(options), .. installation.Flavor.HasOldWords ? OldMySql(options) : NewMySql(options)];
+        var dialect = installation.Flavor.IsMariaDb
+            ? MariaDb(options)
+            : [.. MySql(options), .. installation.Flavor.HasOldWords ? OldMySql(options) : NewMySql(options)];
         string[] lines =
         [
             "[mysqld]",
@@ -51,63 +60,63 @@ internal static class ServerConfiguration
     }
 
     private static string[] MariaDb(TopologyOptions options) =>
-    [
-        "log-slave-updates=ON",
-        "gtid-strict-mode=ON",
-        "gtid-domain-id=0",
-        "slave-net-timeout=4",
-        "innodb-log-file-size=4M",
-        "aria-pagecache-buffer-size=1M",
-        "query-cache-type=0",
-        "query-cache-size=0",
-        $"rpl-semi-sync-slave-enabled={(options.SemiSync ? "ON" : "OFF")}",
-        // A replica that stops tells its source so, and must not wait long for one that is hung.
-        "rpl-semi-sync-slave-kill-conn-timeout=1",
-        "rpl-semi-sync-master-enabled=OFF",
-        "rpl-semi-sync-master-wait-point=AFTER_SYNC",
-        $"rpl-semi-sync-master-timeout={options.SemiSyncTimeoutMs}",
-    ];
+        [
+            "log-slave-updates=ON",
+            "gtid-strict-mode=ON",
+            "gtid-domain-id=0",
+            "slave-net-timeout=4",
+            "innodb-log-file-size=4M",
+            "aria-pagecache-buffer-size=1M",
+            "query-cache-type=0",
+            "query-cache-size=0",
+            $"rpl-semi-sync-slave-enabled={(options.SemiSync ? "ON" : "OFF")}",
+            // A replica that stops tells its source so, and must not wait long for one that is hung.
+            "rpl-semi-sync-slave-kill-conn-timeout=1",
+            "rpl-semi-sync-master-enabled=OFF",
+            "rpl-semi-sync-master-wait-point=AFTER_SYNC",
+            $"rpl-semi-sync-master-timeout={options.SemiSyncTimeoutMs}",
+        ];
 
     private static string[] MySql(TopologyOptions options) =>
-    [
-        "super-read-only=ON",
-        $"gtid-mode={(options.UseGtid ? "ON" : "OFF")}",
-        $"enforce-gtid-consistency={(options.UseGtid ? "ON" : "OFF")}",
-        "table-definition-cache=400",
-        SmallDoublewrite,
-        // 5.7 does not have it.
-        "loose-mysqlx=0",
-        "secure-file-priv=NULL",
-    ];
+        [
+            "super-read-only=ON",
+            $"gtid-mode={(options.UseGtid ? "ON" : "OFF")}",
+            $"enforce-gtid-consistency={(options.UseGtid ? "ON" : "OFF")}",
+            "table-definition-cache=400",
+            SmallDoublewrite,
+            // 5.7 does not have it.
+            "loose-mysqlx=0",
+            "secure-file-priv=NULL",
+        ];
 
     private static string[] OldMySql(TopologyOptions options) =>
-    [
-        "log-slave-updates=ON",
-        "master-info-repository=TABLE",
-        "relay-log-info-repository=TABLE",
-        "slave-net-timeout=4",
-        "innodb-log-file-size=4M",
-        "plugin-load-add=semisync_master.so",
-        "plugin-load-add=semisync_slave.so",
-        $"loose-rpl-semi-sync-slave-enabled={(options.SemiSync ? "ON" : "OFF")}",
-        "loose-rpl-semi-sync-master-enabled=OFF",
-        "loose-rpl-semi-sync-master-wait-point=AFTER_SYNC",
-        $"loose-rpl-semi-sync-master-timeout={options.SemiSyncTimeoutMs}",
-    ];
+        [
+            "log-slave-updates=ON",
+            "master-info-repository=TABLE",
+            "relay-log-info-repository=TABLE",
+            "slave-net-timeout=4",
+            "innodb-log-file-size=4M",
+            "plugin-load-add=semisync_master.so",
+            "plugin-load-add=semisync_slave.so",
+            $"loose-rpl-semi-sync-slave-enabled={(options.SemiSync ? "ON" : "OFF")}",
+            "loose-rpl-semi-sync-master-enabled=OFF",
+            "loose-rpl-semi-sync-master-wait-point=AFTER_SYNC",
+            $"loose-rpl-semi-sync-master-timeout={options.SemiSyncTimeoutMs}",
+        ];
 
     private static string[] NewMySql(TopologyOptions options) =>
-    [
-        "log-replica-updates=ON",
-        "replica-net-timeout=4",
-        "replica-parallel-workers=1",
-        "innodb-redo-log-capacity=8M",
-        // Threads that spin for the log would take the processor from the other servers of this machine.
-        "loose-innodb-log-writer-threads=OFF",
-        "plugin-load-add=semisync_source.so",
-        "plugin-load-add=semisync_replica.so",
-        $"loose-rpl-semi-sync-replica-enabled={(options.SemiSync ? "ON" : "OFF")}",
-        "loose-rpl-semi-sync-source-enabled=OFF",
-        "loose-rpl-semi-sync-source-wait-point=AFTER_SYNC",
-        $"loose-rpl-semi-sync-source-timeout={options.SemiSyncTimeoutMs}",
-    ];
+        [
+            "log-replica-updates=ON",
+            "replica-net-timeout=4",
+            "replica-parallel-workers=1",
+            "innodb-redo-log-capacity=8M",
+            // Threads that spin for the log would take the processor from the other servers of this machine.
+            "loose-innodb-log-writer-threads=OFF",
+            "plugin-load-add=semisync_source.so",
+            "plugin-load-add=semisync_replica.so",
+            $"loose-rpl-semi-sync-replica-enabled={(options.SemiSync ? "ON" : "OFF")}",
+            "loose-rpl-semi-sync-source-enabled=OFF",
+            "loose-rpl-semi-sync-source-wait-point=AFTER_SYNC",
+            $"loose-rpl-semi-sync-source-timeout={options.SemiSyncTimeoutMs}",
+        ];
 }

@@ -11,12 +11,13 @@ public static class ServerFlavorFacts
         public bool HasOldWords => flavor is ServerFlavor.MariaDb or ServerFlavor.MySql57 or ServerFlavor.MySql8020;
 
         /// <summary>The package of conda-forge that has it; null for one of Debian.</summary>
-        internal string? CondaPackage => flavor switch
-        {
-            ServerFlavor.MySql57 => "mysql=5.7.20",
-            ServerFlavor.MySql8020 => "mysql-server=8.0.20",
-            ServerFlavor.MySql8033 => "mysql-server=8.0.33",
-            _ => null,
-        };
+        internal string? CondaPackage =>
+            flavor switch
+            {
+                ServerFlavor.MySql57 => "mysql=5.7.20",
+                ServerFlavor.MySql8020 => "mysql-server=8.0.20",
+                ServerFlavor.MySql8033 => "mysql-server=8.0.33",
+                _ => null,
+            };
     }
 }

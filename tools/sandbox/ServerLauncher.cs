@@ -21,10 +21,16 @@ public static partial class ServerLauncher
     public static Task<Process> StartAsync(IReadOnlyList<string> command, string outputFile)
     {
         // The shell only redirects; each program of this chain replaces the one before it, so the process id is the server's.
-        var start = new ProcessStartInfo("/bin/sh",
-        [
-            "-c", "out=$1; shift; exec setpriv --pdeathsig KILL setsid \"$@\" >\"$out\" 2>&1 </dev/null", "sh", outputFile, .. command,
-        ]);
+        var start = new ProcessStartInfo(
+            "/bin/sh",
+            [
+                "-c",
+                "out=$1; shift; exec setpriv --pdeathsig KILL setsid \"$@\" >\"$out\" 2>&1 </dev/null",
+                "sh",
+                outputFile,
+                .. command,
+            ]
+        );
         var started = new TaskCompletionSource<Process>(TaskCreationOptions.RunContinuationsAsynchronously);
         Requests.Add(() =>
         {
@@ -44,7 +50,9 @@ public static partial class ServerLauncher
     public static void Signal(Process process, int signal)
     {
         if (!process.HasExited)
+        {
             _ = Kill(process.Id, signal);
+        }
     }
 
     private static BlockingCollection<Action> StartSpawner()
@@ -53,7 +61,9 @@ public static partial class ServerLauncher
         var thread = new Thread(() =>
         {
             foreach (var request in requests.GetConsumingEnumerable())
+            {
                 request();
+            }
         })
         {
             IsBackground = true,

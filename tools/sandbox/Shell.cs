@@ -7,7 +7,12 @@ internal static class Shell
 {
     /// <returns>What it printed.</returns>
     /// <exception cref="TopologyException">It is missing or failed; the message holds the end of what it said.</exception>
-    public static async Task<string> RunAsync(string program, IReadOnlyList<string> arguments, CancellationToken cancellationToken, string? input = null)
+    public static async Task<string> RunAsync(
+        string program,
+        IReadOnlyList<string> arguments,
+        CancellationToken cancellationToken,
+        string? input = null
+    )
     {
         var start = new ProcessStartInfo(program, arguments)
         {
@@ -36,12 +41,16 @@ internal static class Shell
             await process.WaitForExitAsync(cancellationToken);
             return process.ExitCode == 0
                 ? await output
-                : throw new TopologyException($"'{program} {string.Join(' ', arguments)}' failed with exit code {process.ExitCode}: {Tail(await errors + await output)}");
+                : throw new TopologyException(
+                    $"'{program} {string.Join(' ', arguments)}' failed with exit code {process.ExitCode}: {Tail(await errors + await output)}"
+                );
         }
         finally
         {
             if (!process.HasExited)
+            {
                 process.Kill(entireProcessTree: true);
+            }
         }
     }
 
@@ -57,7 +66,10 @@ internal static class Shell
         }
         catch (System.ComponentModel.Win32Exception e)
         {
-            throw new TopologyException($"The program '{start.FileName}' is needed to start database servers, and it cannot be run: {e.Message}.", e);
+            throw new TopologyException(
+                $"The program '{start.FileName}' is needed to start database servers, and it cannot be run: {e.Message}.",
+                e
+            );
         }
     }
 }

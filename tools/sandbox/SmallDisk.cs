@@ -23,7 +23,11 @@ public sealed class SmallDisk : IAsyncDisposable
         var disk = new SmallDisk(Directory.CreateTempSubdirectory("ham4db-disk-").FullName);
         try
         {
-            await Shell.RunAsync("mount", ["-t", "tmpfs", "-o", $"size={megabytes}m,mode=0777", "ham4db", disk.Folder], cancellationToken);
+            await Shell.RunAsync(
+                "mount",
+                ["-t", "tmpfs", "-o", $"size={megabytes}m,mode=0777", "ham4db", disk.Folder],
+                cancellationToken
+            );
             return disk;
         }
         catch
@@ -40,7 +44,10 @@ public sealed class SmallDisk : IAsyncDisposable
         var block = new byte[4096];
         try
         {
-            while (true) file.Write(block);
+            while (true)
+            {
+                file.Write(block);
+            }
         }
         catch (IOException)
         {

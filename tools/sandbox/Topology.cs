@@ -12,7 +12,12 @@ public sealed class Topology : IAsyncDisposable
     private readonly Func<Task> _end;
     private int _disposed;
 
-    private Topology(TopologyOptions options, IReadOnlyList<DatabaseServer> servers, TopologyNetwork? network, Func<Task> end)
+    private Topology(
+        TopologyOptions options,
+        IReadOnlyList<DatabaseServer> servers,
+        TopologyNetwork? network,
+        Func<Task> end
+    )
     {
         Options = options;
         Servers = servers;
@@ -50,7 +55,10 @@ public sealed class Topology : IAsyncDisposable
 
     /// <summary>Returns when every replica replicates, has the demo's table, and (with semi-sync) is known to its source as a semi-synchronous one.</summary>
     /// <exception cref="TopologyException">It cannot be had on this machine.</exception>
-    public static async Task<Topology> StartAsync(TopologyOptions options, CancellationToken cancellationToken = default)
+    public static async Task<Topology> StartAsync(
+        TopologyOptions options,
+        CancellationToken cancellationToken = default
+    )
     {
         ArgumentNullException.ThrowIfNull(options);
         var installation = await ServerBinaries.InstallAsync(options.Flavor, options.Progress, cancellationToken);
@@ -59,20 +67,31 @@ public sealed class Topology : IAsyncDisposable
         if (options.Pool is { } pool && ServerPool.Serves(options))
         {
             PooledServer[] pooled = [.. indexes.Select(index => pool.Take(installation, options, index))];
-            return await new Topology(options, [.. pooled.Select(one => one.Server)], network: null, () => pool.ReturnAsync(pooled))
-                .StartAsync(index => pooled[index].StartAsync(template, cancellationToken), cancellationToken);
+            return await new Topology(options, [.. pooled.Select(one => one.Server)], network: null, () =>
+                pool.ReturnAsync(pooled)
+            ).StartAsync(index => pooled[index].StartAsync(template, cancellationToken), cancellationToken);
         }
 
         var folder = DataFolder.Create(options.Folder);
-        var network = options.UseNetworkNamespaces ? new TopologyNetwork(options.Layout.SourceOf.Count + options.SpareHosts) : null;
+        var network = options.UseNetworkNamespaces
+            ? new TopologyNetwork(options.Layout.SourceOf.Count + options.SpareHosts)
+            : null;
         var janitor = new Janitor(folder, network?.RemovalCommands ?? "");
-        DatabaseServer[] servers = [.. indexes.Select(index => DatabaseServer.Create(installation, options, index, folder, network))];
-        return await new Topology(options, servers, network, EndAsync).StartAsync(index => servers[index].StartAsync(template, cancellationToken), cancellationToken);
+        DatabaseServer[] servers =
+        [
+            .. indexes.Select(index => DatabaseServer.Create(installation, options, index, folder, network)),
+        ];
+        return await new Topology(options, servers, network, EndAsync).StartAsync(
+            index => servers[index].StartAsync(template, cancellationToken),
+            cancellationToken
+        );
 
         async Task EndAsync()
         {
             foreach (var server in servers)
+            {
                 await server.EndAsync();
+            }
             await janitor.DisposeAsync();
         }
     }
@@ -81,7 +100,9 @@ public sealed class Topology : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) == 0)
+        {
             await _end();
+        }
     }
 
     private async Task<Topology> StartAsync(Func<int, Task> startServer, CancellationToken cancellationToken)
@@ -89,7 +110,9 @@ public sealed class Topology : IAsyncDisposable
         try
         {
             if (Network is not null)
+            {
                 await Network.CreateAsync(cancellationToken);
+            }
             await Task.WhenAll(Servers.Select((_, index) => Task.Run(() => startServer(index), cancellationToken)));
             await ReplicateAsync(cancellationToken);
             return this;
@@ -104,21 +127,46 @@ public sealed class Topology : IAsyncDisposable
     private async Task ReplicateAsync(CancellationToken cancellationToken)
     {
         var sourceOf = Options.Layout.SourceOf;
-        await Task.WhenAll(Servers.Skip(1).Select((replica, i) =>
-            replica.ExecuteAsync(ReplicationStatements.Follow(Options.Flavor, Servers[sourceOf[i + 1]], Options.UseGtid), cancellationToken)));
-        await Primary.ExecuteAsync(ReplicationStatements.BecomePrimary(Options.Flavor, Options.SemiSync), cancellationToken);
+        await Task.WhenAll(
+            Servers
+                .Skip(1)
+                .Select(
+                    (replica, i) =>
+                        replica.ExecuteAsync(
+                            ReplicationStatements.Follow(Options.Flavor, Servers[sourceOf[i + 1]], Options.UseGtid),
+                            cancellationToken
+                        )
+                )
+        );
+        await Primary.ExecuteAsync(
+            ReplicationStatements.BecomePrimary(Options.Flavor, Options.SemiSync),
+            cancellationToken
+        );
         await Primary.ExecuteAsync(ReplicationStatements.CreateDemoSchema, cancellationToken);
-        await Task.WhenAll(Servers.Skip(1).Select(replica => UntilAsync(
-            $"server {replica.ServerNumber} has the first transactions of server 1",
-            async () => await replica.QueryAsync<int>(ReplicationStatements.CountDemoTable, cancellationToken) == 1,
-            cancellationToken)));
+        await Task.WhenAll(
+            Servers
+                .Skip(1)
+                .Select(replica =>
+                    UntilAsync(
+                        $"server {replica.ServerNumber} has the first transactions of server 1",
+                        async () =>
+                            await replica.QueryAsync<int>(ReplicationStatements.CountDemoTable, cancellationToken) == 1,
+                        cancellationToken
+                    )
+                )
+        );
         if (Options.SemiSync)
         {
             var direct = sourceOf.Count(source => source == 0);
             await UntilAsync(
                 "server 1 has semi-synchronous replicas",
-                async () => await Primary.QueryAsync<int>(ReplicationStatements.SemiSyncClients(Options.Flavor), cancellationToken) == direct,
-                cancellationToken);
+                async () =>
+                    await Primary.QueryAsync<int>(
+                        ReplicationStatements.SemiSyncClients(Options.Flavor),
+                        cancellationToken
+                    ) == direct,
+                cancellationToken
+            );
         }
     }
 
@@ -128,7 +176,9 @@ public sealed class Topology : IAsyncDisposable
         while (!await condition())
         {
             if (watch.Elapsed > ReplicationTimeout)
+            {
                 throw new TopologyException($"Waited {ReplicationTimeout.TotalSeconds:0} s in vain until {what}.");
+            }
             await Task.Delay(10, cancellationToken);
         }
     }

@@ -9,7 +9,12 @@ public sealed record TopologyLayout
     {
         ArgumentNullException.ThrowIfNull(sourceOf);
         if (sourceOf is not [-1, ..] || sourceOf.Skip(1).Where((source, i) => source < 0 || source > i).Any())
-            throw new ArgumentException("Server 0 must be the root (-1), every other server must name an earlier one.", nameof(sourceOf));
+        {
+            throw new ArgumentException(
+                "Server 0 must be the root (-1), every other server must name an earlier one.",
+                nameof(sourceOf)
+            );
+        }
         SourceOf = sourceOf;
     }
 

@@ -17,19 +17,22 @@ public sealed class TopologyNetwork
     internal TopologyNetwork(int count)
     {
         _count = count;
-        var taken = NetworkInterface.GetAllNetworkInterfaces()
+        var taken = NetworkInterface
+            .GetAllNetworkInterfaces()
             .SelectMany(card => card.GetIPProperties().UnicastAddresses)
             .Select(address => address.Address.ToString())
             .ToArray();
         var first = Random.Shared.Next(250);
-        _subnet = Enumerable.Range(0, 250)
+        _subnet = Enumerable
+            .Range(0, 250)
             .Select(i => $"10.77.{(first + i) % 250}.")
             .FirstOrDefault(subnet => !taken.Any(address => address.StartsWith(subnet, StringComparison.Ordinal)))
             ?? throw new TopologyException("All networks 10.77.0.0/24 to 10.77.249.0/24 are in use on this machine.");
     }
 
     internal string RemovalCommands =>
-        string.Concat(Enumerable.Range(0, _count).Select(i => $"ip netns del {NamespaceOf(i)}; ")) + $"ip link del {_name}";
+        string.Concat(Enumerable.Range(0, _count).Select(i => $"ip netns del {NamespaceOf(i)}; "))
+        + $"ip link del {_name}";
 
     /// <summary>The address of the manager's host.</summary>
     public string HostAddress => _subnet + "1";
@@ -38,7 +41,9 @@ public sealed class TopologyNetwork
     public static async Task<string?> WhyUnavailableAsync(CancellationToken cancellationToken = default)
     {
         if (!Environment.IsPrivilegedProcess)
+        {
             return "Network namespaces need root.";
+        }
         try
         {
             var trial = new TopologyNetwork(1);
@@ -55,15 +60,27 @@ public sealed class TopologyNetwork
     /// <summary>Nothing passes between the manager's host and server <paramref name="index"/>; the servers still reach each other.</summary>
     public async Task CutFromManagerAsync(int index, CancellationToken cancellationToken = default)
     {
-        await IpAsync($"neigh replace {AddressOf(index)} lladdr {Nowhere} dev {_name} nud permanent", cancellationToken);
-        await IpAsync($"-n {NamespaceOf(index)} neigh replace {HostAddress} lladdr {Nowhere} dev eth0 nud permanent", cancellationToken);
+        await IpAsync(
+            $"neigh replace {AddressOf(index)} lladdr {Nowhere} dev {_name} nud permanent",
+            cancellationToken
+        );
+        await IpAsync(
+            $"-n {NamespaceOf(index)} neigh replace {HostAddress} lladdr {Nowhere} dev eth0 nud permanent",
+            cancellationToken
+        );
     }
 
     /// <summary>Nothing passes between two servers; both reach everybody else.</summary>
     public async Task CutAsync(int index, int other, CancellationToken cancellationToken = default)
     {
-        await IpAsync($"-n {NamespaceOf(index)} neigh replace {AddressOf(other)} lladdr {Nowhere} dev eth0 nud permanent", cancellationToken);
-        await IpAsync($"-n {NamespaceOf(other)} neigh replace {AddressOf(index)} lladdr {Nowhere} dev eth0 nud permanent", cancellationToken);
+        await IpAsync(
+            $"-n {NamespaceOf(index)} neigh replace {AddressOf(other)} lladdr {Nowhere} dev eth0 nud permanent",
+            cancellationToken
+        );
+        await IpAsync(
+            $"-n {NamespaceOf(other)} neigh replace {AddressOf(index)} lladdr {Nowhere} dev eth0 nud permanent",
+            cancellationToken
+        );
     }
 
     /// <summary>Pulls the cable of server <paramref name="index"/>.</summary>
@@ -72,7 +89,10 @@ public sealed class TopologyNetwork
 
     /// <summary>What server <paramref name="index"/> sends queues up behind a narrow line.</summary>
     public Task ThrottleAsync(int index, int kilobits, CancellationToken cancellationToken = default) =>
-        IpAsync($"netns exec {NamespaceOf(index)} tc qdisc replace dev eth0 root tbf rate {kilobits}kbit burst 1600 latency 2s", cancellationToken);
+        IpAsync(
+            $"netns exec {NamespaceOf(index)} tc qdisc replace dev eth0 root tbf rate {kilobits}kbit burst 1600 latency 2s",
+            cancellationToken
+        );
 
     /// <summary>Undoes <see cref="ThrottleAsync"/>.</summary>
     public Task UnthrottleAsync(int index, CancellationToken cancellationToken = default) =>

@@ -29,7 +29,9 @@ public sealed class WritableChecker : IAsyncDisposable
         get
         {
             lock (_lock)
+            {
                 return [.. _closed.Concat(_open.Values).OrderBy(period => period.FirstAnswered)];
+            }
         }
     }
 
@@ -50,15 +52,19 @@ public sealed class WritableChecker : IAsyncDisposable
     }
 
     /// <summary>The most periods of different servers that surely hold at one moment.</summary>
-    internal static int MostAtOnce(IReadOnlyList<WritablePeriod> periods) => periods
-        .Select(one =>
-        {
-            // A largest set of overlapping intervals is found at the start of one of them.
-            var (from, to) = one.FirstAnswered <= one.LastAsked ? (one.FirstAnswered, one.FirstAnswered) : (one.FirstAsked, one.LastAnswered);
-            return 1 + periods.Count(other => other.Server != one.Server && other.SurelyCovers(from, to));
-        })
-        .DefaultIfEmpty(0)
-        .Max();
+    internal static int MostAtOnce(IReadOnlyList<WritablePeriod> periods) =>
+        periods
+            .Select(one =>
+            {
+                // A largest set of overlapping intervals is found at the start of one of them.
+                var (from, to) =
+                    one.FirstAnswered <= one.LastAsked
+                        ? (one.FirstAnswered, one.FirstAnswered)
+                        : (one.FirstAsked, one.LastAnswered);
+                return 1 + periods.Count(other => other.Server != one.Server && other.SurelyCovers(from, to));
+            })
+            .DefaultIfEmpty(0)
+            .Max();
 
     private async Task WatchAsync(IDatabaseServer server)
     {
@@ -71,24 +77,32 @@ public sealed class WritableChecker : IAsyncDisposable
             {
                 connection ??= server.Listens ? await WhileSilentAsync(server, server.ConnectAsync(_stop.Token)) : null;
                 if (connection is not null)
+                {
                     await ReadAsync(server, RunClock.Now, question = server.IsWritableAsync(connection));
+                }
             }
             // The client throws more than its own exceptions when a server vanishes, and a checker that ends early would see nothing.
             catch (Exception)
             {
                 Close(server);
                 if (connection is not null)
+                {
                     _ = DropAsync(connection, question);
+                }
                 connection = null;
             }
 
             var wait = next - RunClock.Now;
             if (wait > TimeSpan.Zero && !_stop.IsCancellationRequested)
+            {
                 await Task.Delay(wait, CancellationToken.None);
+            }
         }
 
         if (connection is not null)
+        {
             await connection.DisposeAsync();
+        }
     }
 
     // A connection is for one caller at a time: closed under a question that still runs, it may never return.
@@ -103,9 +117,13 @@ public sealed class WritableChecker : IAsyncDisposable
         var isWritable = await WhileSilentAsync(server, question);
         var answered = RunClock.Now;
         if (isWritable)
+        {
             Extend(server, asked, answered);
+        }
         else
+        {
             Close(server);
+        }
     }
 
     // Never cancels: a hung server's answer is wanted the moment it wakes.
@@ -127,7 +145,11 @@ public sealed class WritableChecker : IAsyncDisposable
         lock (_lock)
         {
             _open[server] = _open.TryGetValue(server, out var period)
-                ? period with { LastAsked = asked, LastAnswered = answered }
+                ? period with
+                {
+                    LastAsked = asked,
+                    LastAnswered = answered,
+                }
                 : new WritablePeriod(server, asked, answered, asked, answered);
         }
     }
@@ -137,7 +159,9 @@ public sealed class WritableChecker : IAsyncDisposable
         lock (_lock)
         {
             if (_open.Remove(server, out var period))
+            {
                 _closed.Add(period);
+            }
         }
     }
 }

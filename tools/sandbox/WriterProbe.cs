@@ -24,7 +24,10 @@ public sealed class WriterProbe : IAsyncDisposable
     /// <summary>Starts writing.</summary>
     /// <param name="findPrimary">Says where to write; may throw while nobody knows.</param>
     /// <param name="options">Null: the defaults.</param>
-    public WriterProbe(Func<CancellationToken, ValueTask<(string Host, int Port)>> findPrimary, WriterOptions? options = null)
+    public WriterProbe(
+        Func<CancellationToken, ValueTask<(string Host, int Port)>> findPrimary,
+        WriterOptions? options = null
+    )
     {
         _findPrimary = findPrimary;
         _options = options ?? new WriterOptions();
@@ -37,7 +40,9 @@ public sealed class WriterProbe : IAsyncDisposable
         get
         {
             lock (_lock)
+            {
                 return [.. _acknowledged];
+            }
         }
     }
 
@@ -53,21 +58,32 @@ public sealed class WriterProbe : IAsyncDisposable
         get
         {
             var timely = Acknowledged.Where(write => !write.Late).ToArray();
-            return timely.Zip(timely.Skip(1), (before, after) => new WriteOutage(before, after)).MaxBy(gap => gap.Duration);
+            return timely
+                .Zip(timely.Skip(1), (before, after) => new WriteOutage(before, after))
+                .MaxBy(gap => gap.Duration);
         }
     }
 
     /// <summary>Returns the first acknowledged write that fits, as soon as there is one.</summary>
     /// <exception cref="TimeoutException">There was none for five minutes.</exception>
-    public async Task<AcknowledgedWrite> WaitForAsync(Func<AcknowledgedWrite, bool> condition, CancellationToken cancellationToken = default)
+    public async Task<AcknowledgedWrite> WaitForAsync(
+        Func<AcknowledgedWrite, bool> condition,
+        CancellationToken cancellationToken = default
+    )
     {
         var deadline = RunClock.Now + TimeSpan.FromMinutes(5);
         while (true)
         {
             if (Acknowledged.FirstOrDefault(condition) is { } write)
+            {
                 return write;
+            }
             if (RunClock.Now > deadline)
-                throw new TimeoutException($"No write that fits was acknowledged in five minutes; {Acknowledged.Count} others were.");
+            {
+                throw new TimeoutException(
+                    $"No write that fits was acknowledged in five minutes; {Acknowledged.Count} others were."
+                );
+            }
             await Task.Delay(5, cancellationToken);
         }
     }
@@ -80,7 +96,10 @@ public sealed class WriterProbe : IAsyncDisposable
     }
 
     /// <summary>The acknowledged ids that <paramref name="server"/> does not have.</summary>
-    public async Task<IReadOnlyList<long>> VerifyNoneLostAsync(IDatabaseServer server, CancellationToken cancellationToken = default)
+    public async Task<IReadOnlyList<long>> VerifyNoneLostAsync(
+        IDatabaseServer server,
+        CancellationToken cancellationToken = default
+    )
     {
         ArgumentNullException.ThrowIfNull(server);
         await using var connection = await server.ConnectAsync(cancellationToken);
@@ -89,7 +108,9 @@ public sealed class WriterProbe : IAsyncDisposable
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
         List<long> present = [];
         while (await reader.ReadAsync(cancellationToken))
+        {
             present.Add(reader.GetInt64(0));
+        }
         return [.. Acknowledged.Select(write => write.Id).Except(present).Order()];
     }
 
@@ -172,7 +193,13 @@ public sealed class WriterProbe : IAsyncDisposable
         await command.ExecuteNonQueryAsync(CancellationToken.None);
     }
 
-    private async Task RecordLateAsync(Task insert, DbConnection connection, long id, TimeSpan sentAt, (string Host, int Port) server)
+    private async Task RecordLateAsync(
+        Task insert,
+        DbConnection connection,
+        long id,
+        TimeSpan sentAt,
+        (string Host, int Port) server
+    )
     {
         try
         {
@@ -190,12 +217,16 @@ public sealed class WriterProbe : IAsyncDisposable
     private void Record(AcknowledgedWrite write)
     {
         lock (_lock)
+        {
             _acknowledged.Add(write);
+        }
     }
 
     private static async Task DropAsync(DbConnection? connection)
     {
         if (connection is not null)
+        {
             await connection.DisposeAsync();
+        }
     }
 }

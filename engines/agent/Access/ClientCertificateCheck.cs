@@ -13,14 +13,18 @@ internal sealed class ClientCertificateCheck
     {
         _options = options;
         if (options.ClientAuthorityFile.Length > 0)
+        {
             _authorities.ImportFromPemFile(options.ClientAuthorityFile);
+        }
     }
 
     /// <returns>Null when it is; else why not.</returns>
     public string? Refuse(X509Certificate2? certificate)
     {
         if (certificate is null)
+        {
             return "A client certificate is required.";
+        }
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(_authorities);
@@ -28,7 +32,9 @@ internal sealed class ClientCertificateCheck
         // For clients: a server's own certificate is no pass.
         chain.ChainPolicy.ApplicationPolicy.Add(new("1.3.6.1.5.5.7.3.2"));
         if (!chain.Build(certificate))
+        {
             return $"The client certificate is refused: {string.Join(", ", chain.ChainStatus.Select(status => status.Status))}.";
+        }
         var name = certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
         return _options.ClientNames.Count == 0 || _options.ClientNames.Contains(name, StringComparer.Ordinal)
             ? null

@@ -7,21 +7,35 @@ using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 namespace Ham4Db.OpenGaussAgent.Actions;
 
 /// <summary>Does what is asked, one action at a time, and goes on when the caller does not wait.</summary>
-internal sealed class ActionRunner(OperationDesk desk, LeaseTable leases, IDatabase database, ILogger<ActionRunner> logger, IHostApplicationLifetime lifetime)
+internal sealed class ActionRunner(
+    OperationDesk desk,
+    LeaseTable leases,
+    IDatabase database,
+    ILogger<ActionRunner> logger,
+    IHostApplicationLifetime lifetime
+)
 {
     /// <exception cref="RpcException">It is refused; nothing has been done.</exception>
     public async Task<Operation> ActAsync(ActRequest request, string caller, CancellationToken cancellationToken)
     {
         if ((RequestCheck.Check(request) ?? CheckState(request) ?? CheckEngine(request)) is { } refusal)
+        {
             throw Refuse(request, caller, refusal);
+        }
         var (known, taken) = desk.Begin(request);
         if (taken is not null)
+        {
             throw Refuse(request, caller, taken);
+        }
         if (known is not null && known.Status != OperationStatus.OperationRunning)
+        {
             return known;
+        }
         var work = known is null ? RunAsync(request, caller) : UntilEndedAsync(request.OperationId);
         if (request.WaitMs > 0)
+        {
             await Task.WhenAny(work, Task.Delay(TimeSpan.FromMilliseconds(request.WaitMs), cancellationToken));
+        }
         return desk.Get(request.OperationId)!;
     }
 
@@ -33,29 +47,54 @@ internal sealed class ActionRunner(OperationDesk desk, LeaseTable leases, IDatab
         return Rpc(refusal);
     }
 
-    private Refusal? CheckEngine(ActRequest request) => request.Action is Action.Fence or Action.Unfence ? null : database.Check(request);
+    private Refusal? CheckEngine(ActRequest request) =>
+        request.Action is Action.Fence or Action.Unfence ? null : database.Check(request);
 
     private Refusal? CheckState(ActRequest request)
     {
         // Its answer is on disk: the state has changed since.
         if (desk.Get(request.OperationId) is { Status: not OperationStatus.OperationInterrupted })
+        {
             return null;
+        }
         if (request.LeaseId.Length > 0 && !leases.Lasts(request.LeaseId))
+        {
             return new(StatusCode.FailedPrecondition, LeaseTable.RunOut);
+        }
         var state = desk.State;
         if (state.HalfBuiltBy is { } id && request.Action is Action.Start or Action.Restart or Action.SetRole)
-            return new(StatusCode.FailedPrecondition, $"Cannot start: build {id} did not finish, so the data folder is incomplete. Run the build again.");
+        {
+            return new(
+                StatusCode.FailedPrecondition,
+                $"Cannot start: build {id} did not finish, so the data folder is incomplete. Run the build again."
+            );
+        }
         // Without a role a folder starts as whatever it was.
-        if (state.FenceReason is { } reason && (request.Action is Action.Failover or Action.Switchover or Action.Restart or Action.SetWritable
-            || (request.Action is Action.Start or Action.SetRole && request.Role is not (Role.Standby or Role.CascadeStandby))))
-            return new(StatusCode.FailedPrecondition, $"The instance is fenced ({reason}). Start or rebuild it as a standby, or unfence it first.");
+        if (
+            state.FenceReason is { } reason
+            && (
+                request.Action is Action.Failover or Action.Switchover or Action.Restart or Action.SetWritable
+                || (
+                    request.Action is Action.Start or Action.SetRole
+                    && request.Role is not (Role.Standby or Role.CascadeStandby)
+                )
+            )
+        )
+        {
+            return new(
+                StatusCode.FailedPrecondition,
+                $"The instance is fenced ({reason}). Start or rebuild it as a standby, or unfence it first."
+            );
+        }
         return null;
     }
 
     private async Task UntilEndedAsync(string id)
     {
         while (desk.Get(id) is { Status: OperationStatus.OperationRunning } operation)
+        {
             await desk.NextChangeAsync(id, operation.Revision, lifetime.ApplicationStopping);
+        }
     }
 
     private async Task RunAsync(ActRequest request, string caller)
@@ -100,7 +139,9 @@ internal sealed class ActionRunner(OperationDesk desk, LeaseTable leases, IDatab
             default:
                 await database.ActAsync(request, new OperationProgress(desk, request.OperationId), stopping);
                 if (request.Action == Action.Build)
+                {
                     desk.SetFence(null);
+                }
                 break;
         }
     }

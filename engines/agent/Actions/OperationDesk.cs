@@ -32,14 +32,25 @@ internal sealed class OperationDesk
         {
             var operation = Operation.Parser.ParseJson(stored.Operation);
             if (operation.Status != OperationStatus.OperationRunning)
+            {
                 continue;
+            }
             if (stored.WorkerPid > 0)
+            {
                 ProcessTable.Kill(stored.WorkerPid, stored.WorkerStart);
+            }
             operation.Status = OperationStatus.OperationInterrupted;
             operation.Message = $"Interrupted because the agent stopped. Last step: {operation.Message}";
             operation.EndedAtUnixMs = Now;
             operation.Revision++;
-            store.SaveOperation(operation.OperationId, stored with { Operation = JsonFormatter.Default.Format(operation), WorkerPid = 0 });
+            store.SaveOperation(
+                operation.OperationId,
+                stored with
+                {
+                    Operation = JsonFormatter.Default.Format(operation),
+                    WorkerPid = 0,
+                }
+            );
         }
 
         store.Trim();
@@ -76,7 +87,9 @@ internal sealed class OperationDesk
         {
             lock (_lock)
             {
-                return _running is { Action: Protocol.Action.Failover or Protocol.Action.Switchover } ? _running.OperationId : "";
+                return _running is { Action: Protocol.Action.Failover or Protocol.Action.Switchover }
+                    ? _running.OperationId
+                    : "";
             }
         }
     }
@@ -97,18 +110,46 @@ internal sealed class OperationDesk
             if (found is { } known)
             {
                 if (known.Request != digest)
-                    return (null, new(StatusCode.AlreadyExists, $"'operation_id' {request.OperationId} was already used for another request. Use a new id."));
+                {
+                    return (
+                        null,
+                        new(
+                            StatusCode.AlreadyExists,
+                            $"'operation_id' {request.OperationId} was already used for another request. Use a new id."
+                        )
+                    );
+                }
                 // Told again, not done again, whatever the epoch is now.
                 if (known.Operation.Status != OperationStatus.OperationInterrupted)
+                {
                     return (known.Operation, null);
+                }
             }
 
             if (request.Epoch < _state.Epoch)
-                return (null, new(StatusCode.FailedPrecondition, $"'epoch' is {request.Epoch}, older than {_state.Epoch}: a newer recovery or operation has taken over."));
+            {
+                return (
+                    null,
+                    new(
+                        StatusCode.FailedPrecondition,
+                        $"'epoch' is {request.Epoch}, older than {_state.Epoch}: a newer recovery or operation has taken over."
+                    )
+                );
+            }
             if (_running is not null)
-                return (null, new(StatusCode.Aborted, $"Operation {_running.OperationId} ({_running.Action}) is still running. Retry when it has finished."));
+            {
+                return (
+                    null,
+                    new(
+                        StatusCode.Aborted,
+                        $"Operation {_running.OperationId} ({_running.Action}) is still running. Retry when it has finished."
+                    )
+                );
+            }
             if (request.Epoch > _state.Epoch)
+            {
                 Save(_state with { Epoch = request.Epoch });
+            }
             _running = new Operation
             {
                 OperationId = request.OperationId,
@@ -130,10 +171,14 @@ internal sealed class OperationDesk
         lock (_lock)
         {
             if (_running?.OperationId != id)
+            {
                 return;
+            }
             _running.Message = message;
             if (percent is { } value)
+            {
                 _running.Percent = value;
+            }
             Change();
         }
     }
@@ -144,7 +189,17 @@ internal sealed class OperationDesk
         lock (_lock)
         {
             if (_running?.OperationId == id)
-                _store.SaveOperation(id, new(JsonFormatter.Default.Format(_running), _runningRequest, pid, pid > 0 ? ProcessTable.Find(pid)?.StartTicks ?? 0 : 0));
+            {
+                _store.SaveOperation(
+                    id,
+                    new(
+                        JsonFormatter.Default.Format(_running),
+                        _runningRequest,
+                        pid,
+                        pid > 0 ? ProcessTable.Find(pid)?.StartTicks ?? 0 : 0
+                    )
+                );
+            }
         }
     }
 
@@ -162,7 +217,9 @@ internal sealed class OperationDesk
         lock (_lock)
         {
             if (_state.FenceReason != reason)
+            {
                 Save(_state with { FenceReason = reason });
+            }
         }
     }
 
@@ -171,7 +228,9 @@ internal sealed class OperationDesk
         lock (_lock)
         {
             if (_running?.OperationId != id)
+            {
                 return;
+            }
             _running.Status = status;
             _running.Message = message;
             _running.EndedAtUnixMs = Now;
@@ -197,9 +256,13 @@ internal sealed class OperationDesk
         lock (_lock)
         {
             if (_running?.OperationId != id || _running.Revision > afterRevision)
+            {
                 return Task.CompletedTask;
+            }
             if (!_changes.TryGetValue(id, out var change))
+            {
                 _changes[id] = change = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            }
             return change.Task.WaitAsync(cancellationToken);
         }
     }
@@ -208,9 +271,23 @@ internal sealed class OperationDesk
     private static void Rehearse()
     {
         var request = new ActRequest { OperationId = "rehearsal", Action = Protocol.Action.Failover };
-        var text = JsonFormatter.Default.Format(new Operation { Action = request.Action, Status = OperationStatus.OperationRunning, Epoch = 1, StartedAtUnixMs = 1, Revision = 1 });
-        var stored = JsonSerializer.Serialize(new StoredOperation(text, Digest(request), 0, 0), StoredJson.Default.StoredOperation);
-        _ = Operation.Parser.ParseJson(JsonSerializer.Deserialize(stored, StoredJson.Default.StoredOperation)!.Operation);
+        var text = JsonFormatter.Default.Format(
+            new Operation
+            {
+                Action = request.Action,
+                Status = OperationStatus.OperationRunning,
+                Epoch = 1,
+                StartedAtUnixMs = 1,
+                Revision = 1,
+            }
+        );
+        var stored = JsonSerializer.Serialize(
+            new StoredOperation(text, Digest(request), 0, 0),
+            StoredJson.Default.StoredOperation
+        );
+        _ = Operation.Parser.ParseJson(
+            JsonSerializer.Deserialize(stored, StoredJson.Default.StoredOperation)!.Operation
+        );
         _ = JsonSerializer.Serialize(new StoredState(0, null, null), StoredJson.Default.StoredState);
         _ = RequestCheck.Check(request);
     }
@@ -218,15 +295,21 @@ internal sealed class OperationDesk
     private (Operation Operation, string Request)? Find(string id)
     {
         if (_running?.OperationId == id)
+        {
             return (_running.Clone(), _runningRequest);
-        return _store.LoadOperation(id) is { } stored ? (Operation.Parser.ParseJson(stored.Operation), stored.Request) : null;
+        }
+        return _store.LoadOperation(id) is { } stored
+            ? (Operation.Parser.ParseJson(stored.Operation), stored.Request)
+            : null;
     }
 
     private void Change()
     {
         _running!.Revision++;
         if (_changes.Remove(_running.OperationId, out var change))
+        {
             change.SetResult();
+        }
     }
 
     private void Save(StoredState state)

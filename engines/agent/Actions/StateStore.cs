@@ -18,7 +18,9 @@ internal sealed class StateStore
         _operations = Path.Combine(folder, "operations");
         _state = Path.Combine(folder, "state.json");
         if (!Directory.Exists(folder))
+        {
             Directory.CreateDirectory(folder, Own);
+        }
         Directory.CreateDirectory(_operations, Own);
     }
 
@@ -26,14 +28,20 @@ internal sealed class StateStore
     public StoredState LoadState()
     {
         if (!File.Exists(_state))
+        {
             return new(0, null, null);
+        }
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(_state), StoredJson.Default.StoredState) ?? throw new InvalidDataException($"{_state} is empty.");
+            return JsonSerializer.Deserialize(File.ReadAllBytes(_state), StoredJson.Default.StoredState)
+                ?? throw new InvalidDataException($"{_state} is empty.");
         }
         catch (JsonException e)
         {
-            throw new InvalidDataException($"{_state} cannot be read: {e.Message} Remove it only when no manager acts on this instance.", e);
+            throw new InvalidDataException(
+                $"{_state} cannot be read: {e.Message} Remove it only when no manager acts on this instance.",
+                e
+            );
         }
     }
 
@@ -44,7 +52,9 @@ internal sealed class StateStore
         var path = PathOf(id);
         try
         {
-            return File.Exists(path) ? JsonSerializer.Deserialize(File.ReadAllBytes(path), StoredJson.Default.StoredOperation) : null;
+            return File.Exists(path)
+                ? JsonSerializer.Deserialize(File.ReadAllBytes(path), StoredJson.Default.StoredOperation)
+                : null;
         }
         catch (JsonException)
         {
@@ -52,33 +62,50 @@ internal sealed class StateStore
         }
     }
 
-    public void SaveOperation(string id, StoredOperation operation) => Write(PathOf(id), operation, StoredJson.Default.StoredOperation);
+    public void SaveOperation(string id, StoredOperation operation) =>
+        Write(PathOf(id), operation, StoredJson.Default.StoredOperation);
 
     /// <summary>All, the oldest first.</summary>
-    public IEnumerable<StoredOperation> LoadOperations() => new DirectoryInfo(_operations).EnumerateFiles("*.json")
-        .OrderBy(file => file.LastWriteTimeUtc)
-        .Select(file =>
-        {
-            try
+    public IEnumerable<StoredOperation> LoadOperations() =>
+        new DirectoryInfo(_operations)
+            .EnumerateFiles("*.json")
+            .OrderBy(file => file.LastWriteTimeUtc)
+            .Select(file =>
             {
-                return JsonSerializer.Deserialize(File.ReadAllBytes(file.FullName), StoredJson.Default.StoredOperation);
-            }
-            catch (JsonException)
-            {
-                return null;
-            }
-        })
-        .OfType<StoredOperation>();
+                try
+                {
+                    return JsonSerializer.Deserialize(
+                        File.ReadAllBytes(file.FullName),
+                        StoredJson.Default.StoredOperation
+                    );
+                }
+                catch (JsonException)
+                {
+                    return null;
+                }
+            })
+            .OfType<StoredOperation>();
 
     /// <summary>Forgets the oldest beyond a number that no caller comes back to.</summary>
     public void Trim()
     {
-        foreach (var file in new DirectoryInfo(_operations).GetFiles("*.json").OrderByDescending(file => file.LastWriteTimeUtc).Skip(MostOperations))
+        foreach (
+            var file in new DirectoryInfo(_operations)
+                .GetFiles("*.json")
+                .OrderByDescending(file => file.LastWriteTimeUtc)
+                .Skip(MostOperations)
+        )
+        {
             file.Delete();
+        }
     }
 
     // An id is chosen by a caller: it names no path.
-    private string PathOf(string id) => Path.Combine(_operations, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)))[..32] + ".json");
+    private string PathOf(string id) =>
+        Path.Combine(
+            _operations,
+            Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)))[..32] + ".json"
+        );
 
     private static void Write<T>(string path, T value, JsonTypeInfo<T> type)
     {

@@ -50,13 +50,18 @@ internal sealed class CommandRunner
         }
     }
 
-    private static async Task<CommandResult> WaitAsync(Process process, Command command, CancellationToken cancellationToken)
+    private static async Task<CommandResult> WaitAsync(
+        Process process,
+        Command command,
+        CancellationToken cancellationToken
+    )
     {
         using var reading = new CancellationTokenSource();
         var (output, error) = (new StringBuilder(), new StringBuilder());
         var readers = Task.WhenAll(
             ReadAsync(process.StandardOutput, output, command.OnLine, reading.Token),
-            ReadAsync(process.StandardError, error, command.OnLine, reading.Token));
+            ReadAsync(process.StandardError, error, command.OnLine, reading.Token)
+        );
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(command.Timeout);
         var timedOut = false;
@@ -89,7 +94,12 @@ internal sealed class CommandRunner
         }
     }
 
-    private static async Task ReadAsync(StreamReader reader, StringBuilder text, Action<string>? onLine, CancellationToken cancellationToken)
+    private static async Task ReadAsync(
+        StreamReader reader,
+        StringBuilder text,
+        Action<string>? onLine,
+        CancellationToken cancellationToken
+    )
     {
         var buffer = new char[4096];
         var line = new StringBuilder();
@@ -103,19 +113,25 @@ internal sealed class CommandRunner
                 }
 
                 if (onLine is null)
+                {
                     continue;
+                }
                 foreach (var letter in buffer.AsMemory(0, count).ToArray())
                 {
                     // Progress is often told by going back to the start of the line.
                     if (letter is not ('\n' or '\r'))
                     {
                         if (line.Length < 500)
+                        {
                             line.Append(letter);
+                        }
                         continue;
                     }
 
                     if (line.Length > 0)
+                    {
                         onLine(line.ToString());
+                    }
                     line.Clear();
                 }
             }

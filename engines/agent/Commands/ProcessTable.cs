@@ -18,7 +18,8 @@ internal static partial class ProcessTable
             var fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
             return (fields[0][0], long.Parse(fields[19], CultureInfo.InvariantCulture));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or IndexOutOfRangeException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or FormatException or IndexOutOfRangeException)
         {
             return null;
         }
@@ -30,25 +31,31 @@ internal static partial class ProcessTable
     public static void Kill(int pid, long startTicks)
     {
         if (Find(pid) is not { } found || found.StartTicks != startTicks)
+        {
             return;
+        }
         foreach (var member in Descendants(pid))
+        {
             _ = SendSignal(member, SignalKill);
+        }
     }
 
     /// <summary>Some process of this host has this name.</summary>
-    public static bool Exists(string name) => Directory.EnumerateDirectories("/proc")
-        .Where(folder => char.IsAsciiDigit(Path.GetFileName(folder)[0]))
-        .Any(folder =>
-        {
-            try
+    public static bool Exists(string name) =>
+        Directory
+            .EnumerateDirectories("/proc")
+            .Where(folder => char.IsAsciiDigit(Path.GetFileName(folder)[0]))
+            .Any(folder =>
             {
-                return File.ReadAllText(Path.Combine(folder, "comm")).TrimEnd() == name;
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                return false;
-            }
-        });
+                try
+                {
+                    return File.ReadAllText(Path.Combine(folder, "comm")).TrimEnd() == name;
+                }
+                catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+                {
+                    return false;
+                }
+            });
 
     private static List<int> Descendants(int pid)
     {
@@ -57,8 +64,11 @@ internal static partial class ProcessTable
         {
             try
             {
-                found.AddRange(File.ReadAllText($"/proc/{found[i]}/task/{found[i]}/children")
-                    .Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(text => int.Parse(text, CultureInfo.InvariantCulture)));
+                found.AddRange(
+                    File.ReadAllText($"/proc/{found[i]}/task/{found[i]}/children")
+                        .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                        .Select(text => int.Parse(text, CultureInfo.InvariantCulture))
+                );
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {

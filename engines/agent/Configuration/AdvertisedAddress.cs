@@ -11,7 +11,9 @@ internal static class AdvertisedAddress
     public static string Choose(string listenAddress, IReadOnlyList<Uri> servers)
     {
         if (IPAddress.TryParse(listenAddress, out var listen) && !IsAny(listen))
+        {
             return listenAddress;
+        }
         foreach (var server in servers)
         {
             try
@@ -31,5 +33,8 @@ internal static class AdvertisedAddress
         return "";
     }
 
-    public static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any) || (address.IsIPv4MappedToIPv6 && IsAny(address.MapToIPv4()));
+    public static bool IsAny(IPAddress address) =>
+        address.Equals(IPAddress.Any)
+        || address.Equals(IPAddress.IPv6Any)
+        || (address.IsIPv4MappedToIPv6 && IsAny(address.MapToIPv4()));
 }

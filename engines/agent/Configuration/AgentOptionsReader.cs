@@ -12,10 +12,17 @@ internal static class AgentOptionsReader
     public static AgentOptions Read(string file)
     {
         if (!File.Exists(file))
+        {
             throw new ConfigurationException($"There is no configuration file {file}; name one with --config FILE.");
+        }
         try
         {
-            return Read(new ConfigurationBuilder().AddJsonFile(Path.GetFullPath(file), optional: false, reloadOnChange: false).AddEnvironmentVariables(EnvironmentPrefix).Build());
+            return Read(
+                new ConfigurationBuilder()
+                    .AddJsonFile(Path.GetFullPath(file), optional: false, reloadOnChange: false)
+                    .AddEnvironmentVariables(EnvironmentPrefix)
+                    .Build()
+            );
         }
         catch (InvalidDataException e)
         {
@@ -48,7 +55,13 @@ internal static class AgentOptionsReader
             Server = ReadServer(reader),
             Fencing = ReadFencing(reader),
         };
-        options = options with { AdvertisedAddress = reader.Text("AdvertisedAddress", AdvertisedAddress.Choose(listen, options.Server.Addresses)) };
+        options = options with
+        {
+            AdvertisedAddress = reader.Text(
+                "AdvertisedAddress",
+                AdvertisedAddress.Choose(listen, options.Server.Addresses)
+            ),
+        };
         AgentOptionsCheck.Check(options, reader.Errors);
         reader.Errors.AddRange(reader.UnknownKeys().Select(key => $"{key} is not a configuration key of the agent."));
         return reader.Errors.Count == 0 ? options : throw new ConfigurationException(string.Join('\n', reader.Errors));
@@ -57,11 +70,18 @@ internal static class AgentOptionsReader
     private static DatabaseOptions ReadDatabase(SettingReader reader, string stateFolder)
     {
         var preset = new DatabaseOptions();
-        var engine = reader.Choice("Database:Engine", Engine.Opengauss, ("opengauss", Engine.Opengauss), ("postgresql", Engine.Postgresql));
+        var engine = reader.Choice(
+            "Database:Engine",
+            Engine.Opengauss,
+            ("opengauss", Engine.Opengauss),
+            ("postgresql", Engine.Postgresql)
+        );
         return new()
         {
             Engine = engine,
-            DataFolder = reader.Text("Database:DataFolder", Environment.GetEnvironmentVariable("PGDATA") ?? "").TrimEnd('/'),
+            DataFolder = reader
+                .Text("Database:DataFolder", Environment.GetEnvironmentVariable("PGDATA") ?? "")
+                .TrimEnd('/'),
             BinFolder = reader.Text("Database:BinFolder"),
             Port = reader.Number("Database:Port", 5432, 1, 65535),
             SocketFolder = reader.Text("Database:SocketFolder"),
@@ -71,7 +91,13 @@ internal static class AgentOptionsReader
             LogFile = reader.Text("Database:LogFile", Path.Combine(stateFolder, "postgresql.log")),
             ConfigFile = reader.Text("Database:ConfigFile"),
             KeepFiles = reader.List("Database:KeepFiles", preset.KeepFiles),
-            Manager = reader.Choice("Database:Manager", ClusterManager.ManagerUnknown, ("auto", ClusterManager.ManagerUnknown), ("none", ClusterManager.ManagerNone), ("cm", ClusterManager.ManagerActive)),
+            Manager = reader.Choice(
+                "Database:Manager",
+                ClusterManager.ManagerUnknown,
+                ("auto", ClusterManager.ManagerUnknown),
+                ("none", ClusterManager.ManagerNone),
+                ("cm", ClusterManager.ManagerActive)
+            ),
             QueryTimeout = reader.Seconds("Database:QueryTimeoutSeconds", preset.QueryTimeout, 0.1, 60),
             ActionTimeout = reader.Seconds("Database:ActionTimeoutSeconds", preset.ActionTimeout, 1, 3600),
             BuildTimeout = reader.Seconds("Database:BuildTimeoutSeconds", preset.BuildTimeout, 1, 30 * 86400),
@@ -83,7 +109,9 @@ internal static class AgentOptionsReader
         var token = reader.Text("Access:Token");
         var file = reader.Text("Access:TokenFile");
         if (file.Length > 0)
+        {
             token = FirstLine("Access:TokenFile", file, reader.Errors);
+        }
         return new()
         {
             CertificateFile = reader.Text("Access:CertificateFile"),
@@ -102,9 +130,13 @@ internal static class AgentOptionsReader
         foreach (var text in reader.List("Server:Addresses", []))
         {
             if (Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is "http" or "https")
+            {
                 addresses.Add(address);
+            }
             else
+            {
                 reader.Errors.Add($"Server:Addresses has '{text}'; each must be like https://host:3000.");
+            }
         }
 
         var password = reader.Text("Server:Password");
@@ -131,7 +163,12 @@ internal static class AgentOptionsReader
             After = reader.Seconds("Fencing:AfterSeconds", preset.After, 0.1, 3600),
             Interval = reader.Seconds("Fencing:IntervalSeconds", preset.Interval, 0.05, 60),
             StopTimeout = reader.Seconds("Fencing:StopTimeoutSeconds", preset.StopTimeout, 0.5, 600),
-            ServerPromotesAfter = reader.Seconds("Fencing:ServerPromotesAfterSeconds", preset.ServerPromotesAfter, 0, 86400),
+            ServerPromotesAfter = reader.Seconds(
+                "Fencing:ServerPromotesAfterSeconds",
+                preset.ServerPromotesAfter,
+                0,
+                86400
+            ),
         };
     }
 

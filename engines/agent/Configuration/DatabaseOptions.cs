@@ -34,7 +34,8 @@ internal sealed record DatabaseOptions
     public string ConfigFile { get; init; } = "";
 
     /// <summary>Files of the data folder that are this node's own, and stay when it is built from another.</summary>
-    public IReadOnlyList<string> KeepFiles { get; init; } = ["postgresql.conf", "postgresql.auto.conf", "pg_hba.conf", "pg_ident.conf"];
+    public IReadOnlyList<string> KeepFiles { get; init; } =
+    ["postgresql.conf", "postgresql.auto.conf", "pg_hba.conf", "pg_ident.conf"];
 
     /// <summary>Who else decides over roles; unknown: it is found out.</summary>
     public ClusterManager Manager { get; init; }

@@ -19,9 +19,17 @@ internal sealed class SettingReader(IConfiguration configuration)
     {
         var text = Text(key);
         if (text.Length == 0)
+        {
             return preset;
-        if (int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most)
+        }
+        if (
+            int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number)
+            && number >= least
+            && number <= most
+        )
+        {
             return number;
+        }
         Errors.Add($"{key} is '{text}'; it must be a whole number from {least} to {most}.");
         return preset;
     }
@@ -30,9 +38,17 @@ internal sealed class SettingReader(IConfiguration configuration)
     {
         var text = Text(key);
         if (text.Length == 0)
+        {
             return preset;
-        if (double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var seconds) && seconds >= least && seconds <= most)
+        }
+        if (
+            double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var seconds)
+            && seconds >= least
+            && seconds <= most
+        )
+        {
             return TimeSpan.FromSeconds(seconds);
+        }
         Errors.Add($"{key} is '{text}'; it must be a number of seconds from {least} to {most}.");
         return preset;
     }
@@ -41,9 +57,13 @@ internal sealed class SettingReader(IConfiguration configuration)
     {
         var text = Text(key);
         if (text.Length == 0)
+        {
             return preset;
+        }
         if (bool.TryParse(text, out var flag))
+        {
             return flag;
+        }
         Errors.Add($"{key} is '{text}'; it must be true or false.");
         return preset;
     }
@@ -52,14 +72,20 @@ internal sealed class SettingReader(IConfiguration configuration)
     {
         var text = Text(key);
         if (text.Length == 0)
+        {
             return preset;
+        }
         foreach (var (word, value) in choices)
         {
             if (word.Equals(text, StringComparison.OrdinalIgnoreCase))
+            {
                 return value;
+            }
         }
 
-        Errors.Add($"{key} is '{text}'; it must be one of: {string.Join(", ", choices.Select(choice => choice.Word))}.");
+        Errors.Add(
+            $"{key} is '{text}'; it must be one of: {string.Join(", ", choices.Select(choice => choice.Word))}."
+        );
         return preset;
     }
 
@@ -70,14 +96,23 @@ internal sealed class SettingReader(IConfiguration configuration)
         var section = configuration.GetSection(key);
         var items = section.GetChildren().Select(child => child.Value ?? "").Where(item => item.Length > 0).ToList();
         if (items.Count > 0)
+        {
             return items;
-        return section.Value is { Length: > 0 } text ? text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) : preset;
+        }
+        return section.Value is { Length: > 0 } text
+            ? text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            : preset;
     }
 
     /// <summary>Keys that nobody asked for: most likely misspelt.</summary>
-    public IEnumerable<string> UnknownKeys() => configuration.AsEnumerable()
-        .Where(pair => pair.Value is not null)
-        .Select(pair => pair.Key)
-        .Where(key => !_known.Contains(key) && !_known.Any(known => key.StartsWith(known + ":", StringComparison.OrdinalIgnoreCase)))
-        .Order(StringComparer.OrdinalIgnoreCase);
+    public IEnumerable<string> UnknownKeys() =>
+        configuration
+            .AsEnumerable()
+            .Where(pair => pair.Value is not null)
+            .Select(pair => pair.Key)
+            .Where(key =>
+                !_known.Contains(key)
+                && !_known.Any(known => key.StartsWith(known + ":", StringComparison.OrdinalIgnoreCase))
+            )
+            .Order(StringComparer.OrdinalIgnoreCase);
 }

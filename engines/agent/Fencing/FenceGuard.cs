@@ -7,7 +7,14 @@ using Ham4Db.OpenGaussAgent.Protocol;
 namespace Ham4Db.OpenGaussAgent.Fencing;
 
 /// <summary>Stops a primary that must not write: one that has lost everybody, and one that is fenced and was started by somebody else.</summary>
-internal sealed class FenceGuard(AgentOptions options, IDatabase database, OperationDesk desk, Contacts contacts, TimeProvider time, ILogger<FenceGuard> logger) : BackgroundService
+internal sealed class FenceGuard(
+    AgentOptions options,
+    IDatabase database,
+    OperationDesk desk,
+    Contacts contacts,
+    TimeProvider time,
+    ILogger<FenceGuard> logger
+) : BackgroundService
 {
     private bool? _wasPrimary;
     private int _answeredPid;
@@ -34,18 +41,27 @@ internal sealed class FenceGuard(AgentOptions options, IDatabase database, Opera
     {
         var fenced = desk.State.FenceReason is not null;
         if ((!options.Fencing.Enabled && !fenced) || !Postmaster.Read(options.Database.DataFolder).Process.Alive)
+        {
             return;
+        }
         var isPrimary = await IsPrimaryAsync(cancellationToken);
         if (fenced)
         {
             // What an earlier process was says nothing of this one, which may be starting as a standby.
             if (isPrimary == true && Postmaster.Read(options.Database.DataFolder).Process.Pid == _answeredPid)
+            {
                 await database.StopHardAsync(cancellationToken);
+            }
             return;
         }
 
-        if (FencingDecision.Decide(options.Fencing, isPrimary, contacts.SinceServer, contacts.SinceStandby) is not { } reason)
+        if (
+            FencingDecision.Decide(options.Fencing, isPrimary, contacts.SinceServer, contacts.SinceStandby)
+            is not { } reason
+        )
+        {
             return;
+        }
         Log.Fenced(logger, reason);
         desk.SetFence(reason);
         await database.StopHardAsync(cancellationToken);
@@ -56,11 +72,22 @@ internal sealed class FenceGuard(AgentOptions options, IDatabase database, Opera
     {
         try
         {
-            var instance = await database.DescribeAsync(members: false, cancellationToken).WaitAsync(options.Fencing.Interval, time, cancellationToken);
+            var instance = await database
+                .DescribeAsync(members: false, cancellationToken)
+                .WaitAsync(options.Fencing.Interval, time, cancellationToken);
             if (!instance.Answers)
+            {
                 return _wasPrimary;
-            if (instance.Senders.Any(sender => sender.SyncState is SyncState.SyncSync or SyncState.SyncQuorum && sender.State == StreamState.StreamStreaming))
+            }
+            if (
+                instance.Senders.Any(sender =>
+                    sender.SyncState is SyncState.SyncSync or SyncState.SyncQuorum
+                    && sender.State == StreamState.StreamStreaming
+                )
+            )
+            {
                 contacts.SawStandby();
+            }
             (_wasPrimary, _answeredPid) = (instance.Role is Role.Primary or Role.Normal, instance.Process.Pid);
         }
         catch (TimeoutException)

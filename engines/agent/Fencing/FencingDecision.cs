@@ -10,7 +10,12 @@ internal static class FencingDecision
     /// <param name="sinceServer">Since a manager was last heard of.</param>
     /// <param name="sinceStandby">Since a synchronous standby was last seen streaming.</param>
     /// <returns>The reason to stop it; null to leave it.</returns>
-    public static string? Decide(FencingOptions options, bool? isPrimary, TimeSpan sinceServer, TimeSpan sinceStandby) =>
+    public static string? Decide(
+        FencingOptions options,
+        bool? isPrimary,
+        TimeSpan sinceServer,
+        TimeSpan sinceStandby
+    ) =>
         options.Enabled && isPrimary != false && sinceServer >= options.After && sinceStandby >= options.After
             ? $"no manager for {sinceServer.TotalSeconds:0.#} s and no synchronous standby for {sinceStandby.TotalSeconds:0.#} s"
             : null;

@@ -14,13 +14,20 @@ internal sealed class ClusterNames(DatabasePrograms programs, TimeProvider time)
     public async Task<NameTable> FindAsync(Instance instance, CancellationToken cancellationToken)
     {
         if (_known is { } known && time.GetElapsedTime(_knownAt) < KeptFor)
+        {
             return known;
+        }
         IReadOnlyList<OmViewNode> view = programs.Has("gs_om")
             ? OmView.Parse((await programs.QueryAsync("gs_om", ["-t", "view"], cancellationToken)).Output)
             : [];
-        var table = new NameTable([.. view, .. instance.Members.Select(member => new OmViewNode(member.Name, member.Port, [member.Address]))]);
+        var table = new NameTable([
+            .. view,
+            .. instance.Members.Select(member => new OmViewNode(member.Name, member.Port, [member.Address])),
+        ]);
         if (view.Count > 0)
+        {
             (_known, _knownAt) = (table, time.GetTimestamp());
+        }
         return table;
     }
 }

@@ -18,7 +18,8 @@ internal sealed class InstanceDescriber(AgentOptions options, IDatabase database
     private Instance? _last;
     private long _lastAt;
 
-    public Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken) => DescribeAsync(new DescribeRequest { Members = members }, cancellationToken);
+    public Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken) =>
+        DescribeAsync(new DescribeRequest { Members = members }, cancellationToken);
 
     public async Task<Instance> DescribeAsync(DescribeRequest request, CancellationToken cancellationToken)
     {
@@ -38,20 +39,33 @@ internal sealed class InstanceDescriber(AgentOptions options, IDatabase database
 
     /// <summary>For those who may ask often: at most as old as a time.</summary>
     public async Task<Instance> DescribeAsync(TimeSpan age, CancellationToken cancellationToken) =>
-        _last is { } last && time.GetElapsedTime(_lastAt) < age ? last : await DescribeAsync(members: false, cancellationToken);
+        _last is { } last && time.GetElapsedTime(_lastAt) < age
+            ? last
+            : await DescribeAsync(members: false, cancellationToken);
 
     private async Task<Instance> ShareAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         var (look, silence) = Join();
         try
         {
-            var wait = patience == TimeSpan.Zero ? Timeout.InfiniteTimeSpan : patience - silence > Moment ? patience - silence : Moment;
+            var wait =
+                patience == TimeSpan.Zero ? Timeout.InfiniteTimeSpan
+                : patience - silence > Moment ? patience - silence
+                : Moment;
             return (await look.WaitAsync(wait, time, cancellationToken)).Clone();
         }
         catch (TimeoutException)
         {
-            var instance = InstanceDescription.Begin(options, Postmaster.Read(options.Database.DataFolder), options.Database.Engine, time);
-            (instance.Manager, instance.SystemIdentifier) = (_last?.Manager ?? options.Database.Manager, _last?.SystemIdentifier ?? "");
+            var instance = InstanceDescription.Begin(
+                options,
+                Postmaster.Read(options.Database.DataFolder),
+                options.Database.Engine,
+                time
+            );
+            (instance.Manager, instance.SystemIdentifier) = (
+                _last?.Manager ?? options.Database.Manager,
+                _last?.SystemIdentifier ?? ""
+            );
             instance.Notes.Add($"The database has not answered for {patience.TotalSeconds:0.#} s or more.");
             return instance;
         }
@@ -65,8 +79,17 @@ internal sealed class InstanceDescriber(AgentOptions options, IDatabase database
             var isOutdated = _lookAfter != desk.Ended;
             if (_look is null or { IsCompleted: true } || isOutdated)
             {
-                if (isOutdated || _look is not { IsCompletedSuccessfully: true, Result: { Answers: false, Process.Alive: true, LoginProblem: "" } })
+                if (
+                    isOutdated
+                    || _look
+                        is not {
+                            IsCompletedSuccessfully: true,
+                            Result: { Answers: false, Process.Alive: true, LoginProblem: "" }
+                        }
+                )
+                {
                     _silentSince = time.GetTimestamp();
+                }
                 _lookAfter = desk.Ended;
                 // Nobody's going away may end it for the others; it is bounded by the commands' own limits.
                 _look = database.DescribeAsync(members: false, CancellationToken.None);

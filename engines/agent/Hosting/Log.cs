@@ -8,7 +8,14 @@ namespace Ham4Db.OpenGaussAgent.Hosting;
 internal static partial class Log
 {
     [LoggerMessage(1, LogLevel.Information, "The agent of {Node} ({Engine}, {DataFolder}) listens on {Address}:{Port}")]
-    public static partial void Started(ILogger logger, string node, Engine engine, string dataFolder, string address, int port);
+    public static partial void Started(
+        ILogger logger,
+        string node,
+        Engine engine,
+        string dataFolder,
+        string address,
+        int port
+    );
 
     [LoggerMessage(2, LogLevel.Warning, "A call of {Path} from {Address} was refused: {Message}")]
     public static partial void Unauthenticated(ILogger logger, IPAddress? address, string path, string message);
@@ -31,10 +38,18 @@ internal static partial class Log
     [LoggerMessage(20, LogLevel.Critical, "The primary is fenced: {Reason}")]
     public static partial void Fenced(ILogger logger, string reason);
 
-    [LoggerMessage(21, LogLevel.Critical, "Fencing failed: the primary may still accept writes. Stop it by hand. {Message}")]
+    [LoggerMessage(
+        21,
+        LogLevel.Critical,
+        "Fencing failed: the primary may still accept writes. Stop it by hand. {Message}"
+    )]
     public static partial void FenceFailed(ILogger logger, string message);
 
-    [LoggerMessage(25, LogLevel.Warning, "The persistent connection to the database failed; using its command-line tools instead: {Message}")]
+    [LoggerMessage(
+        25,
+        LogLevel.Warning,
+        "The persistent connection to the database failed; using its command-line tools instead: {Message}"
+    )]
     public static partial void SessionRefused(ILogger logger, string message);
 
     [LoggerMessage(26, LogLevel.Error, "{Problem} The reason: {Message}")]

@@ -10,5 +10,6 @@ internal sealed class NameTable(IReadOnlyList<OmViewNode> nodes)
 
     public int PortOf(string address) => Find(address)?.Port ?? 0;
 
-    private OmViewNode? Find(string address) => nodes.FirstOrDefault(node => node.Addresses.Contains(address, StringComparer.OrdinalIgnoreCase));
+    private OmViewNode? Find(string address) =>
+        nodes.FirstOrDefault(node => node.Addresses.Contains(address, StringComparer.OrdinalIgnoreCase));
 }

@@ -5,24 +5,18 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 /// <summary>An action did not do what it should; the message is a sentence for people.</summary>
 internal sealed class ActionFailedException : Exception
 {
-    public ActionFailedException()
-    {
-    }
+    public ActionFailedException() { }
 
     public ActionFailedException(string message)
-        : base(message)
-    {
-    }
+        : base(message) { }
 
     public ActionFailedException(string message, Exception innerException)
-        : base(message, innerException)
-    {
-    }
+        : base(message, innerException) { }
 
     public ActionFailedException(string program, CommandResult result)
-        : base(result.TimedOut
-            ? $"{program} timed out: {result.Tail}"
-            : $"{program} failed with exit code {result.ExitCode}: {result.Tail}")
-    {
-    }
+        : base(
+            result.TimedOut
+                ? $"{program} timed out: {result.Tail}"
+                : $"{program} failed with exit code {result.ExitCode}: {result.Tail}"
+        ) { }
 }

@@ -11,10 +11,19 @@ internal static class ConnInfo
         foreach (var (key, value) in parts)
         {
             if (value.Length == 0)
+            {
                 continue;
+            }
             if (text.Length > 0)
+            {
                 text.Append(' ');
-            text.Append(key).Append("='").Append(value.Replace("\\", @"\\", StringComparison.Ordinal).Replace("'", @"\'", StringComparison.Ordinal)).Append('\'');
+            }
+            text.Append(key)
+                .Append("='")
+                .Append(
+                    value.Replace("\\", @"\\", StringComparison.Ordinal).Replace("'", @"\'", StringComparison.Ordinal)
+                )
+                .Append('\'');
         }
 
         return text.ToString();

@@ -6,7 +6,8 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 /// <summary>What every engine's description begins with.</summary>
 internal static class InstanceDescription
 {
-    public static string AgentVersion { get; } = typeof(InstanceDescription).Assembly.GetName().Version?.ToString(3) ?? "";
+    public static string AgentVersion { get; } =
+        typeof(InstanceDescription).Assembly.GetName().Version?.ToString(3) ?? "";
 
     public static Instance Begin(AgentOptions options, Postmaster postmaster, Engine engine, TimeProvider time)
     {
@@ -24,9 +25,15 @@ internal static class InstanceDescription
             CollectedAtUnixMs = now.ToUnixTimeMilliseconds(),
         };
         if (postmaster.Process.State == "?")
-            instance.Notes.Add($"The agent may not read {options.Database.DataFolder}: it must run as the account that owns it.");
+        {
+            instance.Notes.Add(
+                $"The agent may not read {options.Database.DataFolder}: it must run as the account that owns it."
+            );
+        }
         if (postmaster.Process.Alive && postmaster.StartedUnixSeconds is { } started)
+        {
             instance.UptimeSeconds = Math.Max(0, now.ToUnixTimeSeconds() - started);
+        }
         return instance;
     }
 }

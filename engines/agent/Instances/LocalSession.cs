@@ -9,7 +9,8 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 /// One kept connection to the instance over its Unix socket, for questions that are asked each second: programs would be started for each otherwise.
 /// It is a convenience: where it cannot be had, the instance's programs are asked.
 /// </summary>
-internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, ILogger<LocalSession> logger) : IAsyncDisposable
+internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, ILogger<LocalSession> logger)
+    : IAsyncDisposable
 {
     // Each refused one is a line in the database's log.
     private static readonly TimeSpan RefusedFor = TimeSpan.FromSeconds(30);
@@ -31,10 +32,16 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>A set for each statement, all values as text; null where the programs are to be asked.</returns>
     /// <exception cref="TimeoutException">It is connected and did not answer in time: nor would the programs have an answer.</exception>
-    public async Task<RowSet[]?> QueryAsync(Postmaster postmaster, string statements, CancellationToken cancellationToken)
+    public async Task<RowSet[]?> QueryAsync(
+        Postmaster postmaster,
+        string statements,
+        CancellationToken cancellationToken
+    )
     {
         if (postmaster.SocketFolder is not { } folder || (_refusedAt is { } at && time.GetElapsedTime(at) < RefusedFor))
+        {
             return null;
+        }
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.QueryTimeout);
         try
@@ -55,7 +62,9 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
         {
             _ = CloseAsync();
             if (cancellationToken.IsCancellationRequested)
+            {
                 throw;
+            }
             throw new TimeoutException();
         }
         finally
@@ -71,12 +80,22 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
     }
 
     // The server may have been started anew since the connection was made.
-    private async Task<RowSet[]?> QueryAsync(Postmaster postmaster, string folder, string statements, CancellationToken cancellationToken) =>
+    private async Task<RowSet[]?> QueryAsync(
+        Postmaster postmaster,
+        string folder,
+        string statements,
+        CancellationToken cancellationToken
+    ) =>
         _connection is { } kept && await TryAskAsync(kept, statements, cancellationToken) is { } rows ? rows
-            : await TryConnectAsync(postmaster, folder, cancellationToken) is { } connection ? await TryAskAsync(connection, statements, cancellationToken)
-            : null;
+        : await TryConnectAsync(postmaster, folder, cancellationToken) is { } connection
+            ? await TryAskAsync(connection, statements, cancellationToken)
+        : null;
 
-    private async Task<NpgsqlConnection?> TryConnectAsync(Postmaster postmaster, string folder, CancellationToken cancellationToken)
+    private async Task<NpgsqlConnection?> TryConnectAsync(
+        Postmaster postmaster,
+        string folder,
+        CancellationToken cancellationToken
+    )
     {
         var wanted = new NpgsqlConnectionStringBuilder
         {
@@ -114,7 +133,11 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
         }
     }
 
-    private async Task<RowSet[]?> TryAskAsync(NpgsqlConnection connection, string statements, CancellationToken cancellationToken)
+    private async Task<RowSet[]?> TryAskAsync(
+        NpgsqlConnection connection,
+        string statements,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -124,8 +147,7 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
             do
             {
                 sets.Add(await RowSet.ReadAsync(reader, cancellationToken));
-            }
-            while (await reader.NextResultAsync(cancellationToken));
+            } while (await reader.NextResultAsync(cancellationToken));
             _refusedAt = null;
             return [.. sets];
         }
@@ -141,35 +163,57 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
     private void NoteRefusal(Exception e)
     {
         if (e is not (NotSupportedException or PostgresException { SqlState: ['2', '8', ..] or ['4', '2', ..] }))
+        {
             return;
+        }
         if (_refusedAt is null)
+        {
             Log.SessionRefused(logger, e.Message);
+        }
         _refusedAt = time.GetTimestamp();
     }
 
     // openGauss asks for its own methods under the numbers of SASL, and Npgsql fails at them in many ways: all but what a network or a server's state explains counts.
-    private static bool IsLoginRefusal(Exception e) => e switch
-    {
-        PostgresException refusal => refusal.SqlState is ['2', '8', ..],
-        NpgsqlException { IsTransient: true } or SocketException or IOException or OperationCanceledException or TimeoutException or ObjectDisposedException => false,
-        _ => true,
-    };
+    private static bool IsLoginRefusal(Exception e) =>
+        e switch
+        {
+            PostgresException refusal => refusal.SqlState is ['2', '8', ..],
+            NpgsqlException { IsTransient: true }
+            or SocketException
+            or IOException
+            or OperationCanceledException
+            or TimeoutException
+            or ObjectDisposedException => false,
+            _ => true,
+        };
 
     private void NoteLoginRefusal(Exception e)
     {
-        var problem = options.Engine == Protocol.Engine.Opengauss
-            ? $"The agent cannot log in as {User}. It must run as the system account of openGauss's initial user, with 'local all {User} trust' first in pg_hba.conf."
-            : $"The agent cannot log in as {User}: check the 'local' lines of pg_hba.conf, and Database:PassFile.";
+        var problem =
+            options.Engine == Protocol.Engine.Opengauss
+                ? $"The agent cannot log in as {User}. It must run as the system account of openGauss's initial user, with 'local all {User} trust' first in pg_hba.conf."
+                : $"The agent cannot log in as {User}: check the 'local' lines of pg_hba.conf, and Database:PassFile.";
         if (LoginProblem.Length == 0)
+        {
             Log.LoginRefused(logger, problem, e.Message);
+        }
         (LoginProblem, _refusedAt) = (problem, time.GetTimestamp());
     }
 
-    private static bool IsFailure(Exception e) => e is NpgsqlException or SocketException or IOException or NotSupportedException or InvalidOperationException or InvalidCastException;
+    private static bool IsFailure(Exception e) =>
+        e
+            is NpgsqlException
+                or SocketException
+                or IOException
+                or NotSupportedException
+                or InvalidOperationException
+                or InvalidCastException;
 
     private async Task CloseAsync()
     {
         if (Interlocked.Exchange(ref _connection, null) is { } connection)
+        {
             await connection.DisposeAsync();
+        }
     }
 }

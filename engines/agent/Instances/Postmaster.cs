@@ -39,11 +39,17 @@ internal sealed record Postmaster(DatabaseProcess Process, long? StartedUnixSeco
             },
             Number(lines, 2),
             (int?)Number(lines, 3),
-            lines.Length > 4 && lines[4].Split(',')[0].Trim() is [not '@', ..] socket ? Path.GetFullPath(Path.Combine(dataFolder, socket)) : null);
+            lines.Length > 4 && lines[4].Split(',')[0].Trim() is [not '@', ..] socket
+                ? Path.GetFullPath(Path.Combine(dataFolder, socket))
+                : null
+        );
     }
 
     private static long? Number(string[] lines, int at) =>
-        lines.Length > at && long.TryParse(lines[at].Trim(), NumberStyles.Integer, CultureInfo.InvariantCulture, out var number) ? number : null;
+        lines.Length > at
+        && long.TryParse(lines[at].Trim(), NumberStyles.Integer, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
 
     // A file that is left over may name an id that another program has now: a server works in its data folder, and finds the same file there.
     private static bool Owns(int pid, string[] lines)

@@ -12,7 +12,11 @@ internal sealed record RowSet(IReadOnlyList<string> Columns, IReadOnlyList<IRead
         string[] columns = [.. Enumerable.Range(0, reader.FieldCount).Select(reader.GetName)];
         List<IReadOnlyList<string>> rows = [];
         while (await reader.ReadAsync(cancellationToken))
-            rows.Add([.. Enumerable.Range(0, columns.Length).Select(i => reader.IsDBNull(i) ? "" : reader.GetString(i))]);
+        {
+            rows.Add([
+                .. Enumerable.Range(0, columns.Length).Select(i => reader.IsDBNull(i) ? "" : reader.GetString(i)),
+            ]);
+        }
         return new(columns, rows);
     }
 }

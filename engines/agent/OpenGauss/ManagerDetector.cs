@@ -16,9 +16,13 @@ internal sealed class ManagerDetector(DatabaseOptions options, DatabasePrograms 
     public async Task<ClusterManager> FindAsync(CancellationToken cancellationToken)
     {
         if (options.Manager != ClusterManager.ManagerUnknown)
+        {
             return options.Manager;
+        }
         if (_known != ClusterManager.ManagerUnknown && time.GetElapsedTime(_knownAt) < KeptFor)
+        {
             return _known;
+        }
         _known = await QueryAsync(cancellationToken);
         _knownAt = time.GetTimestamp();
         return _known;
@@ -27,12 +31,18 @@ internal sealed class ManagerDetector(DatabaseOptions options, DatabasePrograms 
     private async Task<ClusterManager> QueryAsync(CancellationToken cancellationToken)
     {
         if (!programs.Has("cm_ctl"))
+        {
             return ClusterManager.ManagerNone;
+        }
         var answer = await programs.QueryAsync("cm_ctl", ["query", "-Cv"], cancellationToken);
         var report = ClusterStatus.Parse(answer.Output + "\n" + answer.Error);
         if (report.State.Length > 0 && !report.ManagerUnreachable)
+        {
             return ClusterManager.ManagerActive;
+        }
         // One that does not answer may act all the same; nobody else may then.
-        return ProcessTable.Exists("cm_agent") || ProcessTable.Exists("cm_server") ? ClusterManager.ManagerUnreachable : ClusterManager.ManagerNone;
+        return ProcessTable.Exists("cm_agent") || ProcessTable.Exists("cm_server")
+            ? ClusterManager.ManagerUnreachable
+            : ClusterManager.ManagerNone;
     }
 }

@@ -10,7 +10,12 @@ using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 namespace Ham4Db.OpenGaussAgent.OpenGauss;
 
 /// <summary>An openGauss instance by gs_ctl, gs_guc, gsql and, for the cluster, gs_om and cm_ctl.</summary>
-internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms programs, LocalSession session, TimeProvider time) : IDatabase
+internal sealed class OpenGaussDatabase(
+    AgentOptions options,
+    DatabasePrograms programs,
+    LocalSession session,
+    TimeProvider time
+) : IDatabase
 {
     private const string Writable = "default_transaction_read_only=off";
 
@@ -33,12 +38,22 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         var cluster = members ? ClusterAsync(cancellationToken) : Task.FromResult<ClusterReport?>(null);
         var (report, facts, lateFrom) = await look;
         if (lateFrom is not null)
+        {
             instance.Notes.Add($"{lateFrom} did not answer within {options.Database.QueryTimeout.TotalSeconds:0.#} s.");
+        }
         if (report.Outcome == GsCtlOutcome.NotRunning)
+        {
             instance.Process = Postmaster.Read(programs.DataFolder).Process;
+        }
         SetState(instance, report);
-        if (instance is { Answers: true, Role: Role.Primary } or { Receiver: not null, State: State.Normal or State.Catchup })
+        if (
+            instance
+            is { Answers: true, Role: Role.Primary }
+                or { Receiver: not null, State: State.Normal or State.Catchup }
+        )
+        {
             _lastSource = instance.Receiver?.Channel;
+        }
         instance.LastSource = _lastSource;
         SetControlData(instance, await ControlAsync(instance, cancellationToken));
         SetFacts(instance, facts);
@@ -51,7 +66,11 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
             instance.Notes.AddRange(known.Notes);
         }
 
-        (instance.Version, instance.Dialect, instance.LoginProblem) = (_look.Dialect.Release, _look.Dialect.Name, session.LoginProblem);
+        (instance.Version, instance.Dialect, instance.LoginProblem) = (
+            _look.Dialect.Release,
+            _look.Dialect.Name,
+            session.LoginProblem
+        );
         instance.CollectionMs = (uint)watch.ElapsedMilliseconds;
         return instance;
     }
@@ -59,15 +78,41 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
     public Refusal? Check(ActRequest request)
     {
         if (request.Action == Action.Follow)
-            return new(StatusCode.Unimplemented, "openGauss finds its source by replconninfo; set that, or build with the role that it should have.");
-        if (request.Action is Action.SetRole && request.Role is not (Role.Primary or Role.Standby or Role.CascadeStandby or Role.Pending))
-            return new(StatusCode.InvalidArgument, $"'role' of {request.Action} must be ROLE_PRIMARY, ROLE_STANDBY, ROLE_CASCADE_STANDBY or ROLE_PENDING, not '{request.Role}'.");
-        if (request.Action is Action.Start && request.Role is not (Role.Unknown or Role.Primary or Role.Standby or Role.CascadeStandby or Role.Pending))
+        {
+            return new(
+                StatusCode.Unimplemented,
+                "openGauss finds its source by replconninfo; set that, or build with the role that it should have."
+            );
+        }
+        if (
+            request.Action is Action.SetRole
+            && request.Role is not (Role.Primary or Role.Standby or Role.CascadeStandby or Role.Pending)
+        )
+        {
+            return new(
+                StatusCode.InvalidArgument,
+                $"'role' of {request.Action} must be ROLE_PRIMARY, ROLE_STANDBY, ROLE_CASCADE_STANDBY or ROLE_PENDING, not '{request.Role}'."
+            );
+        }
+        if (
+            request.Action is Action.Start
+            && request.Role is not (Role.Unknown or Role.Primary or Role.Standby or Role.CascadeStandby or Role.Pending)
+        )
+        {
             return new(StatusCode.InvalidArgument, $"'role' of {request.Action} cannot be '{request.Role}'.");
+        }
         if (request.Action is Action.Build && request.Role is not (Role.Unknown or Role.Standby or Role.CascadeStandby))
-            return new(StatusCode.InvalidArgument, $"'role' of {request.Action} must be ROLE_STANDBY or ROLE_CASCADE_STANDBY, not '{request.Role}'.");
+        {
+            return new(
+                StatusCode.InvalidArgument,
+                $"'role' of {request.Action} must be ROLE_STANDBY or ROLE_CASCADE_STANDBY, not '{request.Role}'."
+            );
+        }
         return request.Action is Action.Build && request.SourceHost.Length > 0
-            ? new(StatusCode.InvalidArgument, "'source_host' has no meaning for openGauss, which builds from the primary or standby that its replconninfo leads to.")
+            ? new(
+                StatusCode.InvalidArgument,
+                "'source_host' has no meaning for openGauss, which builds from the primary or standby that its replconninfo leads to."
+            )
             : null;
     }
 
@@ -78,21 +123,42 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         {
             case Action.Start:
                 if (!Postmaster.Read(folder).Process.Alive)
-                    await programs.DoAsync("gs_ctl", ["start", "-D", folder, .. ModeOf(request.Role)], progress, cancellationToken);
+                {
+                    await programs.DoAsync(
+                        "gs_ctl",
+                        ["start", "-D", folder, .. ModeOf(request.Role)],
+                        progress,
+                        cancellationToken
+                    );
+                }
                 break;
             case Action.Stop:
                 await StopAsync(request.StopMode, progress, cancellationToken);
                 break;
             case Action.Restart:
                 // Without a role it takes that of postmaster.opts, which a switchover may have left behind.
-                await programs.DoAsync("gs_ctl", ["restart", "-D", folder, .. ModeOf((await RoleAsync(cancellationToken)).Role)], progress, cancellationToken);
+                await programs.DoAsync(
+                    "gs_ctl",
+                    ["restart", "-D", folder, .. ModeOf((await RoleAsync(cancellationToken)).Role)],
+                    progress,
+                    cancellationToken
+                );
                 break;
             case Action.SetRole:
                 await StopAsync(StopMode.StopFast, progress, cancellationToken);
-                await programs.DoAsync("gs_ctl", ["start", "-D", folder, .. ModeOf(request.Role)], progress, cancellationToken);
+                await programs.DoAsync(
+                    "gs_ctl",
+                    ["start", "-D", folder, .. ModeOf(request.Role)],
+                    progress,
+                    cancellationToken
+                );
                 break;
             case Action.Failover or Action.Switchover:
-                await TakeOverAsync(request.Action == Action.Failover ? "failover" : "switchover", progress, cancellationToken);
+                await TakeOverAsync(
+                    request.Action == Action.Failover ? "failover" : "switchover",
+                    progress,
+                    cancellationToken
+                );
                 break;
             case Action.Build:
                 await BuildAsync(request, progress, cancellationToken);
@@ -107,25 +173,41 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
                 await ReloadAsync(Writable, cancellationToken);
                 break;
             case Action.Checkpoint:
-                await programs.DoAsync("gsql", _look.SqlArguments(Postmaster.Read(folder), "CHECKPOINT"), progress, cancellationToken);
+                await programs.DoAsync(
+                    "gsql",
+                    _look.SqlArguments(Postmaster.Read(folder), "CHECKPOINT"),
+                    progress,
+                    cancellationToken
+                );
                 break;
             default:
                 throw new ActionFailedException($"openGauss has no action {request.Action}.");
         }
     }
 
-    public Task<LogPart?> ReadLogAsync(uint timeline, ulong from, CancellationToken cancellationToken) => Task.FromResult<LogPart?>(null);
+    public Task<LogPart?> ReadLogAsync(uint timeline, ulong from, CancellationToken cancellationToken) =>
+        Task.FromResult<LogPart?>(null);
 
-    public Task StopHardAsync(CancellationToken cancellationToken) => HardStop.RunAsync(
-        programs.DataFolder,
-        (limit, token) => programs.TryAsync("gs_ctl", ["stop", "-D", programs.DataFolder, "-m", "immediate"], limit, token),
-        options.Fencing.StopTimeout,
-        cancellationToken);
+    public Task StopHardAsync(CancellationToken cancellationToken) =>
+        HardStop.RunAsync(
+            programs.DataFolder,
+            (limit, token) =>
+                programs.TryAsync("gs_ctl", ["stop", "-D", programs.DataFolder, "-m", "immediate"], limit, token),
+            options.Fencing.StopTimeout,
+            cancellationToken
+        );
 
     private async Task StopAsync(StopMode mode, IActionProgress? progress, CancellationToken cancellationToken)
     {
         if (Postmaster.Read(programs.DataFolder).Process.Alive)
-            await programs.DoAsync("gs_ctl", ["stop", "-D", programs.DataFolder, "-m", mode == StopMode.StopImmediate ? "immediate" : "fast"], progress, cancellationToken);
+        {
+            await programs.DoAsync(
+                "gs_ctl",
+                ["stop", "-D", programs.DataFolder, "-m", mode == StopMode.StopImmediate ? "immediate" : "fast"],
+                progress,
+                cancellationToken
+            );
+        }
     }
 
     // gs_ctl has been seen to end well without having done it: what the instance says afterwards counts.
@@ -133,26 +215,48 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
     {
         var before = (await RoleAsync(cancellationToken)).Role;
         if (before == Role.Primary)
+        {
             return;
+        }
         // A cascade standby changes roles with its standby.
         var wanted = before == Role.CascadeStandby && verb == "switchover" ? Role.Standby : Role.Primary;
-        if (!await RunUntilRoleAsync(verb, wanted, progress, cancellationToken) && await RoleAsync(cancellationToken) is var after && after.Role != wanted)
-            throw new ActionFailedException($"After gs_ctl {verb} the instance reports the role '{after.RoleText}', not '{wanted}'.");
+        if (
+            !await RunUntilRoleAsync(verb, wanted, progress, cancellationToken)
+            && await RoleAsync(cancellationToken) is var after
+            && after.Role != wanted
+        )
+        {
+            throw new ActionFailedException(
+                $"After gs_ctl {verb} the instance reports the role '{after.RoleText}', not '{wanted}'."
+            );
+        }
         // Standbys copy their primary's settings, its last read-only too. Taken back here, as the manager may be gone by now.
         if (wanted == Role.Primary && await MayBeReadOnlyAsync(cancellationToken))
+        {
             await ReloadAsync(Writable, cancellationToken);
+        }
     }
 
     // gs_ctl only signals the server, looks once a second, and after a switchover three times more: it is ended when the role is there.
-    private async Task<bool> RunUntilRoleAsync(string verb, Role wanted, IActionProgress progress, CancellationToken cancellationToken)
+    private async Task<bool> RunUntilRoleAsync(
+        string verb,
+        Role wanted,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
     {
         var wasAlive = Postmaster.Read(programs.DataFolder).Process.Alive;
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var program = programs.DoAsync("gs_ctl", [verb, "-D", programs.DataFolder], progress, waiting.Token);
         while (await Task.WhenAny(program, Task.Delay(RolePause, time, CancellationToken.None)) != program)
         {
-            if ((wasAlive && !Postmaster.Read(programs.DataFolder).Process.Alive) || await _look.SettledRoleAsync(cancellationToken) == wanted)
+            if (
+                (wasAlive && !Postmaster.Read(programs.DataFolder).Process.Alive)
+                || await _look.SettledRoleAsync(cancellationToken) == wanted
+            )
+            {
                 await waiting.CancelAsync();
+            }
         }
 
         cancellationToken.ThrowIfCancellationRequested();
@@ -162,22 +266,40 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
             return false;
         }
 
-        return Postmaster.Read(programs.DataFolder).Process.Alive ? true : throw new ActionFailedException($"The instance is down, so gs_ctl {verb} cannot make it '{wanted}'.");
+        return Postmaster.Read(programs.DataFolder).Process.Alive
+            ? true
+            : throw new ActionFailedException($"The instance is down, so gs_ctl {verb} cannot make it '{wanted}'.");
     }
 
     // The file may have been copied and not yet read.
     private async Task<bool> MayBeReadOnlyAsync(CancellationToken cancellationToken) =>
-        (await _look.QueryAsync(Postmaster.Read(programs.DataFolder), withFacts: true, cancellationToken)).Facts?[2] != "off"
+        (await _look.QueryAsync(Postmaster.Read(programs.DataFolder), withFacts: true, cancellationToken)).Facts?[2]
+            != "off"
         || File.ReadLines(Path.Combine(programs.DataFolder, "postgresql.conf"))
-            .Any(line => line.Split([' ', '\t', '=', '\''], StringSplitOptions.RemoveEmptyEntries) is ["default_transaction_read_only", not "off", ..]);
+            .Any(line =>
+                line.Split([' ', '\t', '=', '\''], StringSplitOptions.RemoveEmptyEntries)
+                    is ["default_transaction_read_only", not "off", ..]
+            );
 
     private async Task BuildAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
-        var mode = request.BuildMode switch { BuildMode.BuildFull => "full", BuildMode.BuildIncremental => "incremental", _ => "auto" };
+        var mode = request.BuildMode switch
+        {
+            BuildMode.BuildFull => "full",
+            BuildMode.BuildIncremental => "incremental",
+            _ => "auto",
+        };
         progress.FolderIsHalfBuilt();
-        var result = await programs.BuildAsync("gs_ctl", ["build", "-D", programs.DataFolder, "-b", mode, .. ModeOf(request.Role)], progress, cancellationToken);
+        var result = await programs.BuildAsync(
+            "gs_ctl",
+            ["build", "-D", programs.DataFolder, "-b", mode, .. ModeOf(request.Role)],
+            progress,
+            cancellationToken
+        );
         if (!result.Succeeded)
+        {
             throw new ActionFailedException("gs_ctl build", result);
+        }
         progress.FolderIsWhole();
     }
 
@@ -190,9 +312,17 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
     // It changes with the role, and with nothing else that matters.
     private async Task<ControlData> ControlAsync(Instance instance, CancellationToken cancellationToken)
     {
-        if (_control is { } known && (!instance.Answers || known.Role == instance.RoleText) && time.GetElapsedTime(known.At) < ControlKeptFor)
+        if (
+            _control is { } known
+            && (!instance.Answers || known.Role == instance.RoleText)
+            && time.GetElapsedTime(known.At) < ControlKeptFor
+        )
+        {
             return known.Data;
-        var data = ControlData.Parse((await programs.QueryAsync("pg_controldata", [programs.DataFolder], cancellationToken)).Output);
+        }
+        var data = ControlData.Parse(
+            (await programs.QueryAsync("pg_controldata", [programs.DataFolder], cancellationToken)).Output
+        );
         _control = (instance.RoleText, time.GetTimestamp(), data);
         return data;
     }
@@ -201,43 +331,70 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
     {
         if (programs.Has("cm_ctl"))
         {
-            var report = ClusterStatus.Parse((await programs.QueryAsync("cm_ctl", ["query", "-Cvipd"], cancellationToken)).Output);
+            var report = ClusterStatus.Parse(
+                (await programs.QueryAsync("cm_ctl", ["query", "-Cvipd"], cancellationToken)).Output
+            );
             if (report.Members.Count > 0)
+            {
                 return report;
+            }
         }
 
-        return programs.Has("gs_om") ? ClusterStatus.Parse((await programs.QueryAsync("gs_om", ["-t", "status", "--detail"], cancellationToken)).Output) : null;
+        return programs.Has("gs_om")
+            ? ClusterStatus.Parse(
+                (await programs.QueryAsync("gs_om", ["-t", "status", "--detail"], cancellationToken)).Output
+            )
+            : null;
     }
 
     // Without its source a standby no longer says what it has received, and that decides who is promoted.
     private async Task SetReceivedAsync(Instance instance, string? kept, CancellationToken cancellationToken)
     {
-        if (instance is not { Answers: true, Receiver: null, Role: Role.Standby or Role.CascadeStandby or Role.MainStandby })
+        if (
+            instance
+            is not { Answers: true, Receiver: null, Role: Role.Standby or Role.CascadeStandby or Role.MainStandby }
+        )
+        {
             return;
+        }
         instance.Positions ??= new Positions();
         if ((WalPosition.Parse(kept) ?? await _look.ReadLogEndAsync(cancellationToken)) is { } received)
-            instance.Positions.Received = Math.Max(received, Math.Max(instance.Positions.Received, instance.Positions.Replayed));
+        {
+            instance.Positions.Received = Math.Max(
+                received,
+                Math.Max(instance.Positions.Received, instance.Positions.Replayed)
+            );
+        }
         else
+        {
             instance.Notes.Add("The received WAL position is unknown: it may be ahead of the replayed one.");
+        }
     }
 
-    private static IEnumerable<string> ModeOf(Role role) => role switch
-    {
-        Role.Primary => ["-M", "primary"],
-        Role.Standby => ["-M", "standby"],
-        Role.CascadeStandby => ["-M", "cascade_standby"],
-        Role.Pending => ["-M", "pending"],
-        _ => [],
-    };
+    private static IEnumerable<string> ModeOf(Role role) =>
+        role switch
+        {
+            Role.Primary => ["-M", "primary"],
+            Role.Standby => ["-M", "standby"],
+            Role.CascadeStandby => ["-M", "cascade_standby"],
+            Role.Pending => ["-M", "pending"],
+            _ => [],
+        };
 
     private static void SetState(Instance instance, GsCtlReport report)
     {
         instance.Answers = report.Outcome == GsCtlOutcome.Answered;
         instance.Healthy = report.IsHealthy && instance.Process.Alive;
-        (instance.RoleText, instance.StateText, instance.DetailText) = (report.RoleText, report.StateText, report.DetailText);
+        (instance.RoleText, instance.StateText, instance.DetailText) = (
+            report.RoleText,
+            report.StateText,
+            report.DetailText
+        );
         (instance.Role, instance.State, instance.Detail) = (report.Role, report.State, report.Detail);
         if (report.StaticConnections is { } connections)
+        {
             instance.StaticConnections = connections;
+        }
         instance.Senders.AddRange(report.Senders);
         instance.Receiver = report.Receiver;
         instance.Notes.AddRange(report.Notes);
@@ -247,7 +404,9 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
                 (instance.State, instance.StateText) = (State.Down, "Down");
                 break;
             case GsCtlOutcome.FromFile:
-                instance.Notes.Add("The instance accepts no connections; its role and state are from a file and may be stale.");
+                instance.Notes.Add(
+                    "The instance accepts no connections; its role and state are from a file and may be stale."
+                );
                 break;
             case GsCtlOutcome.Unclear:
                 instance.Notes.Add("The output of gs_ctl query is not understood.");
@@ -258,18 +417,26 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         {
             instance.Positions = new Positions();
             if (receiver.HasReceived)
+            {
                 instance.Positions.Received = receiver.Received;
+            }
             if (receiver.HasFlushed)
+            {
                 instance.Positions.Flushed = receiver.Flushed;
+            }
             if (receiver.HasReplayed)
+            {
                 instance.Positions.Replayed = receiver.Replayed;
+            }
         }
     }
 
     private void SetControlData(Instance instance, ControlData control)
     {
         if (control.SystemIdentifier.Length > 0)
+        {
             _systemIdentifier = control.SystemIdentifier;
+        }
         (instance.SystemIdentifier, instance.Timeline) = (_systemIdentifier, control.Timeline);
     }
 
@@ -278,7 +445,11 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         if (fields is null)
         {
             if (instance.Process.Alive)
-                instance.Notes.Add("It did not answer gsql: positions without a receiver, read-only and the synchronous standbys are not known.");
+            {
+                instance.Notes.Add(
+                    "It did not answer gsql: positions without a receiver, read-only and the synchronous standbys are not known."
+                );
+            }
             return;
         }
 
@@ -286,16 +457,27 @@ internal sealed class OpenGaussDatabase(AgentOptions options, DatabasePrograms p
         if (WalPosition.Parse(fields[0]) is { } received)
         {
             if (instance.Role is Role.Primary or Role.Normal)
+            {
                 instance.Positions.Written = received;
+            }
             else if (!instance.Positions.HasReceived || received > instance.Positions.Received)
+            {
                 instance.Positions.Received = received;
+            }
         }
 
         if (instance.Role != Role.Primary && WalPosition.Parse(fields[1]) is { } replayed)
+        {
             instance.Positions.Replayed = replayed;
+        }
         instance.ReadOnly = fields[2] == "on" || instance.Role is not (Role.Primary or Role.Normal);
         instance.SynchronousStandbyNames = fields[3];
-        if (instance.Role != Role.Primary && double.TryParse(fields[4], NumberStyles.Float, CultureInfo.InvariantCulture, out var delay))
+        if (
+            instance.Role != Role.Primary
+            && double.TryParse(fields[4], NumberStyles.Float, CultureInfo.InvariantCulture, out var delay)
+        )
+        {
             instance.ReplayDelaySeconds = Math.Max(0, delay);
+        }
     }
 }

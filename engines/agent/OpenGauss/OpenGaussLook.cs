@@ -21,7 +21,8 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
         + $"SELECT receiver_pid, {Stream} FROM pg_stat_get_wal_receiver(); ";
 
     // The function tells other accounts nothing, and writes beyond its own memory for them.
-    private const string Kept = "CASE WHEN (SELECT usesuper FROM pg_user WHERE usename = current_user) THEN (SELECT received_lsn FROM gs_get_recv_locations()) END";
+    private const string Kept =
+        "CASE WHEN (SELECT usesuper FROM pg_user WHERE usename = current_user) THEN (SELECT received_lsn FROM gs_get_recv_locations()) END";
 
     private static readonly string[] Titles = ["HA state:", "Senders info:", "Receiver info:"];
 
@@ -44,14 +45,22 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
     /// <param name="postmaster">The server as its file tells it.</param>
     /// <param name="withFacts">Positions and settings too.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task<OpenGaussAnswer> QueryAsync(Postmaster postmaster, bool withFacts, CancellationToken cancellationToken)
+    public async Task<OpenGaussAnswer> QueryAsync(
+        Postmaster postmaster,
+        bool withFacts,
+        CancellationToken cancellationToken
+    )
     {
         await LearnDialectAsync(postmaster, cancellationToken);
         try
         {
-            if (postmaster.Process.Alive && !await IsPaxosAsync(postmaster, cancellationToken)
-                && await session.QueryAsync(postmaster, Replication + Facts, cancellationToken) is [.. var parts, { Rows: [var facts] }]
-                && GsCtlQuery.Parse(Text(parts)) is { Outcome: GsCtlOutcome.Answered } report)
+            if (
+                postmaster.Process.Alive
+                && !await IsPaxosAsync(postmaster, cancellationToken)
+                && await session.QueryAsync(postmaster, Replication + Facts, cancellationToken)
+                    is [.. var parts, { Rows: [var facts] }]
+                && GsCtlQuery.Parse(Text(parts)) is { Outcome: GsCtlOutcome.Answered } report
+            )
             {
                 return new(report, facts, null);
             }
@@ -72,8 +81,13 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
     {
         try
         {
-            const string Question = "SELECT local_role FROM pg_stat_get_stream_replications() WHERE local_role <> 'Primary' OR NOT pg_is_in_recovery()";
-            return await session.QueryAsync(Postmaster.Read(programs.DataFolder), Question, cancellationToken) is [{ Rows: [[var role]] }] ? StatusTerms.RoleOf(role) : Role.Unknown;
+            const string Question =
+                "SELECT local_role FROM pg_stat_get_stream_replications() WHERE local_role <> 'Primary' OR NOT pg_is_in_recovery()";
+            return
+                await session.QueryAsync(Postmaster.Read(programs.DataFolder), Question, cancellationToken)
+                    is [{ Rows: [[var role]] }]
+                ? StatusTerms.RoleOf(role)
+                : Role.Unknown;
         }
         catch (TimeoutException)
         {
@@ -85,43 +99,76 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
     public async Task<ulong?> ReadLogEndAsync(CancellationToken cancellationToken)
     {
         // It wants a position to look up, and tells the start of the last record whichever that is.
-        var answer = await programs.QueryAsync("gs_ctl", ["query", "-D", programs.DataFolder, "-L", "0/1000028"], cancellationToken);
-        var word = $"{answer.Output} {answer.Error}".Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).SkipWhile(word => word != "MAX_LSN:").ElementAtOrDefault(1);
+        var answer = await programs.QueryAsync(
+            "gs_ctl",
+            ["query", "-D", programs.DataFolder, "-L", "0/1000028"],
+            cancellationToken
+        );
+        var word = $"{answer.Output} {answer.Error}"
+            .Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)
+            .SkipWhile(word => word != "MAX_LSN:")
+            .ElementAtOrDefault(1);
         // One more: a standby that lacks this very record has replayed up to its start.
         return WalPosition.Parse(word) is > 0 and var start ? start + 1 : null;
     }
 
     /// <summary>Runs a statement by gsql.</summary>
     public string[] SqlArguments(Postmaster postmaster, string sql) =>
-    [
-        "-X", "-A", "-t", "-q", "-F", "|", "-d", "postgres", "-p", $"{postmaster.Port ?? options.Port}",
-        .. postmaster.SocketFolder is { } folder ? ["-h", folder] : Array.Empty<string>(),
-        .. options.ManagerUser.Length > 0 ? ["-U", options.ManagerUser] : Array.Empty<string>(),
-        "-c", sql,
-    ];
+        [
+            "-X",
+            "-A",
+            "-t",
+            "-q",
+            "-F",
+            "|",
+            "-d",
+            "postgres",
+            "-p",
+            $"{postmaster.Port ?? options.Port}",
+            .. postmaster.SocketFolder is { } folder ? ["-h", folder] : Array.Empty<string>(),
+            .. options.ManagerUser.Length > 0 ? ["-U", options.ManagerUser] : Array.Empty<string>(),
+            "-c",
+            sql,
+        ];
 
     // Replication by Paxos has a section of its own that only gs_ctl knows. It is switched by a restart.
     private async Task<bool> IsPaxosAsync(Postmaster postmaster, CancellationToken cancellationToken)
     {
         if (_streams == postmaster.Process.Pid)
+        {
             return false;
-        var answer = await session.QueryAsync(postmaster, "SELECT 1 FROM pg_settings WHERE name = 'enable_dcf' AND setting = 'on'", cancellationToken);
+        }
+        var answer = await session.QueryAsync(
+            postmaster,
+            "SELECT 1 FROM pg_settings WHERE name = 'enable_dcf' AND setting = 'on'",
+            cancellationToken
+        );
         if (answer is [{ Rows: [] }])
+        {
             _streams = postmaster.Process.Pid;
+        }
         return answer is [{ Rows: [_] }];
     }
 
     private async Task LearnDialectAsync(Postmaster postmaster, CancellationToken cancellationToken)
     {
         if (_dialectOf is not null && (!postmaster.Process.Alive || _dialectOf == (postmaster.StartedUnixSeconds ?? 0)))
+        {
             return;
+        }
         // gs_ctl of older releases tells the version of PostgreSQL.
         var answer = await programs.QueryAsync("gsql", ["--version"], cancellationToken);
         if (answer.Succeeded)
+        {
             (Dialect, _dialectOf) = (OpenGaussDialect.Parse(answer.Output), postmaster.StartedUnixSeconds ?? 0);
+        }
     }
 
-    private async Task<OpenGaussAnswer> AskProgramsAsync(Postmaster postmaster, bool withFacts, CancellationToken cancellationToken)
+    private async Task<OpenGaussAnswer> AskProgramsAsync(
+        Postmaster postmaster,
+        bool withFacts,
+        CancellationToken cancellationToken
+    )
     {
         using var asking = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var facts = withFacts ? AskGsqlAsync(postmaster, asking.Token) : Task.FromResult<IReadOnlyList<string>?>(null);
@@ -129,7 +176,9 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
         var report = GsCtlQuery.Parse(answer.Output + "\n" + answer.Error);
         // One that takes no connection from gs_ctl takes none from gsql: whoever asks is told so at once.
         if (report.Outcome != GsCtlOutcome.Answered)
+        {
             await asking.CancelAsync();
+        }
         return new(report, await facts, answer.TimedOut ? "gs_ctl query" : null);
     }
 
@@ -156,7 +205,9 @@ internal sealed class OpenGaussLook(DatabaseOptions options, DatabasePrograms pr
             foreach (var row in part.Rows)
             {
                 foreach (var (column, value) in part.Columns.Zip(row))
+                {
                     text.Append(column).Append(" : ").AppendLine(value.ReplaceLineEndings(" "));
+                }
             }
         }
 

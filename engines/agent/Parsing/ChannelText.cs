@@ -12,10 +12,24 @@ internal static class ChannelText
     {
         var arrow = text.IndexOf("-->", StringComparison.Ordinal);
         if (arrow < 0)
+        {
             arrow = text.IndexOf("<--", StringComparison.Ordinal);
-        if (arrow < 0 || ParseEnd(text.AsSpan(0, arrow)) is not var (localAddress, localPort) || ParseEnd(text.AsSpan(arrow + 3)) is not var (remoteAddress, remotePort))
+        }
+        if (
+            arrow < 0
+            || ParseEnd(text.AsSpan(0, arrow)) is not var (localAddress, localPort)
+            || ParseEnd(text.AsSpan(arrow + 3)) is not var (remoteAddress, remotePort)
+        )
+        {
             return null;
-        return new Channel { LocalAddress = localAddress, LocalPort = localPort, RemoteAddress = remoteAddress, RemotePort = remotePort };
+        }
+        return new Channel
+        {
+            LocalAddress = localAddress,
+            LocalPort = localPort,
+            RemoteAddress = remoteAddress,
+            RemotePort = remotePort,
+        };
     }
 
     private static (string Address, int Port)? ParseEnd(ReadOnlySpan<char> text)
@@ -23,8 +37,13 @@ internal static class ChannelText
         text = text.Trim();
         // The port comes after the last colon, whatever the address is.
         var colon = text.LastIndexOf(':');
-        if (colon <= 0 || !ushort.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port))
+        if (
+            colon <= 0
+            || !ushort.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+        )
+        {
             return null;
+        }
         var address = text[..colon].Trim("[]");
         return IPAddress.TryParse(address, out _) ? (address.ToString(), port) : null;
     }

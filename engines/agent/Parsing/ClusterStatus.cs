@@ -21,9 +21,13 @@ internal static class ClusterStatus
         {
             var line = raw.Trim();
             if (line.IsEmpty || line[0] == '-')
+            {
                 continue;
+            }
             if (line.Contains("can't connect to cm_server", StringComparison.Ordinal))
+            {
                 report.ManagerUnreachable = true;
+            }
             if (line[0] == '[' && line[^1] == ']')
             {
                 var section = line[1..^1].Trim();
@@ -54,11 +58,17 @@ internal static class ClusterStatus
         {
             var part = line[range].Trim();
             if (part.IsEmpty)
+            {
                 continue;
+            }
             if (report.Members.Count < MostMembers && Read(part.ToString(), hasAddress, hasPort) is { } member)
+            {
                 report.Members.Add(member);
+            }
             else if (report.Notes.Count < MostNotes)
+            {
                 report.Notes.Add($"A line is not understood: {(part.Length <= 80 ? part : part[..80])}");
+            }
         }
     }
 
@@ -68,19 +78,28 @@ internal static class ClusterStatus
         var next = 0;
         var member = new Member();
         if (Number(words, ref next) is not { } node || next >= words.Length)
+        {
             return null;
+        }
         member.Node = node;
         member.Name = words[next++];
         if (hasAddress && next < words.Length && Number(words, next) is null)
+        {
             member.Address = words[next++];
+        }
         var first = Number(words, ref next);
         var second = first is null ? null : Number(words, ref next);
         // A heading without a port means that a second number is CM's.
-        (member.InstanceId, member.Port) = hasPort && second is not null ? (second.Value, first!.Value) : (first ?? 0, second ?? 0);
+        (member.InstanceId, member.Port) =
+            hasPort && second is not null ? (second.Value, first!.Value) : (first ?? 0, second ?? 0);
         if (next < words.Length && words[next].StartsWith('/'))
+        {
             member.DataFolder = words[next++];
+        }
         if (next >= words.Length - 1 || words[next] is not ("P" or "S" or "C" or "R"))
+        {
             return null;
+        }
         member.ConfiguredRole = words[next++];
         SetState(member, string.Join(' ', words[next..]));
         return member;
@@ -89,14 +108,18 @@ internal static class ClusterStatus
     private static void SetState(Member member, string text)
     {
         // The longest word that is one: "Cascade Standby" before "Cascade".
-        var role = StatusTerms.RoleWords.FirstOrDefault(word => text == word || text.StartsWith(word + " ", StringComparison.Ordinal)) ?? text.Split(' ')[0];
+        var role = StatusTerms.RoleWords.FirstOrDefault(word =>
+            text == word || text.StartsWith(word + " ", StringComparison.Ordinal)
+        ) ?? text.Split(' ')[0];
         member.RoleText = role;
         member.Role = StatusTerms.RoleOf(role);
         member.StateText = text[role.Length..].Trim();
         member.State = StatusTerms.StateOf(member.StateText);
         var open = member.StateText.IndexOf('(', StringComparison.Ordinal);
         if (open < 0 || !member.StateText.EndsWith(')'))
+        {
             return;
+        }
         member.DetailText = member.StateText[(open + 1)..^1];
         member.Detail = StatusTerms.DetailOf(member.DetailText);
     }
@@ -105,10 +128,14 @@ internal static class ClusterStatus
     {
         var number = Number(words, next);
         if (number is not null)
+        {
             next++;
+        }
         return number;
     }
 
     private static int? Number(string[] words, int at) =>
-        at < words.Length && int.TryParse(words[at], NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        at < words.Length && int.TryParse(words[at], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
 }

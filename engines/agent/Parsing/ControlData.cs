@@ -14,11 +14,14 @@ internal sealed record ControlData(string SystemIdentifier, uint Timeline, strin
         foreach (var line in text.AsSpan().EnumerateLines())
         {
             if (line.IndexOf(':') is not (> 0 and var colon))
+            {
                 continue;
+            }
             var value = line[(colon + 1)..].Trim();
             switch (line[..colon].Trim())
             {
-                case "Database system identifier" when ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _):
+                case "Database system identifier"
+                    when ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _):
                     identifier = value.ToString();
                     break;
                 case "Latest checkpoint's TimeLineID":

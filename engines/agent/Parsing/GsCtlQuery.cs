@@ -28,7 +28,9 @@ internal static class GsCtlQuery
         {
             var line = raw.Trim();
             if (line.IsEmpty)
+            {
                 continue;
+            }
             if (IsNotRunning(line))
             {
                 report.Outcome = GsCtlOutcome.NotRunning;
@@ -46,9 +48,17 @@ internal static class GsCtlQuery
             {
                 section = next;
                 seen.Clear();
-                var repeated = section switch { Section.State => hasState, Section.Senders => hasSenders, Section.Receiver => hasReceiver, _ => false };
+                var repeated = section switch
+                {
+                    Section.State => hasState,
+                    Section.Senders => hasSenders,
+                    Section.Receiver => hasReceiver,
+                    _ => false,
+                };
                 if (repeated)
+                {
                     Note(report, $"The section '{line.ToString()}' comes twice.");
+                }
                 hasState |= section == Section.State;
                 hasSenders |= section == Section.Senders;
                 hasReceiver |= section == Section.Receiver;
@@ -61,9 +71,14 @@ internal static class GsCtlQuery
             refused |= line.Contains("sync_mode", StringComparison.Ordinal);
             if (section is Section.None or Section.Paxos || colon <= 0)
             {
-                var misplaced = section == Section.None ? IsStateKey(line) : section != Section.Paxos && !line.StartsWith("No information");
+                var misplaced =
+                    section == Section.None
+                        ? IsStateKey(line)
+                        : section != Section.Paxos && !line.StartsWith("No information");
                 if (misplaced)
+                {
                     Note(report, $"A line is not understood: {Short(line)}");
+                }
                 continue;
             }
 
@@ -81,38 +96,47 @@ internal static class GsCtlQuery
                 seen.Add(key);
             }
 
-            if (!(section switch
-            {
-                Section.State => SetState(report, key, value),
-                Section.Senders => SetSender(report, key, value),
-                _ => SetReceiver(report, key, value),
-            }))
+            if (
+                !(
+                    section switch
+                    {
+                        Section.State => SetState(report, key, value),
+                        Section.Senders => SetSender(report, key, value),
+                        _ => SetReceiver(report, key, value),
+                    }
+                )
+            )
             {
                 Note(report, $"'{key}: {Short(value)}' is not understood.");
             }
         }
 
         // A file has no senders and receivers behind it, and may be as old as the last clean end.
-        report.Outcome = report.RoleText.Length == 0 || report.StateText.Length == 0 ? GsCtlOutcome.Unclear
+        report.Outcome =
+            report.RoleText.Length == 0 || report.StateText.Length == 0 ? GsCtlOutcome.Unclear
             : refused ? GsCtlOutcome.FromFile
-            : report.IsPaxos || (hasSenders && hasReceiver) ? GsCtlOutcome.Answered : GsCtlOutcome.Unclear;
+            : report.IsPaxos || (hasSenders && hasReceiver) ? GsCtlOutcome.Answered
+            : GsCtlOutcome.Unclear;
         return report;
     }
 
     private static bool IsNotRunning(ReadOnlySpan<char> line) =>
-        line.EndsWith("Is server running?") || line.Contains("could not connect to the local server", StringComparison.Ordinal)
+        line.EndsWith("Is server running?")
+        || line.Contains("could not connect to the local server", StringComparison.Ordinal)
         || (line.Contains("PID file", StringComparison.Ordinal) && line.EndsWith("does not exist"));
 
-    private static bool IsStateKey(ReadOnlySpan<char> line) => line.StartsWith("local_role") || line.StartsWith("db_state") || line.StartsWith("detail_information");
+    private static bool IsStateKey(ReadOnlySpan<char> line) =>
+        line.StartsWith("local_role") || line.StartsWith("db_state") || line.StartsWith("detail_information");
 
-    private static Section SectionOf(ReadOnlySpan<char> line) => line switch
-    {
-        "HA state:" => Section.State,
-        "Senders info:" => Section.Senders,
-        "Receiver info:" => Section.Receiver,
-        "Paxos replication info:" => Section.Paxos,
-        _ => Section.None,
-    };
+    private static Section SectionOf(ReadOnlySpan<char> line) =>
+        line switch
+        {
+            "HA state:" => Section.State,
+            "Senders info:" => Section.Senders,
+            "Receiver info:" => Section.Receiver,
+            "Paxos replication info:" => Section.Paxos,
+            _ => Section.None,
+        };
 
     private static bool SetState(GsCtlReport report, string key, string value)
     {
@@ -138,9 +162,13 @@ internal static class GsCtlQuery
     private static bool SetSender(GsCtlReport report, string key, string value)
     {
         if (key == "sender_pid")
+        {
             report.Senders.Add(new Sender());
+        }
         if (report.Senders.Count == 0)
+        {
             return false;
+        }
         var sender = report.Senders[^1];
         switch (key)
         {
@@ -189,9 +217,13 @@ internal static class GsCtlQuery
     private static bool SetReceiver(GsCtlReport report, string key, string value)
     {
         if (key == "receiver_pid")
+        {
             report.Receiver ??= new Receiver();
+        }
         if (report.Receiver is not { } receiver)
+        {
             return false;
+        }
         switch (key)
         {
             case "receiver_pid":
@@ -229,8 +261,16 @@ internal static class GsCtlQuery
     }
 
     // Columns that say nothing beyond those above.
-    private static bool IsKnown(string key) => key is "local_role" or "catchup_start" or "catchup_end" or "pid"
-        or "sender_write_location" or "sender_flush_location" or "sender_replay_location" or "receiver_received_location";
+    private static bool IsKnown(string key) =>
+        key
+            is "local_role"
+                or "catchup_start"
+                or "catchup_end"
+                or "pid"
+                or "sender_write_location"
+                or "sender_flush_location"
+                or "sender_replay_location"
+                or "receiver_received_location";
 
     private static int? Number(string value) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
@@ -238,7 +278,9 @@ internal static class GsCtlQuery
     private static bool Percent(string value, Action<int> set)
     {
         if (Number(value.TrimEnd('%')) is not { } percent || percent > 100)
+        {
             return false;
+        }
         set(percent);
         return true;
     }
@@ -247,9 +289,13 @@ internal static class GsCtlQuery
     {
         // A channel that has just opened has none yet.
         if (value.Length == 0)
+        {
             return true;
+        }
         if (WalPosition.Parse(value) is not { } position)
+        {
             return false;
+        }
         set(position);
         return true;
     }
@@ -257,8 +303,11 @@ internal static class GsCtlQuery
     private static void Note(GsCtlReport report, string note)
     {
         if (report.Notes.Count < MostNotes)
+        {
             report.Notes.Add(note);
+        }
     }
 
-    private static string Short(ReadOnlySpan<char> text) => text.Length <= 80 ? text.ToString() : string.Concat(text[..80], "...");
+    private static string Short(ReadOnlySpan<char> text) =>
+        text.Length <= 80 ? text.ToString() : string.Concat(text[..80], "...");
 }

@@ -32,7 +32,10 @@ internal sealed class GsCtlReport
     public Detail Detail => StatusTerms.DetailOf(DetailText);
 
     /// <summary>It answered, nothing is unclear, and it calls itself normal.</summary>
-    public bool IsHealthy => Outcome == GsCtlOutcome.Answered && Notes.Count == 0
+    public bool IsHealthy =>
+        Outcome == GsCtlOutcome.Answered
+        && Notes.Count == 0
         && Role is Role.Primary or Role.Standby or Role.CascadeStandby or Role.MainStandby or Role.Normal
-        && StateText == "Normal" && DetailText == "Normal";
+        && StateText == "Normal"
+        && DetailText == "Normal";
 }

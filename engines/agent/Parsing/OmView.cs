@@ -13,7 +13,9 @@ internal static class OmView
         foreach (var line in text.AsSpan().EnumerateLines())
         {
             if (line.IndexOf(':') is not (> 0 and var colon))
+            {
                 continue;
+            }
             var key = line[..colon].Trim();
             var value = line[(colon + 1)..].Trim();
             if (key is "nodeName")
@@ -22,9 +24,15 @@ internal static class OmView
             }
             else if (key.StartsWith("datanodeListenIP"))
             {
-                addresses.AddRange(value.ToString().Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+                addresses.AddRange(
+                    value.ToString().Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                );
             }
-            else if (key is "datanodePort" && name.Length > 0 && int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var port))
+            else if (
+                key is "datanodePort"
+                && name.Length > 0
+                && int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+            )
             {
                 nodes.Add(new(name, port, addresses));
                 name = "";

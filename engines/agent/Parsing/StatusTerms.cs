@@ -27,7 +27,9 @@ internal static class StatusTerms
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     // gs_om keeps the first word alone.
-    private static readonly FrozenDictionary<string, State> States = new Dictionary<string, State>(StringComparer.Ordinal)
+    private static readonly FrozenDictionary<string, State> States = new Dictionary<string, State>(
+        StringComparer.Ordinal
+    )
     {
         ["Normal"] = State.Normal,
         ["Need repair"] = State.NeedRepair,
@@ -48,7 +50,9 @@ internal static class StatusTerms
         ["Down"] = State.Down,
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    private static readonly FrozenDictionary<string, Detail> Details = new Dictionary<string, Detail>(StringComparer.Ordinal)
+    private static readonly FrozenDictionary<string, Detail> Details = new Dictionary<string, Detail>(
+        StringComparer.Ordinal
+    )
     {
         ["Normal"] = Detail.Normal,
         ["WAL segment removed"] = Detail.WalSegmentRemoved,
@@ -70,7 +74,9 @@ internal static class StatusTerms
         ["User/Password"] = Detail.CredentialsInvalid,
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    private static readonly FrozenDictionary<string, StreamState> Streams = new Dictionary<string, StreamState>(StringComparer.OrdinalIgnoreCase)
+    private static readonly FrozenDictionary<string, StreamState> Streams = new Dictionary<string, StreamState>(
+        StringComparer.OrdinalIgnoreCase
+    )
     {
         ["Normal"] = StreamState.StreamNormal,
         ["Startup"] = StreamState.StreamStartup,
@@ -79,7 +85,9 @@ internal static class StatusTerms
         ["Streaming"] = StreamState.StreamStreaming,
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
-    private static readonly FrozenDictionary<string, SyncState> Syncs = new Dictionary<string, SyncState>(StringComparer.OrdinalIgnoreCase)
+    private static readonly FrozenDictionary<string, SyncState> Syncs = new Dictionary<string, SyncState>(
+        StringComparer.OrdinalIgnoreCase
+    )
     {
         ["Async"] = SyncState.SyncAsync,
         ["Sync"] = SyncState.SyncSync,

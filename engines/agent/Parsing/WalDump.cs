@@ -28,13 +28,21 @@ internal sealed partial class WalDump(ulong from)
         lock (_lock)
         {
             if (RecordPattern.Match(line) is { Success: true } record)
+            {
                 Count(record);
+            }
             else if (EndPattern.Match(line) is { Success: true } end)
+            {
                 _lastRead = WalPosition.Parse(end.Groups[1].Value);
+            }
             else if (line.StartsWith("rmgr:", StringComparison.Ordinal))
+            {
                 _isUnclear = true;
+            }
             else
+            {
                 _nothingRead |= line.Contains("could not find a valid record after", StringComparison.Ordinal);
+            }
         }
     }
 
@@ -57,30 +65,68 @@ internal sealed partial class WalDump(ulong from)
         _last = position;
         _part.Records++;
         _part.End = WalPosition.After(position, uint.Parse(record.Groups["len"].Value, CultureInfo.InvariantCulture));
-        if (manager == "XLOG" && (text.StartsWith("CHECKPOINT_SHUTDOWN", StringComparison.Ordinal) || text.StartsWith("END_OF_RECOVERY", StringComparison.Ordinal)))
+        if (
+            manager == "XLOG"
+            && (
+                text.StartsWith("CHECKPOINT_SHUTDOWN", StringComparison.Ordinal)
+                || text.StartsWith("END_OF_RECOVERY", StringComparison.Ordinal)
+            )
+        )
+        {
             _part.StartedAgain = true;
-        if (manager == "Transaction" && (text.StartsWith("COMMIT", StringComparison.Ordinal) || text.StartsWith("PREPARE", StringComparison.Ordinal)))
+        }
+        if (
+            manager == "Transaction"
+            && (
+                text.StartsWith("COMMIT", StringComparison.Ordinal)
+                || text.StartsWith("PREPARE", StringComparison.Ordinal)
+            )
+        )
+        {
             CountCommit(transaction, text);
+        }
         else if (manager == "LogicalMessage" && (text.StartsWith(Mark, StringComparison.Ordinal) || text == MarkOf13))
+        {
             _marks.Add(transaction);
+        }
         else if (transaction > 0)
+        {
             _others.Add(transaction);
+        }
     }
 
     private void CountCommit(uint transaction, string text)
     {
-        if (_marks.Contains(transaction) && !_others.Contains(transaction) && !text.Contains("subxacts", StringComparison.Ordinal))
+        if (
+            _marks.Contains(transaction)
+            && !_others.Contains(transaction)
+            && !text.Contains("subxacts", StringComparison.Ordinal)
+        )
+        {
             return;
+        }
         _part.Commits++;
         if (_part.StartedAgain)
+        {
             _part.CommitsSinceStart++;
+        }
         if (_part.FirstCommit.Length == 0)
+        {
             _part.FirstCommit = text;
+        }
     }
 
-    [GeneratedRegex(@"^rmgr: (?<rmgr>\S+)\s+len \(rec/tot\):\s*\d+/\s*(?<len>\d{1,9}), tx:\s*(?<tx>\d{1,10}), lsn: (?<lsn>[0-9A-F]{1,8}/[0-9A-F]{1,8}), prev [0-9A-F/]+, desc: (?<desc>.*)", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^rmgr: (?<rmgr>\S+)\s+len \(rec/tot\):\s*\d+/\s*(?<len>\d{1,9}), tx:\s*(?<tx>\d{1,10}), lsn: (?<lsn>[0-9A-F]{1,8}/[0-9A-F]{1,8}), prev [0-9A-F/]+, desc: (?<desc>.*)",
+        RegexOptions.None,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex RecordPattern { get; }
 
-    [GeneratedRegex("error in WAL record at ([0-9A-F]{1,8}/[0-9A-F]{1,8}):", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        "error in WAL record at ([0-9A-F]{1,8}/[0-9A-F]{1,8}):",
+        RegexOptions.None,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex EndPattern { get; }
 }

@@ -9,10 +9,18 @@ internal static class WalPosition
     public static ulong? Parse(ReadOnlySpan<char> text)
     {
         var slash = text.IndexOf('/');
-        return slash is > 0 and <= 8 && text.Length - slash - 1 is > 0 and <= 8
+        return
+            slash is > 0 and <= 8
+            && text.Length - slash - 1 is > 0 and <= 8
             && uint.TryParse(text[..slash], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var high)
-            && uint.TryParse(text[(slash + 1)..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var low)
-            ? ((ulong)high << 32) | low : null;
+            && uint.TryParse(
+                text[(slash + 1)..],
+                NumberStyles.AllowHexSpecifier,
+                CultureInfo.InvariantCulture,
+                out var low
+            )
+            ? ((ulong)high << 32) | low
+            : null;
     }
 
     /// <summary>Where a record ends, which is where the next one begins: each page has a header, and the first of a segment (of 16 MiB) a longer one.</summary>
@@ -20,7 +28,11 @@ internal static class WalPosition
     /// <param name="length">Its length without the headers of pages, in bytes.</param>
     public static ulong After(ulong start, uint length)
     {
-        const ulong Page = 8192, Segment = 16 << 20, Header = 24, LongHeader = 40, Alignment = 8;
+        const ulong Page = 8192,
+            Segment = 16 << 20,
+            Header = 24,
+            LongHeader = 40,
+            Alignment = 8;
         var position = start;
         ulong left = length;
         while (left > Page - (position % Page))

@@ -18,36 +18,65 @@ internal sealed class KeptFiles(DatabaseOptions options, string stateFolder)
     public void Save()
     {
         if (Directory.Exists(_folder))
+        {
             return;
+        }
         var work = _folder + ".work";
         if (Directory.Exists(work))
+        {
             Directory.Delete(work, recursive: true);
+        }
         Directory.CreateDirectory(work, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        foreach (var name in options.KeepFiles.Append(ServerConfiguration.LastStart).Where(name => File.Exists(Path.Combine(options.DataFolder, name))))
+        foreach (
+            var name in options
+                .KeepFiles.Append(ServerConfiguration.LastStart)
+                .Where(name => File.Exists(Path.Combine(options.DataFolder, name)))
+        )
+        {
             File.Copy(Path.Combine(options.DataFolder, name), Path.Combine(work, name));
+        }
         Directory.Move(work, _folder);
     }
 
     public void Restore()
     {
         // Written into the file that is there, which has the right owner.
-        foreach (var file in Directory.EnumerateFiles(_folder).Where(file => Path.GetFileName(file) != ServerConfiguration.LastStart))
+        foreach (
+            var file in Directory
+                .EnumerateFiles(_folder)
+                .Where(file => Path.GetFileName(file) != ServerConfiguration.LastStart)
+        )
+        {
             File.WriteAllBytes(Path.Combine(options.DataFolder, Path.GetFileName(file)), File.ReadAllBytes(file));
+        }
     }
 
     public void Forget()
     {
         if (Directory.Exists(_folder))
+        {
             Directory.Delete(_folder, recursive: true);
+        }
     }
 
     /// <summary>What ALTER SYSTEM would write, for a database that is down.</summary>
-    public async Task SetAutomaticAsync(IReadOnlyDictionary<string, string> settings, CancellationToken cancellationToken)
+    public async Task SetAutomaticAsync(
+        IReadOnlyDictionary<string, string> settings,
+        CancellationToken cancellationToken
+    )
     {
         var path = Path.Combine(options.DataFolder, Automatic);
         var lines = File.Exists(path) ? await File.ReadAllLinesAsync(path, cancellationToken) : [];
         var others = lines.Where(line => !settings.ContainsKey(line.Split('=')[0].Trim()));
         await File.WriteAllLinesAsync(
-            path, [.. others, .. settings.Select(setting => $"{setting.Key} = '{setting.Value.Replace("'", "''", StringComparison.Ordinal)}'")], cancellationToken);
+            path,
+            [
+                .. others,
+                .. settings.Select(setting =>
+                    $"{setting.Key} = '{setting.Value.Replace("'", "''", StringComparison.Ordinal)}'"
+                ),
+            ],
+            cancellationToken
+        );
     }
 }

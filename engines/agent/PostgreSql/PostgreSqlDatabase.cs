@@ -11,7 +11,12 @@ using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 namespace Ham4Db.OpenGaussAgent.PostgreSql;
 
 /// <summary>A PostgreSQL instance by pg_ctl, psql, pg_rewind and pg_basebackup.</summary>
-internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms programs, LocalSession session, TimeProvider time) : IDatabase
+internal sealed class PostgreSqlDatabase(
+    AgentOptions options,
+    DatabasePrograms programs,
+    LocalSession session,
+    TimeProvider time
+) : IDatabase
 {
     private readonly PostgreSqlRejoin _rejoin = new(options, programs, time);
     private readonly PostgreSqlLog _log = new(options.Database, programs);
@@ -22,19 +27,33 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
         var watch = Stopwatch.StartNew();
         var postmaster = Postmaster.Read(programs.DataFolder);
         var instance = InstanceDescription.Begin(options, postmaster, Engine.Postgresql, time);
-        instance.Manager = options.Database.Manager is ClusterManager.ManagerUnknown ? ClusterManager.ManagerNone : options.Database.Manager;
+        instance.Manager =
+            options.Database.Manager is ClusterManager.ManagerUnknown
+                ? ClusterManager.ManagerNone
+                : options.Database.Manager;
         if (postmaster.Process.Alive)
+        {
             await QueryAsync(instance, postmaster, cancellationToken);
+        }
         else
+        {
             (instance.State, instance.StateText) = (State.Down, "Down");
+        }
         if (!instance.Answers)
         {
-            var control = ControlData.Parse((await programs.QueryAsync("pg_controldata", ["-D", programs.DataFolder], cancellationToken)).Output);
+            var control = ControlData.Parse(
+                (await programs.QueryAsync("pg_controldata", ["-D", programs.DataFolder], cancellationToken)).Output
+            );
             if (control.SystemIdentifier.Length > 0)
+            {
                 _systemIdentifier = control.SystemIdentifier;
+            }
             instance.Timeline = control.Timeline;
             // What it will be when it is started, which is not what it is; a folder that is none will be nothing.
-            instance.RoleText = control.SystemIdentifier.Length == 0 ? "Unknown" : File.Exists(Path.Combine(programs.DataFolder, "standby.signal")) ? "Standby" : "Primary";
+            instance.RoleText =
+                control.SystemIdentifier.Length == 0 ? "Unknown"
+                : File.Exists(Path.Combine(programs.DataFolder, "standby.signal")) ? "Standby"
+                : "Primary";
             instance.Role = StatusTerms.RoleOf(instance.RoleText);
         }
 
@@ -43,18 +62,39 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
         return instance;
     }
 
-    public Refusal? Check(ActRequest request) => request.Action switch
-    {
-        Action.Switchover => new(StatusCode.Unimplemented, "PostgreSQL has no switchover of its own: stop the primary, fail over to the standby, build the old primary."),
-        Action.Build or Action.Follow when request.SourceHost.Length == 0 || request.SourcePort is <= 0 or > 65535 =>
-            new(StatusCode.InvalidArgument, $"'source_host' and 'source_port' (1 to 65535) are needed for {request.Action}."),
-        Action.Build or Action.Start or Action.SetRole when request.Role is not (Role.Unknown or Role.Standby or Role.CascadeStandby) =>
-            new(StatusCode.InvalidArgument, $"'role' of {request.Action} cannot be '{request.Role}': a PostgreSQL becomes a primary by ACTION_FAILOVER alone."),
-        Action.SetRole when request.Role == Role.Unknown => new(StatusCode.InvalidArgument, "'role' is needed for SetRole."),
-        Action.Build or Action.Follow when request.Slot.Any(letter => !(char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '_')) || request.Slot.Length > 63 =>
-            new(StatusCode.InvalidArgument, "'slot' must be of at most 63 lower-case letters, digits and underscores."),
-        _ => null,
-    };
+    public Refusal? Check(ActRequest request) =>
+        request.Action switch
+        {
+            Action.Switchover => new(
+                StatusCode.Unimplemented,
+                "PostgreSQL has no switchover of its own: stop the primary, fail over to the standby, build the old primary."
+            ),
+            Action.Build
+            or Action.Follow when request.SourceHost.Length == 0 || request.SourcePort is <= 0 or > 65535 => new(
+                StatusCode.InvalidArgument,
+                $"'source_host' and 'source_port' (1 to 65535) are needed for {request.Action}."
+            ),
+            Action.Build
+            or Action.Start
+            or Action.SetRole when request.Role is not (Role.Unknown or Role.Standby or Role.CascadeStandby) => new(
+                StatusCode.InvalidArgument,
+                $"'role' of {request.Action} cannot be '{request.Role}': a PostgreSQL becomes a primary by ACTION_FAILOVER alone."
+            ),
+            Action.SetRole when request.Role == Role.Unknown => new(
+                StatusCode.InvalidArgument,
+                "'role' is needed for SetRole."
+            ),
+            Action.Build
+            or Action.Follow
+                when request.Slot.Any(letter =>
+                    !(char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '_')
+                )
+                    || request.Slot.Length > 63 => new(
+                StatusCode.InvalidArgument,
+                "'slot' must be of at most 63 lower-case letters, digits and underscores."
+            ),
+            _ => null,
+        };
 
     public async Task ActAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
@@ -100,31 +140,55 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
         }
     }
 
-    public async Task<LogPart?> ReadLogAsync(uint timeline, ulong from, CancellationToken cancellationToken) => await _log.ReadAsync(timeline, from, cancellationToken);
+    public async Task<LogPart?> ReadLogAsync(uint timeline, ulong from, CancellationToken cancellationToken) =>
+        await _log.ReadAsync(timeline, from, cancellationToken);
 
-    public Task StopHardAsync(CancellationToken cancellationToken) => HardStop.RunAsync(
-        programs.DataFolder,
-        (limit, token) => programs.TryAsync("pg_ctl", ["stop", "-D", programs.DataFolder, "-m", "immediate", "-w", "-s"], limit, token),
-        options.Fencing.StopTimeout,
-        cancellationToken);
+    public Task StopHardAsync(CancellationToken cancellationToken) =>
+        HardStop.RunAsync(
+            programs.DataFolder,
+            (limit, token) =>
+                programs.TryAsync(
+                    "pg_ctl",
+                    ["stop", "-D", programs.DataFolder, "-m", "immediate", "-w", "-s"],
+                    limit,
+                    token
+                ),
+            options.Fencing.StopTimeout,
+            cancellationToken
+        );
 
     private async Task StartAsync(Role role, IActionProgress progress, CancellationToken cancellationToken)
     {
         if (Postmaster.Read(programs.DataFolder).Process.Alive)
+        {
             return;
+        }
         if (role is Role.Standby or Role.CascadeStandby)
+        {
             await _rejoin.MarkStandbyAsync(cancellationToken);
+        }
         await _rejoin.StartAsync(progress, cancellationToken);
     }
 
     private async Task PromoteAsync(IActionProgress progress, CancellationToken cancellationToken)
     {
         if (await _rejoin.SqlAsync("SELECT pg_is_in_recovery()", cancellationToken) == "f")
+        {
             return;
+        }
         var seconds = ((int)options.Database.ActionTimeout.TotalSeconds).ToString(CultureInfo.InvariantCulture);
-        await programs.DoAsync("pg_ctl", ["promote", "-D", programs.DataFolder, "-w", "-t", seconds, "-s"], progress, cancellationToken);
+        await programs.DoAsync(
+            "pg_ctl",
+            ["promote", "-D", programs.DataFolder, "-w", "-t", seconds, "-s"],
+            progress,
+            cancellationToken
+        );
         if (await _rejoin.SqlAsync("SELECT pg_is_in_recovery()", cancellationToken) != "f")
-            throw new ActionFailedException("pg_ctl promote succeeded, but the instance is still in recovery. Check the database's log.");
+        {
+            throw new ActionFailedException(
+                "pg_ctl promote succeeded, but the instance is still in recovery. Check the database's log."
+            );
+        }
     }
 
     private async Task SetAsync(string setting, string value, CancellationToken cancellationToken)
@@ -137,7 +201,10 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
     {
         try
         {
-            if (await session.QueryAsync(postmaster, PostgreSqlQuestion.Sql, cancellationToken) is [{ Rows: [[var text]] }])
+            if (
+                await session.QueryAsync(postmaster, PostgreSqlQuestion.Sql, cancellationToken)
+                is [{ Rows: [[var text]] }]
+            )
             {
                 Fill(instance, text);
                 return;
@@ -145,7 +212,9 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
         }
         catch (TimeoutException)
         {
-            instance.Notes.Add($"The database did not answer within {options.Database.QueryTimeout.TotalSeconds:0.#} s.");
+            instance.Notes.Add(
+                $"The database did not answer within {options.Database.QueryTimeout.TotalSeconds:0.#} s."
+            );
             (instance.State, instance.StateText) = (State.Unknown, "Unknown");
             return;
         }
@@ -153,8 +222,14 @@ internal sealed class PostgreSqlDatabase(AgentOptions options, DatabasePrograms 
         var answer = await programs.QueryAsync("psql", _rejoin.SqlArguments(PostgreSqlQuestion.Sql), cancellationToken);
         if (!answer.Succeeded)
         {
-            instance.Notes.Add(answer.TimedOut ? $"psql timed out after {options.Database.QueryTimeout.TotalSeconds:0.#} s." : $"psql failed: {answer.Tail}");
-            (instance.State, instance.StateText) = answer.Error.Contains("starting up", StringComparison.Ordinal) ? (State.Starting, "Starting") : (State.Unknown, "Unknown");
+            instance.Notes.Add(
+                answer.TimedOut
+                    ? $"psql timed out after {options.Database.QueryTimeout.TotalSeconds:0.#} s."
+                    : $"psql failed: {answer.Tail}"
+            );
+            (instance.State, instance.StateText) = answer.Error.Contains("starting up", StringComparison.Ordinal)
+                ? (State.Starting, "Starting")
+                : (State.Unknown, "Unknown");
             return;
         }
 

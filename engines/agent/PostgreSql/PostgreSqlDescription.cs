@@ -14,9 +14,10 @@ internal static class PostgreSqlDescription
         instance.RoleText = facts.InRecovery ? "Standby" : "Primary";
         instance.Role = facts.InRecovery ? Role.Standby : Role.Primary;
         // A standby without a stream answers as any other, and falls behind.
-        (instance.State, instance.StateText, instance.Detail, instance.DetailText) = !facts.InRecovery || streams
-            ? (State.Normal, "Normal", Detail.Normal, "Normal")
-            : facts.Receiver is null ? (State.NeedRepair, "Need repair", Detail.Disconnected, "Disconnected") : (State.NeedRepair, "Need repair", Detail.Connecting, "Connecting...");
+        (instance.State, instance.StateText, instance.Detail, instance.DetailText) =
+            !facts.InRecovery || streams ? (State.Normal, "Normal", Detail.Normal, "Normal")
+            : facts.Receiver is null ? (State.NeedRepair, "Need repair", Detail.Disconnected, "Disconnected")
+            : (State.NeedRepair, "Need repair", Detail.Connecting, "Connecting...");
         instance.Healthy = instance.State == State.Normal;
         instance.Timeline = facts.Timeline;
         instance.ReadOnly = facts.ReadOnly;
@@ -24,15 +25,22 @@ internal static class PostgreSqlDescription
         instance.SourceConninfo = facts.ConnInfo;
         instance.ReplayPaused = facts.ReplayPaused;
         if (facts.ReplayDelay is { } delay)
+        {
             instance.ReplayDelaySeconds = delay;
+        }
         instance.Positions = new Positions();
         Set(facts.Written, position => instance.Positions.Written = position);
         Set(facts.Received, position => instance.Positions.Received = position);
         Set(facts.Received, position => instance.Positions.Flushed = position);
         Set(facts.Replayed, position => instance.Positions.Replayed = position);
         // After a restart nothing has been received yet, and what was replayed had been.
-        if (instance.Positions.HasReplayed && (!instance.Positions.HasReceived || instance.Positions.Received < instance.Positions.Replayed))
+        if (
+            instance.Positions.HasReplayed
+            && (!instance.Positions.HasReceived || instance.Positions.Received < instance.Positions.Replayed)
+        )
+        {
             instance.Positions.Received = instance.Positions.Flushed = instance.Positions.Replayed;
+        }
         instance.Senders.AddRange((facts.Senders ?? []).Select(SenderOf));
         instance.Receiver = facts.Receiver is null ? null : ReceiverOf(facts.Receiver);
         instance.Slots.AddRange((facts.Slots ?? []).Select(SlotOf));
@@ -85,6 +93,8 @@ internal static class PostgreSqlDescription
     private static void Set(string? text, Action<ulong> set)
     {
         if (text is not null && WalPosition.Parse(text) is { } position)
+        {
             set(position);
+        }
     }
 }

@@ -16,4 +16,5 @@ internal sealed record PostgreSqlFacts(
     string ConnInfo,
     IReadOnlyList<PostgreSqlSender>? Senders,
     PostgreSqlReceiver? Receiver,
-    IReadOnlyList<PostgreSqlSlot>? Slots);
+    IReadOnlyList<PostgreSqlSlot>? Slots
+);

@@ -16,14 +16,28 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
     public async Task<LogPart> ReadAsync(uint timeline, ulong from, CancellationToken cancellationToken)
     {
         if (Postmaster.Read(programs.DataFolder).Process.Alive)
-            throw new ActionFailedException("The instance is running and could write more WAL. Stop it before reading its WAL.");
+        {
+            throw new ActionFailedException(
+                "The instance is running and could write more WAL. Stop it before reading its WAL."
+            );
+        }
         var dump = new WalDump(from);
         var result = await programs.ReadAsync(
             "pg_waldump",
-            ["-p", Path.Combine(programs.DataFolder, "pg_wal"), "-t", timeline.ToString(CultureInfo.InvariantCulture), "-s", WalPosition.Text(from), "-n", MostRecords.ToString(CultureInfo.InvariantCulture)],
+            [
+                "-p",
+                Path.Combine(programs.DataFolder, "pg_wal"),
+                "-t",
+                timeline.ToString(CultureInfo.InvariantCulture),
+                "-s",
+                WalPosition.Text(from),
+                "-n",
+                MostRecords.ToString(CultureInfo.InvariantCulture),
+            ],
             options.ActionTimeout,
             dump.Read,
-            cancellationToken);
+            cancellationToken
+        );
         var part = dump.Take();
         return part.Records == 0 && !part.Whole ? throw new ActionFailedException("pg_waldump", result) : part;
     }

@@ -17,16 +17,27 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
     private readonly ServerConfiguration _configuration = new(options.Database, options.StateFolder);
     private readonly SourceCheckpoint _checkpoint = new(programs, time);
 
-    public string[] SqlArguments(string sql) => SqlArguments(
-        ConnInfo.Build(
-            ("host", _database.SocketFolder.Length > 0 ? _database.SocketFolder : Postmaster.Read(programs.DataFolder).SocketFolder ?? ""),
-            ("port", (Postmaster.Read(programs.DataFolder).Port ?? _database.Port).ToString(CultureInfo.InvariantCulture)),
-            ("user", _database.ManagerUser),
-            ("dbname", "postgres"),
-            ("passfile", _database.PassFile),
-            ("application_name", "ham4db-agent"),
-            ("connect_timeout", "5")),
-        sql);
+    public string[] SqlArguments(string sql) =>
+        SqlArguments(
+            ConnInfo.Build(
+                (
+                    "host",
+                    _database.SocketFolder.Length > 0
+                        ? _database.SocketFolder
+                        : Postmaster.Read(programs.DataFolder).SocketFolder ?? ""
+                ),
+                (
+                    "port",
+                    (Postmaster.Read(programs.DataFolder).Port ?? _database.Port).ToString(CultureInfo.InvariantCulture)
+                ),
+                ("user", _database.ManagerUser),
+                ("dbname", "postgres"),
+                ("passfile", _database.PassFile),
+                ("application_name", "ham4db-agent"),
+                ("connect_timeout", "5")
+            ),
+            sql
+        );
 
     /// <returns>What it answered.</returns>
     /// <exception cref="ActionFailedException">The database did not answer.</exception>
@@ -42,10 +53,26 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
     public async Task StopAsync(StopMode mode, IActionProgress? progress, CancellationToken cancellationToken)
     {
         if (!Postmaster.Read(programs.DataFolder).Process.Alive)
+        {
             return;
+        }
         var seconds = ((int)_database.ActionTimeout.TotalSeconds).ToString(CultureInfo.InvariantCulture);
         await programs.DoAsync(
-            "pg_ctl", ["stop", "-D", programs.DataFolder, "-m", mode == StopMode.StopImmediate ? "immediate" : "fast", "-w", "-t", seconds, "-s"], progress, cancellationToken);
+            "pg_ctl",
+            [
+                "stop",
+                "-D",
+                programs.DataFolder,
+                "-m",
+                mode == StopMode.StopImmediate ? "immediate" : "fast",
+                "-w",
+                "-t",
+                seconds,
+                "-s",
+            ],
+            progress,
+            cancellationToken
+        );
     }
 
     public Task MarkStandbyAsync(CancellationToken cancellationToken) =>
@@ -68,13 +95,21 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         // Told by files that a build removes.
         var (program, arguments) = HowToStart();
         progress.FolderIsHalfBuilt();
-        var rewound = request.BuildMode != BuildMode.BuildFull && await RewindAsync(request, progress, cancellationToken);
+        var rewound =
+            request.BuildMode != BuildMode.BuildFull && await RewindAsync(request, progress, cancellationToken);
         if (!rewound)
+        {
             await BaseBackupAsync(request, progress, cancellationToken);
+        }
         _kept.Restore();
         await _kept.SetAutomaticAsync(
-            new Dictionary<string, string>(StringComparer.Ordinal) { ["primary_conninfo"] = SourceConnInfo(request), ["primary_slot_name"] = request.Slot },
-            cancellationToken);
+            new Dictionary<string, string>(StringComparer.Ordinal)
+            {
+                ["primary_conninfo"] = SourceConnInfo(request),
+                ["primary_slot_name"] = request.Slot,
+            },
+            cancellationToken
+        );
         await MarkStandbyAsync(cancellationToken);
         progress.FolderIsWhole();
         _kept.Forget();
@@ -83,44 +118,89 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         await WaitForStreamAsync(request, cancellationToken);
         // Until now the data from before could have been gone back to.
         if (Directory.Exists(OldFolder))
+        {
             Directory.Delete(OldFolder, recursive: true);
+        }
     }
 
-    private (string Program, IReadOnlyList<string> Arguments) HowToStart() => _configuration.StartWith(((int)_database.ActionTimeout.TotalSeconds).ToString(CultureInfo.InvariantCulture));
+    private (string Program, IReadOnlyList<string> Arguments) HowToStart() =>
+        _configuration.StartWith(((int)_database.ActionTimeout.TotalSeconds).ToString(CultureInfo.InvariantCulture));
 
-    private async Task<bool> RewindAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    private async Task<bool> RewindAsync(
+        ActRequest request,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
     {
         var source = ConnInfo.Build(
-            ("host", request.SourceHost), ("port", request.SourcePort.ToString(CultureInfo.InvariantCulture)), ("user", _database.ManagerUser), ("dbname", "postgres"),
-            ("passfile", _database.PassFile), ("connect_timeout", "5"));
-        if (await _checkpoint.MakeAsync(sql => SqlArguments(source, sql), progress, cancellationToken) is { Length: > 0 } problem)
+            ("host", request.SourceHost),
+            ("port", request.SourcePort.ToString(CultureInfo.InvariantCulture)),
+            ("user", _database.ManagerUser),
+            ("dbname", "postgres"),
+            ("passfile", _database.PassFile),
+            ("connect_timeout", "5")
+        );
+        if (
+            await _checkpoint.MakeAsync(sql => SqlArguments(source, sql), progress, cancellationToken) is
+            { Length: > 0 } problem
+        )
         {
             if (request.BuildMode == BuildMode.BuildIncremental)
+            {
                 throw new ActionFailedException(problem);
+            }
             progress.Say($"{problem} Taking a base backup");
             return false;
         }
 
         progress.Say("rewinding");
-        var result = await programs.BuildAsync("pg_rewind", ["-D", programs.DataFolder, $"--source-server={source}", "--progress", .. _configuration.ForRewind], progress, cancellationToken);
+        var result = await programs.BuildAsync(
+            "pg_rewind",
+            ["-D", programs.DataFolder, $"--source-server={source}", "--progress", .. _configuration.ForRewind],
+            progress,
+            cancellationToken
+        );
         if (result.Succeeded)
+        {
             return true;
+        }
         if (request.BuildMode == BuildMode.BuildIncremental)
+        {
             throw new ActionFailedException("pg_rewind", result);
+        }
         progress.Say($"pg_rewind failed ({result.Tail}); taking a base backup");
         return false;
     }
 
-    private async Task BaseBackupAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    private async Task BaseBackupAsync(
+        ActRequest request,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
     {
-        if (Directory.Exists(Path.Combine(programs.DataFolder, "pg_tblspc")) && Directory.EnumerateFileSystemEntries(Path.Combine(programs.DataFolder, "pg_tblspc")).Any())
-            throw new ActionFailedException("The instance has tablespaces outside its data folder; a base backup must be taken by hand.");
+        if (
+            Directory.Exists(Path.Combine(programs.DataFolder, "pg_tblspc"))
+            && Directory.EnumerateFileSystemEntries(Path.Combine(programs.DataFolder, "pg_tblspc")).Any()
+        )
+        {
+            throw new ActionFailedException(
+                "The instance has tablespaces outside its data folder; a base backup must be taken by hand."
+            );
+        }
         if (Directory.Exists(NewFolder))
+        {
             Directory.Delete(NewFolder, recursive: true);
+        }
         var result = await programs.BuildAsync(
-            "pg_basebackup", ["-D", NewFolder, "-d", SourceConnInfo(request), "-X", "stream", "-c", "fast", "-P", "-v"], progress, cancellationToken);
+            "pg_basebackup",
+            ["-D", NewFolder, "-d", SourceConnInfo(request), "-X", "stream", "-c", "fast", "-P", "-v"],
+            progress,
+            cancellationToken
+        );
         if (!result.Succeeded)
+        {
             throw new ActionFailedException("pg_basebackup", result);
+        }
         // From here on the new folder is whole: should this process end now, the next build finishes the exchange.
         await File.WriteAllTextAsync(NewFolder + ".whole", "", cancellationToken);
         FinishSwap();
@@ -139,9 +219,13 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             {
                 // The oldest is kept: what came after it was a copy as well.
                 if (Directory.Exists(data) && Directory.Exists(OldFolder))
+                {
                     Directory.Delete(data, recursive: true);
+                }
                 else if (Directory.Exists(data))
+                {
                     Directory.Move(data, OldFolder);
+                }
                 Directory.Move(NewFolder, data);
             }
 
@@ -153,19 +237,34 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
     private async Task WaitForStreamAsync(ActRequest request, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        while (await SqlAsync("SELECT coalesce((SELECT status FROM pg_stat_wal_receiver), 'none')", cancellationToken) is var status and not "streaming")
+        while (
+            await SqlAsync("SELECT coalesce((SELECT status FROM pg_stat_wal_receiver), 'none')", cancellationToken)
+                is var status
+                    and not "streaming"
+        )
         {
             if (time.GetElapsedTime(start) > StreamTimeout)
-                throw new ActionFailedException($"The standby was rebuilt and started, but does not stream from {request.SourceHost}:{request.SourcePort} (WAL receiver: {status}); see {_database.LogFile}.");
+            {
+                throw new ActionFailedException(
+                    $"The standby was rebuilt and started, but does not stream from {request.SourceHost}:{request.SourcePort} (WAL receiver: {status}); see {_database.LogFile}."
+                );
+            }
             await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellationToken);
         }
     }
 
-    private string SourceConnInfo(ActRequest request) => ConnInfo.Build(
-        ("host", request.SourceHost), ("port", request.SourcePort.ToString(CultureInfo.InvariantCulture)), ("user", _database.ReplicationUser),
-        ("passfile", _database.PassFile), ("application_name", options.NodeName), ("connect_timeout", "5"));
+    private string SourceConnInfo(ActRequest request) =>
+        ConnInfo.Build(
+            ("host", request.SourceHost),
+            ("port", request.SourcePort.ToString(CultureInfo.InvariantCulture)),
+            ("user", _database.ReplicationUser),
+            ("passfile", _database.PassFile),
+            ("application_name", options.NodeName),
+            ("connect_timeout", "5")
+        );
 
-    private static string[] SqlArguments(string connInfo, string sql) => ["-X", "-A", "-t", "-q", "-v", "ON_ERROR_STOP=1", "-d", connInfo, "-c", sql];
+    private static string[] SqlArguments(string connInfo, string sql) =>
+        ["-X", "-A", "-t", "-q", "-v", "ON_ERROR_STOP=1", "-d", connInfo, "-c", sql];
 
     private static string Quote(string value) => $"'{value.Replace("'", "''", StringComparison.Ordinal)}'";
 }

@@ -17,13 +17,31 @@ internal sealed partial class ServerConfiguration(DatabaseOptions options, strin
     {
         get
         {
-            if (options.ConfigFile.Length > 0) return options.ConfigFile;
-            if (System.IO.File.Exists(Path.Combine(options.DataFolder, "postgresql.conf"))) return null;
+            if (options.ConfigFile.Length > 0)
+            {
+                return options.ConfigFile;
+            }
+            if (System.IO.File.Exists(Path.Combine(options.DataFolder, "postgresql.conf")))
+            {
+                return null;
+            }
             // pg_rewind and base backups leave that file out: then there is a copy.
-            foreach (var started in new[] { options.DataFolder, KeptFiles.FolderIn(stateFolder) }.Select(folder => Path.Combine(folder, LastStart)).Where(System.IO.File.Exists))
-                if (FilePattern.Match(System.IO.File.ReadAllText(started)) is { Success: true } match) return match.Groups[1].Value;
+            foreach (
+                var started in new[] { options.DataFolder, KeptFiles.FolderIn(stateFolder) }
+                    .Select(folder => Path.Combine(folder, LastStart))
+                    .Where(System.IO.File.Exists)
+            )
+            {
+                if (FilePattern.Match(System.IO.File.ReadAllText(started)) is { Success: true } match)
+                {
+                    return match.Groups[1].Value;
+                }
+            }
             // /var/lib/postgresql/15/main is configured in /etc/postgresql/15/main.
-            var (version, name) = (Path.GetFileName(Path.GetDirectoryName(options.DataFolder)), Path.GetFileName(options.DataFolder));
+            var (version, name) = (
+                Path.GetFileName(Path.GetDirectoryName(options.DataFolder)),
+                Path.GetFileName(options.DataFolder)
+            );
             var debian = $"/etc/postgresql/{version}/{name}/postgresql.conf";
             return System.IO.File.Exists(debian) ? debian : null;
         }
@@ -34,11 +52,35 @@ internal sealed partial class ServerConfiguration(DatabaseOptions options, strin
     public (string Program, IReadOnlyList<string> Arguments) StartWith(string seconds)
     {
         var file = File;
-        if (file is not null && ClusterPattern.Match(file) is { Success: true } cluster && System.IO.File.Exists(DebianProgram))
-            return (DebianProgram, ["--skip-systemctl-redirect", cluster.Groups["version"].Value, cluster.Groups["name"].Value, "start", "--", "-w", "-t", seconds, "-s"]);
+        if (
+            file is not null
+            && ClusterPattern.Match(file) is { Success: true } cluster
+            && System.IO.File.Exists(DebianProgram)
+        )
+        {
+            return (
+                DebianProgram,
+                [
+                    "--skip-systemctl-redirect",
+                    cluster.Groups["version"].Value,
+                    cluster.Groups["name"].Value,
+                    "start",
+                    "--",
+                    "-w",
+                    "-t",
+                    seconds,
+                    "-s",
+                ]
+            );
+        }
         // pg_ctl gives these options to a shell.
-        string[] elsewhere = file is null ? [] : ["-o", $"-c config_file='{file.Replace("'", @"'\''", StringComparison.Ordinal)}'"];
-        return ("pg_ctl", ["start", "-D", options.DataFolder, "-l", options.LogFile, .. elsewhere, "-w", "-t", seconds, "-s"]);
+        string[] elsewhere = file is null
+            ? []
+            : ["-o", $"-c config_file='{file.Replace("'", @"'\''", StringComparison.Ordinal)}'"];
+        return (
+            "pg_ctl",
+            ["start", "-D", options.DataFolder, "-l", options.LogFile, .. elsewhere, "-w", "-t", seconds, "-s"]
+        );
     }
 
     /// <summary>What pg_rewind has to be told; before version 14 it cannot be.</summary>
@@ -47,6 +89,10 @@ internal sealed partial class ServerConfiguration(DatabaseOptions options, strin
     [GeneratedRegex("\"config_file=([^\"]+)\"", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex FilePattern { get; }
 
-    [GeneratedRegex(@"/postgresql/(?<version>\d+)/(?<name>[^/]+)/postgresql\.conf$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"/postgresql/(?<version>\d+)/(?<name>[^/]+)/postgresql\.conf$",
+        RegexOptions.None,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex ClusterPattern { get; }
 }

@@ -19,22 +19,36 @@ internal sealed class SourceCheckpoint(DatabasePrograms programs, TimeProvider t
     /// <param name="progress">Is told why it takes long.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>Why there is none of its present timeline, as a sentence; empty when there is.</returns>
-    public async Task<string> MakeAsync(Func<string, string[]> ask, IActionProgress progress, CancellationToken cancellationToken)
+    public async Task<string> MakeAsync(
+        Func<string, string[]> ask,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
     {
         var asked = await programs.BuildAsync("psql", ask("CHECKPOINT"), progress, cancellationToken);
         if (asked.Succeeded)
+        {
             return "";
+        }
         var start = time.GetTimestamp();
         while (true)
         {
             var seen = await programs.BuildAsync("psql", ask(IsNew), progress, cancellationToken);
             if (!seen.Succeeded)
+            {
                 return $"The source does not answer Database:ManagerUser: {seen.Tail}";
+            }
             if (seen.Output.Trim() == "t")
+            {
                 return "";
+            }
             if (time.GetElapsedTime(start) > Patience)
+            {
                 return "The source made no checkpoint since its promotion, and Database:ManagerUser may not ask for one (GRANT pg_checkpoint).";
-            progress.Say("waiting for the source's next checkpoint: Database:ManagerUser may not request one (GRANT pg_checkpoint)");
+            }
+            progress.Say(
+                "waiting for the source's next checkpoint: Database:ManagerUser may not request one (GRANT pg_checkpoint)"
+            );
             await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
         }
     }

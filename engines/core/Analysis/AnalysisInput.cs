@@ -60,8 +60,11 @@ sealed record AnalysisInput
     public int Failing => Counts.FailingToConnect;
     public bool AllLagUndelayed => Counts.Lagging == Replicas && Counts.Delayed < Replicas && Replicating > 0;
     public bool FailsToConnect => Snapshot.Replication?.IsFailingToConnect == true;
-    public bool IsGroupMember => Snapshot.GroupName.Length > 0 && !Snapshot.GroupMemberState.Equals("OFFLINE", StringComparison.OrdinalIgnoreCase);
-    public bool WaitsSemiSync => Snapshot.SemiSync is { SourceEnabled: true, SourceActive: true, WaitForReplicaCount: > 0 };
+    public bool IsGroupMember =>
+        Snapshot.GroupName.Length > 0
+        && !Snapshot.GroupMemberState.Equals("OFFLINE", StringComparison.OrdinalIgnoreCase);
+    public bool WaitsSemiSync =>
+        Snapshot.SemiSync is { SourceEnabled: true, SourceActive: true, WaitForReplicaCount: > 0 };
     public bool TooFewSemiSync => Snapshot.SemiSync.ConnectedReplicas < Snapshot.SemiSync.WaitForReplicaCount;
     public bool TooManySemiSync => Snapshot.SemiSync.ConnectedReplicas > Snapshot.SemiSync.WaitForReplicaCount;
     public bool RecoversLockedSemiSync => Policy.EnforceExactSemiSyncReplicas || Policy.RecoverLockedSemiSyncPrimary;

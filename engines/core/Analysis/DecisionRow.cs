@@ -6,4 +6,10 @@ namespace Ham4Db.Core.Analysis;
 /// <param name="Holds">When it holds, if no line before it does.</param>
 /// <param name="Sentence">The verdict in words.</param>
 /// <param name="Action">What is done about it.</param>
-sealed record DecisionRow(AnalysisCode Code, string Legacy, Func<AnalysisInput, bool> Holds, string Sentence, FindingAction Action);
+sealed record DecisionRow(
+    AnalysisCode Code,
+    string Legacy,
+    Func<AnalysisInput, bool> Holds,
+    string Sentence,
+    FindingAction Action
+);

@@ -19,8 +19,8 @@ public static class FailureAnalysis
         var surplus = DuplicatePrimaries.Surplus(topology, rivals);
         return
         [
-            .. topology.Members.Values
-                .Where(m => !m.InMaintenance && topology.CanonicalKey(m.Key) == m.Key)
+            .. topology
+                .Members.Values.Where(m => !m.InMaintenance && topology.CanonicalKey(m.Key) == m.Key)
                 .Select(m => Judge(topology, m, policy, now, rivals, surplus))
                 .Where(f => f.Code != AnalysisCode.NoProblem || f.Warnings.Count > 0)
                 .OrderByDescending(f => f.IsPrimary)
@@ -32,18 +32,34 @@ public static class FailureAnalysis
 
     /// <summary>orchestrator's spelling of a verdict.</summary>
     public static string LegacyName(AnalysisCode code) =>
-        DecisionTable.Rows.Concat(DecisionTable.GroupRows).FirstOrDefault(r => r.Code == code)?.Legacy ?? DecisionTable.Nothing.Legacy;
+        DecisionTable.Rows.Concat(DecisionTable.GroupRows).FirstOrDefault(r => r.Code == code)?.Legacy
+        ?? DecisionTable.Nothing.Legacy;
 
     /// <summary>orchestrator's spelling of a warning.</summary>
-    public static string LegacyName(StructureWarning warning) => StructureTable.Rows.First(r => r.Warning == warning).Legacy;
+    public static string LegacyName(StructureWarning warning) =>
+        StructureTable.Rows.First(r => r.Warning == warning).Legacy;
 
-    static Finding Judge(ClusterTopology topology, ClusterMember member, AnalysisPolicy policy, DateTimeOffset now, IReadOnlyList<InstanceKey> rivals, InstanceKey? surplus)
+    static Finding Judge(
+        ClusterTopology topology,
+        ClusterMember member,
+        AnalysisPolicy policy,
+        DateTimeOffset now,
+        IReadOnlyList<InstanceKey> rivals,
+        InstanceKey? surplus
+    )
     {
         var replicas = topology.ReplicasOf(member.Key);
-        var input = Observe(topology, member, replicas, policy, now) with { HasRival = rivals.Any(r => r != member.Key), IsSurplus = surplus == member.Key };
+        var input = Observe(topology, member, replicas, policy, now) with
+        {
+            HasRival = rivals.Any(r => r != member.Key),
+            IsSurplus = surplus == member.Key,
+        };
         var row = DecisionTable.Decide(input);
         var isDowntimed = IsDowntimed(member, now);
-        var areReplicasDowntimed = replicas.Count > 0 && input.Counts.Downtimed == replicas.Count && DecisionTable.AboutReplicas.Contains(row.Code);
+        var areReplicasDowntimed =
+            replicas.Count > 0
+            && input.Counts.Downtimed == replicas.Count
+            && DecisionTable.AboutReplicas.Contains(row.Code);
         return new Finding
         {
             ClusterId = topology.ClusterId,
@@ -66,38 +82,64 @@ public static class FailureAnalysis
     }
 
     /// <summary>A root that is not in charge gets no successor and is never made writable: the cluster has its primary elsewhere.</summary>
-    static FindingAction ActionFor(DecisionRow row, ClusterTopology topology, ClusterMember member) => row.Action switch
-    {
-        not FindingAction.None when ManagerOf(topology) is not null => FindingAction.Detect,
-        FindingAction.RecoverPrimary or FindingAction.MakeWritable when member.IsDemoted || topology.Primary?.Key != member.Key => FindingAction.Detect,
-        FindingAction.RecoverCoPrimary when member.IsDemoted => FindingAction.Detect,
-        var action => action,
-    };
+    static FindingAction ActionFor(DecisionRow row, ClusterTopology topology, ClusterMember member) =>
+        row.Action switch
+        {
+            not FindingAction.None when ManagerOf(topology) is not null => FindingAction.Detect,
+            FindingAction.RecoverPrimary
+            or FindingAction.MakeWritable when member.IsDemoted || topology.Primary?.Key != member.Key =>
+                FindingAction.Detect,
+            FindingAction.RecoverCoPrimary when member.IsDemoted => FindingAction.Detect,
+            var action => action,
+        };
 
     static string Describe(DecisionRow row, ClusterMember member, ClusterTopology topology)
     {
-        var words = row.Code == AnalysisCode.NeedRepair && member.Snapshot.Condition is { } condition ? $" It says: {condition.Words}." : "";
+        var words =
+            row.Code == AnalysisCode.NeedRepair && member.Snapshot.Condition is { } condition
+                ? $" It says: {condition.Words}."
+                : "";
         var guess = member.IsUnseen ? " It has never answered here: its replicas name it." : "";
-        var manager = row.Code != AnalysisCode.NoProblem && ManagerOf(topology) is { } name ? $" {name} decides over this cluster's roles: it is observed only." : "";
+        var manager =
+            row.Code != AnalysisCode.NoProblem && ManagerOf(topology) is { } name
+                ? $" {name} decides over this cluster's roles: it is observed only."
+                : "";
         return row.Sentence + words + guess + manager;
     }
 
     static string? ManagerOf(ClusterTopology topology) =>
-        topology.Members.Values.Select(m => m.Snapshot.Condition?.ManagedBy).FirstOrDefault(manager => !string.IsNullOrEmpty(manager));
+        topology
+            .Members.Values.Select(m => m.Snapshot.Condition?.ManagedBy)
+            .FirstOrDefault(manager => !string.IsNullOrEmpty(manager));
 
     // The two of a circle are two primaries on purpose.
     internal static IReadOnlyList<InstanceKey> WritableRoots(ClusterTopology topology) =>
-    [
-        .. topology.Members.Values
-            .Where(m => m is { IsLastCheckValid: true, IsDemoted: false, Snapshot: { IsReadOnly: false, GroupName.Length: 0, Replication: null or { IsDetached: false } } })
-            .Where(m => topology.CanonicalKey(m.Key) == m.Key && topology.IsPrimary(m.Key) && !topology.IsCoPrimary(m.Key))
-            .Select(m => m.Key)
-            // Whether there are two or more is all that anybody asks.
-            .Take(3),
-    ];
+        [
+            .. topology
+                .Members.Values.Where(m =>
+                    m
+                        is {
+                            IsLastCheckValid: true,
+                            IsDemoted: false,
+                            Snapshot:
+                            { IsReadOnly: false, GroupName.Length: 0, Replication: null or { IsDetached: false } }
+                        }
+                )
+                .Where(m =>
+                    topology.CanonicalKey(m.Key) == m.Key && topology.IsPrimary(m.Key) && !topology.IsCoPrimary(m.Key)
+                )
+                .Select(m => m.Key)
+                // Whether there are two or more is all that anybody asks.
+                .Take(3),
+        ];
 
     static AnalysisInput Observe(
-        ClusterTopology topology, ClusterMember member, IReadOnlyList<ClusterMember> replicas, AnalysisPolicy policy, DateTimeOffset now)
+        ClusterTopology topology,
+        ClusterMember member,
+        IReadOnlyList<ClusterMember> replicas,
+        AnalysisPolicy policy,
+        DateTimeOffset now
+    )
     {
         var valid = replicas.Where(r => r.IsLastCheckValid).ToList();
         var modes = replicas.Select(r => r.Snapshot.GtidMode);
@@ -118,15 +160,23 @@ public static class FailureAnalysis
             Partial = member.IsLastCheckPartial,
             IsPartialForLong = member.IsLastCheckPartial && member.LastChecked - member.Snapshot.SeenAt >= BusyMoment,
             Depth = topology.DepthOf(member.Key),
-            IsBinlogStuck = member.BinlogPositionUnchangedSince is { } since && now - since >= TimeSpan.FromSeconds(policy.ReasonableLockedSemiSyncSeconds),
-            AllReplicasUseOneGtidKind = valid.Count > 0
-                && valid.Select(r => r.Snapshot.Replication?.GtidKind ?? GtidKind.None).Distinct().ToArray() is [not GtidKind.None],
+            IsBinlogStuck =
+                member.BinlogPositionUnchangedSince is { } since
+                && now - since >= TimeSpan.FromSeconds(policy.ReasonableLockedSemiSyncSeconds),
+            AllReplicasUseOneGtidKind =
+                valid.Count > 0
+                && valid.Select(r => r.Snapshot.Replication?.GtidKind ?? GtidKind.None).Distinct().ToArray()
+                    is [not GtidKind.None],
             AllReplicasAreBinlogServers = valid.Count > 0 && valid.All(r => r.Snapshot.IsBinlogServer),
-            GtidModesDiffer = modes.Any(m => !string.Equals(m, member.Snapshot.GtidMode, StringComparison.OrdinalIgnoreCase)),
+            GtidModesDiffer = modes.Any(m =>
+                !string.Equals(m, member.Snapshot.GtidMode, StringComparison.OrdinalIgnoreCase)
+            ),
             HasRival = false,
             IsSurplus = false,
             IsKnownDown = member.IsKnownDown,
-            HasErrantReplica = replicas.Any(r => !IsDowntimed(r, now) && !string.IsNullOrEmpty(ErrantTransactions.Of(topology, r))),
+            HasErrantReplica = replicas.Any(r =>
+                !IsDowntimed(r, now) && !string.IsNullOrEmpty(ErrantTransactions.Of(topology, r))
+            ),
         };
     }
 
@@ -153,7 +203,9 @@ public static class FailureAnalysis
         };
     }
 
-    static bool HasFormat(ClusterMember member, string format) => string.Equals(member.Snapshot.BinlogFormat, format, StringComparison.OrdinalIgnoreCase);
+    static bool HasFormat(ClusterMember member, string format) =>
+        string.Equals(member.Snapshot.BinlogFormat, format, StringComparison.OrdinalIgnoreCase);
 
-    static bool IsDowntimed(ClusterMember member, DateTimeOffset now) => member.Downtime is { } downtime && downtime.EndsAt > now;
+    static bool IsDowntimed(ClusterMember member, DateTimeOffset now) =>
+        member.Downtime is { } downtime && downtime.EndsAt > now;
 }

@@ -28,7 +28,10 @@ sealed class GtidIntervals
         {
             foreach (var (first, last) in _intervals)
             {
-                for (var number = first; number < last; number++) yield return number;
+                for (var number = first; number < last; number++)
+                {
+                    yield return number;
+                }
                 yield return last;
             }
         }
@@ -41,8 +44,14 @@ sealed class GtidIntervals
         foreach (var next in intervals.Order())
         {
             // "First - 1" and not "Last + 1": the numbers may reach the end of their type.
-            if (merged.Count > 0 && next.First - 1 <= merged[^1].Last) merged[^1] = (merged[^1].First, Math.Max(merged[^1].Last, next.Last));
-            else merged.Add(next);
+            if (merged.Count > 0 && next.First - 1 <= merged[^1].Last)
+            {
+                merged[^1] = (merged[^1].First, Math.Max(merged[^1].Last, next.Last));
+            }
+            else
+            {
+                merged.Add(next);
+            }
         }
 
         return new GtidIntervals([.. merged]);
@@ -57,17 +66,29 @@ sealed class GtidIntervals
         foreach (var (first, last) in _intervals)
         {
             var from = first;
-            while (at < other._intervals.Length && other._intervals[at].Last < from) at++;
+            while (at < other._intervals.Length && other._intervals[at].Last < from)
+            {
+                at++;
+            }
             var isUsedUp = false;
             for (var i = at; !isUsedUp && i < other._intervals.Length && other._intervals[i].First <= last; i++)
             {
                 var cut = other._intervals[i];
-                if (cut.First > from) left.Add((from, cut.First - 1));
+                if (cut.First > from)
+                {
+                    left.Add((from, cut.First - 1));
+                }
                 isUsedUp = cut.Last >= last;
-                if (!isUsedUp) from = cut.Last + 1;
+                if (!isUsedUp)
+                {
+                    from = cut.Last + 1;
+                }
             }
 
-            if (!isUsedUp) left.Add((from, last));
+            if (!isUsedUp)
+            {
+                left.Add((from, last));
+            }
         }
 
         return new GtidIntervals([.. left]);
@@ -78,13 +99,20 @@ sealed class GtidIntervals
         var at = 0;
         foreach (var (first, last) in other._intervals)
         {
-            while (at < _intervals.Length && _intervals[at].Last < first) at++;
-            if (at == _intervals.Length || _intervals[at].First > first || _intervals[at].Last < last) return false;
+            while (at < _intervals.Length && _intervals[at].Last < first)
+            {
+                at++;
+            }
+            if (at == _intervals.Length || _intervals[at].First > first || _intervals[at].Last < last)
+            {
+                return false;
+            }
         }
 
         return true;
     }
 
     /// <summary><c>1-5:7</c>.</summary>
-    public override string ToString() => string.Join(':', _intervals.Select(i => i.First == i.Last ? $"{i.First}" : $"{i.First}-{i.Last}"));
+    public override string ToString() =>
+        string.Join(':', _intervals.Select(i => i.First == i.Last ? $"{i.First}" : $"{i.First}-{i.Last}"));
 }

@@ -45,7 +45,10 @@ public abstract class GtidSet : IEquatable<GtidSet>
     public abstract override string ToString();
 
     /// <inheritdoc/>
-    public bool Equals(GtidSet? other) => other is not null && other.Kind == Kind && string.Equals(other.ToString(), ToString(), StringComparison.Ordinal);
+    public bool Equals(GtidSet? other) =>
+        other is not null
+        && other.Kind == Kind
+        && string.Equals(other.ToString(), ToString(), StringComparison.Ordinal);
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as GtidSet);
@@ -58,20 +61,28 @@ public abstract class GtidSet : IEquatable<GtidSet>
     /// <param name="text">The text; white space and line breaks are ignored, empty is the empty set.</param>
     /// <exception cref="FormatException">The text is malformed; the message names the part.</exception>
     /// <exception cref="ArgumentOutOfRangeException">There is no such notation.</exception>
-    public static GtidSet Parse(GtidKind kind, string text) => kind switch
-    {
-        GtidKind.Oracle => OracleGtidSet.Parse(text),
-        GtidKind.MariaDb => MariaDbGtidSet.Parse(text),
-        GtidKind.Wal => WalSet.Parse(text),
-        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "Sets exist for Oracle's and MariaDB's GTIDs and for write-ahead logs."),
-    };
+    public static GtidSet Parse(GtidKind kind, string text) =>
+        kind switch
+        {
+            GtidKind.Oracle => OracleGtidSet.Parse(text),
+            GtidKind.MariaDb => MariaDbGtidSet.Parse(text),
+            GtidKind.Wal => WalSet.Parse(text),
+            _ => throw new ArgumentOutOfRangeException(
+                nameof(kind),
+                kind,
+                "Sets exist for Oracle's and MariaDB's GTIDs and for write-ahead logs."
+            ),
+        };
 
     /// <summary>Parses the text of a set.</summary>
     /// <returns>Whether there is such a notation and the text is well formed.</returns>
     public static bool TryParse(GtidKind kind, string? text, [NotNullWhen(true)] out GtidSet? set)
     {
         set = null;
-        if (kind == GtidKind.None || text is null) return false;
+        if (kind == GtidKind.None || text is null)
+        {
+            return false;
+        }
         try
         {
             set = Parse(kind, text);
@@ -87,8 +98,13 @@ public abstract class GtidSet : IEquatable<GtidSet>
     /// <exception cref="ArgumentOutOfRangeException">There is no such notation.</exception>
     public static GtidSet Empty(GtidKind kind) => Parse(kind, "");
 
-    private protected static T Same<T>(GtidSet other) where T : GtidSet =>
-        other as T ?? throw new ArgumentException($"A set of kind {other.Kind} cannot be combined with a {typeof(T).Name}.", nameof(other));
+    private protected static T Same<T>(GtidSet other)
+        where T : GtidSet =>
+        other as T
+        ?? throw new ArgumentException(
+            $"A set of kind {other.Kind} cannot be combined with a {typeof(T).Name}.",
+            nameof(other)
+        );
 
     /// <summary>A part of untrusted text as it may stand in a message: short and without control characters.</summary>
     private protected static string Quote(ReadOnlySpan<char> part)

@@ -17,10 +17,21 @@ public static class OlderState
     /// <returns>The transactions; empty for none, and where sets cannot be read.</returns>
     public static string Lost(InstanceSnapshot now, IEnumerable<string> known)
     {
-        if (now.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb) || !GtidSet.TryParse(now.GtidKind, now.ExecutedGtidSet, out var held)) return "";
+        if (
+            now.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb)
+            || !GtidSet.TryParse(now.GtidKind, now.ExecutedGtidSet, out var held)
+        )
+        {
+            return "";
+        }
         var before = GtidSet.Empty(now.GtidKind);
         foreach (var text in known)
-            if (GtidSet.TryParse(now.GtidKind, text, out var set)) before = before.Union(set);
+        {
+            if (GtidSet.TryParse(now.GtidKind, text, out var set))
+            {
+                before = before.Union(set);
+            }
+        }
         return OwnOf(now, before.Subtract(held)).ToString()!;
     }
 
@@ -31,10 +42,15 @@ public static class OlderState
     /// <returns>The transactions; empty for none, and where sets cannot be read.</returns>
     public static string UsedAgain(InstanceSnapshot now, string beganWith, string promotedAt)
     {
-        if (now.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb)
+        if (
+            now.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb)
             || !GtidSet.TryParse(now.GtidKind, now.ExecutedGtidSet, out var held)
             || !GtidSet.TryParse(now.GtidKind, beganWith, out var began)
-            || !GtidSet.TryParse(now.GtidKind, promotedAt, out var promoted)) return "";
+            || !GtidSet.TryParse(now.GtidKind, promotedAt, out var promoted)
+        )
+        {
+            return "";
+        }
         var written = OwnOf(now, held.Subtract(began));
         var lost = OwnOf(now, promoted.Subtract(began));
         return lost.IsEmpty ? "" : written.ToString()!;
@@ -51,42 +67,60 @@ public static class OlderState
         && ended.Next > began.Next
         && ended.At < began.At
         // Beyond the end of a timeline it has what a failover gave up.
-        && TimelineOf(primary) is > 0 and var timeline && TimelineOf(standby) == timeline;
+        && TimelineOf(primary) is > 0 and var timeline
+        && TimelineOf(standby) == timeline;
 
     /// <summary>Whether a primary runs on an older state of itself than its replicas had. Of PostgreSQL that is over when all its standbys have been built from it since.</summary>
-    public static bool IsSeen(ClusterMember primary, IReadOnlyList<ClusterMember> replicas) => primary.Snapshot.XidMark is null
-        ? primary.LostAtRestart.Length > 0
-        : replicas.Any(r => LacksWhatHas(primary.Snapshot, r.Snapshot) || (primary.LostAtRestart.Length > 0 && r.Snapshot.StartedAt < primary.Snapshot.StartedAt));
+    public static bool IsSeen(ClusterMember primary, IReadOnlyList<ClusterMember> replicas) =>
+        primary.Snapshot.XidMark is null
+            ? primary.LostAtRestart.Length > 0
+            : replicas.Any(r =>
+                LacksWhatHas(primary.Snapshot, r.Snapshot)
+                || (primary.LostAtRestart.Length > 0 && r.Snapshot.StartedAt < primary.Snapshot.StartedAt)
+            );
 
     /// <summary>Whether a replica that answers can give back what a primary with an older state lacks.</summary>
-    public static bool IsHeir(ClusterMember primary, ClusterMember replica) => replica.IsLastCheckValid
-        && (primary.Snapshot.XidMark is null || (LacksWhatHas(primary.Snapshot, replica.Snapshot) && !IsOverwritten(replica.Snapshot)));
+    public static bool IsHeir(ClusterMember primary, ClusterMember replica) =>
+        replica.IsLastCheckValid
+        && (
+            primary.Snapshot.XidMark is null
+            || (LacksWhatHas(primary.Snapshot, replica.Snapshot) && !IsOverwritten(replica.Snapshot))
+        );
 
     /// <summary>
     /// Whether a standby of a primary with an older state has written that one's log over its own: it begins anew with its last segment whenever it connects. It has all rows still,
     /// but it does not survive a promotion, which reads the last record again.
     /// </summary>
     public static bool IsOverwritten(InstanceSnapshot standby) =>
-        standby is { Replication: { UsesWal: true } status } && (status.IsConnected || status.RetrievedGtidSet != standby.ExecutedGtidSet);
+        standby is { Replication: { UsesWal: true } status }
+        && (status.IsConnected || status.RetrievedGtidSet != standby.ExecutedGtidSet);
 
     /// <summary>Whether a former primary of PostgreSQL that has started since started with less of its timeline than its successor has: where the two part cannot be told by positions then, and <c>pg_rewind</c> goes by these.</summary>
     public static bool StartedBehind(InstanceSnapshot old, InstanceSnapshot successor) =>
         old.StartPosition is { IsEmpty: false } start
-        && GtidSet.TryParse(successor.GtidKind, successor.ExecutedGtidSet, out var has) && has is WalSet theirs
-        && theirs.EndOf(TimelineOf(old)) is { } fork && (ulong)start.Position + ShutdownRecord < fork;
+        && GtidSet.TryParse(successor.GtidKind, successor.ExecutedGtidSet, out var has)
+        && has is WalSet theirs
+        && theirs.EndOf(TimelineOf(old)) is { } fork
+        && (ulong)start.Position + ShutdownRecord < fork;
 
     /// <summary>What a PostgreSQL primary has written since it started.</summary>
     public static string WrittenSinceStart(InstanceSnapshot old) =>
-        GtidSet.TryParse(old.GtidKind, old.ExecutedGtidSet, out var set) && set is WalSet own && own.End > (ulong)old.StartPosition.Position
+        GtidSet.TryParse(old.GtidKind, old.ExecutedGtidSet, out var set)
+        && set is WalSet own
+        && own.End > (ulong)old.StartPosition.Position
             ? $"{own.Timeline}:{WalSet.Position((ulong)old.StartPosition.Position)}-{WalSet.Position(own.End)}"
             : "";
 
-    static uint TimelineOf(InstanceSnapshot server) => GtidSet.TryParse(server.GtidKind, server.ExecutedGtidSet, out var set) && set is WalSet wal ? wal.Timeline : 0;
+    static uint TimelineOf(InstanceSnapshot server) =>
+        GtidSet.TryParse(server.GtidKind, server.ExecutedGtidSet, out var set) && set is WalSet wal ? wal.Timeline : 0;
 
-    static GtidSet OwnOf(InstanceSnapshot server, GtidSet set) => set switch
-    {
-        OracleGtidSet oracle => oracle.Subtract(oracle.WithoutServers([server.ServerId])),
-        MariaDbGtidSet mariaDb => mariaDb.Subtract(mariaDb.WithoutServers(new HashSet<long> { server.ServerNumber })),
-        _ => GtidSet.Empty(set.Kind),
-    };
+    static GtidSet OwnOf(InstanceSnapshot server, GtidSet set) =>
+        set switch
+        {
+            OracleGtidSet oracle => oracle.Subtract(oracle.WithoutServers([server.ServerId])),
+            MariaDbGtidSet mariaDb => mariaDb.Subtract(
+                mariaDb.WithoutServers(new HashSet<long> { server.ServerNumber })
+            ),
+            _ => GtidSet.Empty(set.Kind),
+        };
 }

@@ -45,11 +45,17 @@ public sealed class WalSet : GtidSet
         foreach (var (past, end) in history.Where(h => h.Timeline < timeline).OrderBy(h => h.Timeline))
         {
             // A server that has not replayed up to the fork is on the earlier timeline still.
-            if (Math.Min(end, position) > from) parts.Add(KeyValuePair.Create(past, Interval(from, Math.Min(end, position))));
+            if (Math.Min(end, position) > from)
+            {
+                parts.Add(KeyValuePair.Create(past, Interval(from, Math.Min(end, position))));
+            }
             from = Math.Max(from, end);
         }
 
-        if (position > from) parts.Add(KeyValuePair.Create(timeline, Interval(from, position)));
+        if (position > from)
+        {
+            parts.Add(KeyValuePair.Create(timeline, Interval(from, position)));
+        }
         return new WalSet(parts);
     }
 
@@ -61,11 +67,30 @@ public sealed class WalSet : GtidSet
         {
             var colon = part.IndexOf(':');
             var dash = part.IndexOf('-');
-            if (colon < 1 || dash < colon || !uint.TryParse(part.AsSpan(0, colon), NumberStyles.None, CultureInfo.InvariantCulture, out var timeline) || timeline == 0
-                || !TryParsePosition(part[(colon + 1)..dash], out var from) || !TryParsePosition(part[(dash + 1)..], out var to))
+            if (
+                colon < 1
+                || dash < colon
+                || !uint.TryParse(
+                    part.AsSpan(0, colon),
+                    NumberStyles.None,
+                    CultureInfo.InvariantCulture,
+                    out var timeline
+                )
+                || timeline == 0
+                || !TryParsePosition(part[(colon + 1)..dash], out var from)
+                || !TryParsePosition(part[(dash + 1)..], out var to)
+            )
+            {
                 throw new FormatException($"{Quote(part)} is not 'timeline:from-to' with positions such as 0/3000060.");
-            if (to <= from) throw new FormatException($"{Quote(part)} ends before it begins.");
-            if (!found.TryGetValue(timeline, out var intervals)) found[timeline] = intervals = [];
+            }
+            if (to <= from)
+            {
+                throw new FormatException($"{Quote(part)} ends before it begins.");
+            }
+            if (!found.TryGetValue(timeline, out var intervals))
+            {
+                found[timeline] = intervals = [];
+            }
             intervals.Add(((long)from + 1, (long)to));
         }
 
@@ -77,17 +102,35 @@ public sealed class WalSet : GtidSet
     {
         position = 0;
         var slash = text.IndexOf('/');
-        if (slash < 1 || !uint.TryParse(text.AsSpan(0, slash), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var high)
-            || !uint.TryParse(text.AsSpan(slash + 1), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var low)) return false;
+        if (
+            slash < 1
+            || !uint.TryParse(
+                text.AsSpan(0, slash),
+                NumberStyles.AllowHexSpecifier,
+                CultureInfo.InvariantCulture,
+                out var high
+            )
+            || !uint.TryParse(
+                text.AsSpan(slash + 1),
+                NumberStyles.AllowHexSpecifier,
+                CultureInfo.InvariantCulture,
+                out var low
+            )
+        )
+        {
+            return false;
+        }
         position = ((ulong)high << 32) | low;
         return position <= long.MaxValue;
     }
 
     /// <summary>Reads a position; 0 where there is none.</summary>
-    public static ulong PositionOf(string? text) => text is not null && TryParsePosition(text, out var position) ? position : 0;
+    public static ulong PositionOf(string? text) =>
+        text is not null && TryParsePosition(text, out var position) ? position : 0;
 
     /// <summary>Writes a position as the servers do: <c>16/B374D848</c>.</summary>
-    public static string Position(ulong position) => string.Create(CultureInfo.InvariantCulture, $"{position >> 32:X}/{position & uint.MaxValue:X}");
+    public static string Position(ulong position) =>
+        string.Create(CultureInfo.InvariantCulture, $"{position >> 32:X}/{position & uint.MaxValue:X}");
 
     /// <inheritdoc/>
     public override bool Contains(GtidSet other) =>
@@ -97,32 +140,51 @@ public sealed class WalSet : GtidSet
     public override GtidSet Subtract(GtidSet other)
     {
         var cut = Same<WalSet>(other)._timelines;
-        return new WalSet(_timelines.Select(t => cut.TryGetValue(t.Key, out var theirs) ? KeyValuePair.Create(t.Key, t.Value.Subtract(theirs)) : t));
+        return new WalSet(
+            _timelines.Select(t =>
+                cut.TryGetValue(t.Key, out var theirs) ? KeyValuePair.Create(t.Key, t.Value.Subtract(theirs)) : t
+            )
+        );
     }
 
     /// <inheritdoc/>
     public override GtidSet Union(GtidSet other)
     {
-        if (Contains(other)) return this;
-        if (other.Contains(this)) return other;
-        return new WalSet(_timelines.Concat(Same<WalSet>(other)._timelines).GroupBy(t => t.Key, t => t.Value)
-            .Select(g => KeyValuePair.Create(g.Key, g.Aggregate((a, b) => a.Union(b)))));
+        if (Contains(other))
+        {
+            return this;
+        }
+        if (other.Contains(this))
+        {
+            return other;
+        }
+        return new WalSet(
+            _timelines
+                .Concat(Same<WalSet>(other)._timelines)
+                .GroupBy(t => t.Key, t => t.Value)
+                .Select(g => KeyValuePair.Create(g.Key, g.Aggregate((a, b) => a.Union(b))))
+        );
     }
 
     /// <inheritdoc/>
     public override long CountBeyond(GtidSet other) => Subtract(other).Count;
 
     /// <summary>The parts of the set.</summary>
-    public override IEnumerable<string> Each() => _timelines.SelectMany(t => t.Value.Ranges.Select(r => $"{t.Key}:{Position((ulong)r.First - 1)}-{Position((ulong)r.Last)}"));
+    public override IEnumerable<string> Each() =>
+        _timelines.SelectMany(t =>
+            t.Value.Ranges.Select(r => $"{t.Key}:{Position((ulong)r.First - 1)}-{Position((ulong)r.Last)}")
+        );
 
     /// <summary>Whether this server has more of a timeline than the other had when it left that timeline, or they began the same timeline at different places.</summary>
     /// <inheritdoc/>
     public override bool DivergesFrom(GtidSet other)
     {
         var theirs = Same<WalSet>(other);
-        return _timelines.Any(t => theirs._timelines.TryGetValue(t.Key, out var there)
-            ? there.First != t.Value.First || (t.Key < theirs.Timeline && t.Value.Last > there.Last)
-            : t.Key < theirs.Timeline);
+        return _timelines.Any(t =>
+            theirs._timelines.TryGetValue(t.Key, out var there)
+                ? there.First != t.Value.First || (t.Key < theirs.Timeline && t.Value.Last > there.Last)
+                : t.Key < theirs.Timeline
+        );
     }
 
     /// <inheritdoc/>

@@ -21,7 +21,10 @@ public readonly record struct InstanceKey(DatabaseEngine Engine, string Host, in
     public int CompareTo(InstanceKey other)
     {
         var byEngine = Engine.CompareTo(other.Engine);
-        if (byEngine != 0) return byEngine;
+        if (byEngine != 0)
+        {
+            return byEngine;
+        }
         var byHost = string.CompareOrdinal(Host, other.Host);
         return byHost != 0 ? byHost : Port.CompareTo(other.Port);
     }
@@ -32,10 +35,18 @@ public readonly record struct InstanceKey(DatabaseEngine Engine, string Host, in
     /// <param name="defaultPort">Port where the text has none.</param>
     /// <param name="key">The key, when the text is one.</param>
     /// <returns>Whether the text is an address.</returns>
-    public static bool TryParse([NotNullWhen(true)] string? text, DatabaseEngine engine, int defaultPort, out InstanceKey key)
+    public static bool TryParse(
+        [NotNullWhen(true)] string? text,
+        DatabaseEngine engine,
+        int defaultPort,
+        out InstanceKey key
+    )
     {
         key = default;
-        if (string.IsNullOrWhiteSpace(text)) return false;
+        if (string.IsNullOrWhiteSpace(text))
+        {
+            return false;
+        }
         var value = text.Trim();
         var host = value;
         var port = defaultPort;
@@ -44,7 +55,10 @@ public readonly record struct InstanceKey(DatabaseEngine Engine, string Host, in
         var isBareIpv6 = closing < 0 && colon >= 0 && value.IndexOf(':') != colon;
         if (colon > closing && !isBareIpv6)
         {
-            if (!int.TryParse(value[(colon + 1)..], out port)) return false;
+            if (!int.TryParse(value[(colon + 1)..], out port))
+            {
+                return false;
+            }
             host = value[..colon];
         }
 

@@ -144,10 +144,19 @@ public sealed record InstanceSnapshot
         get
         {
             var plain = Version.AsSpan();
-            if (plain.IndexOf('-') is >= 0 and var dash) plain = plain[..dash];
+            if (plain.IndexOf('-') is >= 0 and var dash)
+            {
+                plain = plain[..dash];
+            }
             var first = plain.IndexOf('.');
-            if (Flavor == ServerFlavor.PostgreSql) plain = first >= 0 ? plain[..first] : plain;
-            else if (first >= 0 && plain[(first + 1)..].IndexOf('.') is >= 0 and var second) plain = plain[..(first + 1 + second)];
+            if (Flavor == ServerFlavor.PostgreSql)
+            {
+                plain = first >= 0 ? plain[..first] : plain;
+            }
+            else if (first >= 0 && plain[(first + 1)..].IndexOf('.') is >= 0 and var second)
+            {
+                plain = plain[..(first + 1 + second)];
+            }
             return plain.Length == Version.Length ? Version : plain.ToString();
         }
     }

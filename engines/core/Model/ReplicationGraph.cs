@@ -15,9 +15,15 @@ sealed class ReplicationGraph
         _resolver = new SourceResolver([.. members.Values]);
         foreach (var member in members.Values.Where(m => CanonicalKey(m.Key) == m.Key))
         {
-            if (_resolver.Resolve(member) is not { } source) continue;
+            if (_resolver.Resolve(member) is not { } source)
+            {
+                continue;
+            }
             _sources[member.Key] = members[source];
-            if (!_replicas.TryGetValue(source, out var siblings)) _replicas[source] = siblings = [];
+            if (!_replicas.TryGetValue(source, out var siblings))
+            {
+                _replicas[source] = siblings = [];
+            }
             siblings.Add(member);
         }
 
@@ -36,7 +42,14 @@ sealed class ReplicationGraph
     public int DepthOf(InstanceKey key)
     {
         var depth = 0;
-        for (var at = CanonicalKey(key); !_inCircle.Contains(at) && _sources.TryGetValue(at, out var source); at = source.Key) depth++;
+        for (
+            var at = CanonicalKey(key);
+            !_inCircle.Contains(at) && _sources.TryGetValue(at, out var source);
+            at = source.Key
+        )
+        {
+            depth++;
+        }
         return depth;
     }
 
@@ -44,7 +57,10 @@ sealed class ReplicationGraph
     {
         List<ClusterMember> ancestors = [];
         HashSet<InstanceKey> seen = [CanonicalKey(key)];
-        for (var source = SourceOf(key); source is not null && seen.Add(source.Key); source = SourceOf(source.Key)) ancestors.Add(source);
+        for (var source = SourceOf(key); source is not null && seen.Add(source.Key); source = SourceOf(source.Key))
+        {
+            ancestors.Add(source);
+        }
         return ancestors;
     }
 
@@ -54,7 +70,10 @@ sealed class ReplicationGraph
         List<ClusterMember> found = [];
         HashSet<InstanceKey> seen = [CanonicalKey(key)];
         Queue<InstanceKey> open = new(seen);
-        if (avoided is { } not) seen.Add(CanonicalKey(not));
+        if (avoided is { } not)
+        {
+            seen.Add(CanonicalKey(not));
+        }
         while (open.TryDequeue(out var next))
         {
             foreach (var replica in ReplicasOf(next).Where(r => seen.Add(r.Key)))
@@ -77,13 +96,19 @@ sealed class ReplicationGraph
             while (done.Add(at))
             {
                 path.Add(at);
-                if (!_sources.TryGetValue(at, out var source)) break;
+                if (!_sources.TryGetValue(at, out var source))
+                {
+                    break;
+                }
                 at = source.Key;
             }
 
             // A walk that ends on itself has closed a circle; one that ends on an earlier walk has not.
             var first = path.IndexOf(at);
-            if (first >= 0 && _sources.ContainsKey(at)) _inCircle.UnionWith(path[first..]);
+            if (first >= 0 && _sources.ContainsKey(at))
+            {
+                _inCircle.UnionWith(path[first..]);
+            }
         }
     }
 }

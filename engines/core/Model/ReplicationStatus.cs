@@ -82,13 +82,14 @@ public sealed record ReplicationStatus
     public bool UsesGtid => GtidKind != GtidKind.None;
 
     /// <summary>By which notation it does so.</summary>
-    public GtidKind GtidKind => this switch
-    {
-        { UsesOracleGtid: true } => GtidKind.Oracle,
-        { UsesMariaDbGtid: true } => GtidKind.MariaDb,
-        { UsesWal: true } => GtidKind.Wal,
-        _ => GtidKind.None,
-    };
+    public GtidKind GtidKind =>
+        this switch
+        {
+            { UsesOracleGtid: true } => GtidKind.Oracle,
+            { UsesMariaDbGtid: true } => GtidKind.MariaDb,
+            { UsesWal: true } => GtidKind.Wal,
+            _ => GtidKind.None,
+        };
 
     /// <summary>Both threads run.</summary>
     public bool IsRunning => Receiver == ReplicationThreadState.Running && Applier == ReplicationThreadState.Running;
@@ -98,7 +99,8 @@ public sealed record ReplicationStatus
 
     /// <summary>The receiver is not connected, the applier runs, and the error says that the source cannot be reached.</summary>
     public bool IsFailingToConnect =>
-        Receiver != ReplicationThreadState.Running && Applier == ReplicationThreadState.Running
+        Receiver != ReplicationThreadState.Running
+        && Applier == ReplicationThreadState.Running
         && ReceiverError.Contains("error", StringComparison.OrdinalIgnoreCase)
         && ReceiverError.Contains("connecting to ", StringComparison.OrdinalIgnoreCase);
 

@@ -17,18 +17,34 @@ public static class VisibleText
     /// <param name="keepLines">Leave line ends as they are.</param>
     public static string Of(string? text, bool keepLines = false)
     {
-        if (string.IsNullOrEmpty(text)) return "";
+        if (string.IsNullOrEmpty(text))
+        {
+            return "";
+        }
         var visible = new StringBuilder(text.Length);
         foreach (var rune in text.EnumerateRunes())
         {
-            if (IsShown(rune) || (keepLines && rune.Value == '\n')) visible.Append(rune);
-            else if (rune.Value is '\n' or '\t' or 0x2028 or 0x2029) visible.Append(' ');
+            if (IsShown(rune) || (keepLines && rune.Value == '\n'))
+            {
+                visible.Append(rune);
+            }
+            else if (rune.Value is '\n' or '\t' or 0x2028 or 0x2029)
+            {
+                visible.Append(' ');
+            }
         }
 
         return visible.ToString();
     }
 
     // Two of the format characters only join letters, which some languages need.
-    private static bool IsShown(Rune rune) => rune.Value is NonJoiner or Joiner
-        || Rune.GetUnicodeCategory(rune) is not (UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator);
+    private static bool IsShown(Rune rune) =>
+        rune.Value is NonJoiner or Joiner
+        || Rune.GetUnicodeCategory(rune)
+            is not (
+                UnicodeCategory.Control
+                or UnicodeCategory.Format
+                or UnicodeCategory.LineSeparator
+                or UnicodeCategory.ParagraphSeparator
+            );
 }

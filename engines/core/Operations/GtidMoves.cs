@@ -10,13 +10,29 @@ public static class GtidMoves
     /// <summary>The reason against it, as a sentence; null when it can. Both snapshots need not be of the same moment.</summary>
     public static string? WhyNot(InstanceSnapshot replica, InstanceSnapshot source)
     {
-        if (replica.Replication is not { UsesGtid: true } status) return $"{replica.Key} does not use GTID.";
-        if (source.GtidKind != status.GtidKind) return $"{source.Key} does not record the GTIDs that {replica.Key} uses.";
-        if (!GtidSet.TryParse(replica.GtidKind, replica.ExecutedGtidSet, out var executed)) return $"The GTID set of {replica.Key} cannot be read.";
-        if (!GtidSet.TryParse(source.GtidKind, source.ExecutedGtidSet, out var offered)) return $"The GTID set of {source.Key} cannot be read.";
+        if (replica.Replication is not { UsesGtid: true } status)
+        {
+            return $"{replica.Key} does not use GTID.";
+        }
+        if (source.GtidKind != status.GtidKind)
+        {
+            return $"{source.Key} does not record the GTIDs that {replica.Key} uses.";
+        }
+        if (!GtidSet.TryParse(replica.GtidKind, replica.ExecutedGtidSet, out var executed))
+        {
+            return $"The GTID set of {replica.Key} cannot be read.";
+        }
+        if (!GtidSet.TryParse(source.GtidKind, source.ExecutedGtidSet, out var offered))
+        {
+            return $"The GTID set of {source.Key} cannot be read.";
+        }
         // The source may be about to get what the replica has beyond it; the move waits for that.
         var reason = ReplicationCompatibility.WhyNotByGtid(
-            executed, source.Key, executed.DivergesFrom(offered) ? offered : offered.Union(executed), ReplicationCompatibility.PurgedBy(source));
+            executed,
+            source.Key,
+            executed.DivergesFrom(offered) ? offered : offered.Union(executed),
+            ReplicationCompatibility.PurgedBy(source)
+        );
         return reason is null ? null : $"{replica.Key} cannot follow {source.Key}: {reason}.";
     }
 

@@ -9,7 +9,12 @@ namespace Ham4Db.Core.Operations;
 /// <param name="Instance">The instance that is operated on.</param>
 /// <param name="Target">The second instance; null when none was named.</param>
 public sealed record OperationContext(
-    ClusterTopology Topology, OperationRequest Request, OperationPolicy Policy, ClusterMember Instance, ClusterMember? Target)
+    ClusterTopology Topology,
+    OperationRequest Request,
+    OperationPolicy Policy,
+    ClusterMember Instance,
+    ClusterMember? Target
+)
 {
     /// <summary>Direct replicas of an instance that the request's pattern chooses, without one that is left out.</summary>
     public IReadOnlyList<ClusterMember> ChosenReplicasOf(ClusterMember source, ClusterMember? except = null) =>

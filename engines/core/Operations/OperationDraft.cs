@@ -26,29 +26,37 @@ public sealed class OperationDraft(OperationRequest request)
     /// <summary>Says what forbids the operation; null and what was said before add nothing.</summary>
     public void Refuse(string? sentence)
     {
-        if (sentence is not null && !_refusals.Contains(sentence)) _refusals.Add(sentence);
+        if (sentence is not null && !_refusals.Contains(sentence))
+        {
+            _refusals.Add(sentence);
+        }
     }
 
     /// <summary>Says what is worth knowing; null and what was said before add nothing.</summary>
     public void Warn(string? sentence)
     {
-        if (sentence is not null && !_warnings.Contains(sentence)) _warnings.Add(sentence);
+        if (sentence is not null && !_warnings.Contains(sentence))
+        {
+            _warnings.Add(sentence);
+        }
     }
 
     /// <summary>Leaves one of several instances as it is.</summary>
-    public void LeaveOut(InstanceKey key, string reason) => _leftOut.Add(new CandidateVerdict(key, IsChosen: false, IsEligible: false, reason));
+    public void LeaveOut(InstanceKey key, string reason) =>
+        _leftOut.Add(new CandidateVerdict(key, IsChosen: false, IsEligible: false, reason));
 
     /// <summary>Adds steps.</summary>
     public void Add(params IEnumerable<OperationStep> steps) => _steps.AddRange(steps);
 
     /// <summary>The plan. One that is refused has no steps.</summary>
-    public OperationPlan Build() => new()
-    {
-        Request = request,
-        Chosen = Chosen,
-        Refusals = [.. _refusals],
-        Warnings = [.. _warnings],
-        LeftOut = [.. _leftOut.OrderBy(v => v.Instance)],
-        Steps = IsRefused ? [] : [.. _steps.OrderBy(s => s.Stage)],
-    };
+    public OperationPlan Build() =>
+        new()
+        {
+            Request = request,
+            Chosen = Chosen,
+            Refusals = [.. _refusals],
+            Warnings = [.. _warnings],
+            LeftOut = [.. _leftOut.OrderBy(v => v.Instance)],
+            Steps = IsRefused ? [] : [.. _steps.OrderBy(s => s.Stage)],
+        };
 }

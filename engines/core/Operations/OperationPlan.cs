@@ -28,5 +28,6 @@ public sealed record OperationPlan
     public bool IsExecutable => Refusals.Count == 0;
 
     /// <summary>The instances on whose behalf steps are made, each once and in order.</summary>
-    public IEnumerable<InstanceKey> FindBranches() => Steps.Where(s => s.Branch is not null).Select(s => s.Branch!.Value).Distinct();
+    public IEnumerable<InstanceKey> FindBranches() =>
+        Steps.Where(s => s.Branch is not null).Select(s => s.Branch!.Value).Distinct();
 }

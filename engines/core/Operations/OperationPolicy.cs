@@ -22,7 +22,8 @@ public sealed record OperationPolicy
     public string? FailedTransaction { get; init; }
 
     /// <summary>What stands against copying whole servers from or to an instance, as a sentence without a full stop; only where the operation asks for it.</summary>
-    public IReadOnlyDictionary<InstanceKey, string> CloneObjections { get; init; } = new Dictionary<InstanceKey, string>();
+    public IReadOnlyDictionary<InstanceKey, string> CloneObjections { get; init; } =
+        new Dictionary<InstanceKey, string>();
 
     /// <summary>Whether the request's pattern chooses an instance.</summary>
     public bool Chooses(InstanceKey key) => Chosen is null || Chosen.Contains(key);

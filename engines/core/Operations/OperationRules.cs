@@ -11,7 +11,11 @@ public static class OperationRules
     [
         new RelocateRule(),
         new RelocateReplicasRule(),
-        new RegroupRule("regroup-replicas", "Choose the best replica of an instance, dead or alive, and move the others below it.", MoveMethods.All),
+        new RegroupRule(
+            "regroup-replicas",
+            "Choose the best replica of an instance, dead or alive, and move the others below it.",
+            MoveMethods.All
+        ),
         new RegroupRule("regroup-replicas-gtid", "As regroup-replicas, by GTID only.", [MoveMethods.Gtid]),
         new MoveUpRule(),
         new MoveUpReplicasRule(),
@@ -29,12 +33,17 @@ public static class OperationRules
         new RematchRule(),
         new MatchReplicasRule(),
         new MatchUpReplicasRule(),
-        new RegroupRule("regroup-replicas-pgtid", "As regroup-replicas, by Pseudo-GTID only.", MoveMethods.OnlyPseudoGtid),
+        new RegroupRule(
+            "regroup-replicas-pgtid",
+            "As regroup-replicas, by Pseudo-GTID only.",
+            MoveMethods.OnlyPseudoGtid
+        ),
         new RegroupBinlogServersRule(),
         new MakeLocalMasterRule(),
         .. InstanceRules.All,
     ];
 
     /// <summary>The rule of a kind or of an older word for it; null when there is none.</summary>
-    public static IOperationRule? Find(string kind) => All.FirstOrDefault(r => r.Aliases.Prepend(r.Kind).Contains(kind, StringComparer.OrdinalIgnoreCase));
+    public static IOperationRule? Find(string kind) =>
+        All.FirstOrDefault(r => r.Aliases.Prepend(r.Kind).Contains(kind, StringComparer.OrdinalIgnoreCase));
 }

@@ -19,13 +19,32 @@ sealed class FailoverContext
         Tree = topology.DescendantsOf(old.Key);
         // Most replicas have the same transactions: one object for all of them makes comparing them quick.
         Dictionary<(GtidKind, string, string?, string, string?), InstanceTransactions> distinct = [];
-        _transactions = Tree.Append(old).ToDictionary(m => m.Key, m =>
-        {
-            var key = (m.Snapshot.GtidKind, m.Snapshot.ExecutedGtidSet, m.Snapshot.Replication?.RetrievedGtidSet, m.Snapshot.PurgedGtidSet, Errant: ErrantTransactions.Of(topology, m));
-            return distinct.TryGetValue(key, out var known) ? known : distinct[key] = InstanceTransactions.Of(m.Snapshot, key.Errant);
-        });
+        _transactions = Tree.Append(old)
+            .ToDictionary(
+                m => m.Key,
+                m =>
+                {
+                    var key = (
+                        m.Snapshot.GtidKind,
+                        m.Snapshot.ExecutedGtidSet,
+                        m.Snapshot.Replication?.RetrievedGtidSet,
+                        m.Snapshot.PurgedGtidSet,
+                        Errant: ErrantTransactions.Of(topology, m)
+                    );
+                    return distinct.TryGetValue(key, out var known)
+                        ? known
+                        : distinct[key] = InstanceTransactions.Of(m.Snapshot, key.Errant);
+                }
+            );
         _isOldOutdated = old.Snapshot.XidMark is not null && OlderState.IsSeen(old, Tree);
-        WritableCoPrimaries = [.. Tree.Where(m => topology.IsCoPrimary(old.Key) && topology.IsCoPrimary(m.Key) && m is { IsLastCheckValid: true, IsDemoted: false, Snapshot.IsReadOnly: false })];
+        WritableCoPrimaries =
+        [
+            .. Tree.Where(m =>
+                topology.IsCoPrimary(old.Key)
+                && topology.IsCoPrimary(m.Key)
+                && m is { IsLastCheckValid: true, IsDemoted: false, Snapshot.IsReadOnly: false }
+            ),
+        ];
     }
 
     public RecoveryKind Kind { get; }
@@ -49,49 +68,83 @@ sealed class FailoverContext
     public bool IsDirect(ClusterMember member) => Topology.SourceOf(member.Key)?.Key == Old.Key;
 
     /// <summary>Whether a standby cannot become a primary, because the old one came back without what it has.</summary>
-    public bool IsOverwritten(ClusterMember member) => Policy.Overwritten.Contains(member.Key) || (_isOldOutdated && OlderState.IsOverwritten(member.Snapshot));
+    public bool IsOverwritten(ClusterMember member) =>
+        Policy.Overwritten.Contains(member.Key) || (_isOldOutdated && OlderState.IsOverwritten(member.Snapshot));
 
     /// <summary>Replicas that need another source: those of the old primary, and those whose own source is lost too.</summary>
-    public IReadOnlyList<ClusterMember> Orphans => _orphans ??= [.. Tree.Where(m => IsDirect(m) || (Kind == RecoveryKind.DeadPrimary && Topology.SourceOf(m.Key)?.IsLastCheckValid == false))];
+    public IReadOnlyList<ClusterMember> Orphans =>
+        _orphans ??= [
+            .. Tree.Where(m =>
+                IsDirect(m) || (Kind == RecoveryKind.DeadPrimary && Topology.SourceOf(m.Key)?.IsLastCheckValid == false)
+            ),
+        ];
 
     /// <summary>How many acknowledgements a successor is told to wait for; null where what it has suffices, or losses are put up with.</summary>
     public int? SemiSyncWaitCountFor(ClusterMember candidate)
     {
         var (old, own) = (Old.Snapshot.SemiSync, candidate.Snapshot.SemiSync);
-        return Policy.DataLoss == DataLossPolicy.Require && old.SourceEnabled && own.IsAvailable && old.WaitForReplicaCount > own.WaitForReplicaCount ? old.WaitForReplicaCount : null;
+        return
+            Policy.DataLoss == DataLossPolicy.Require
+            && old.SourceEnabled
+            && own.IsAvailable
+            && old.WaitForReplicaCount > own.WaitForReplicaCount
+            ? old.WaitForReplicaCount
+            : null;
     }
 
     /// <summary>What the instances have together, as sets of one kind.</summary>
     public KnownTransactions Known(GtidKind kind)
     {
-        if (!_known.TryGetValue(kind, out var known)) _known[kind] = known = new KnownTransactions(this, kind);
+        if (!_known.TryGetValue(kind, out var known))
+        {
+            _known[kind] = known = new KnownTransactions(this, kind);
+        }
         return known;
     }
 
     /// <summary>Reachable instances that can hand on what they have, those with most of a kind first. An errant one would hand its stray transactions on.</summary>
     public IReadOnlyList<(ClusterMember Member, GtidSet Offer)> Offers(GtidKind kind)
     {
-        if (_offers.TryGetValue(kind, out var offers)) return offers;
+        if (_offers.TryGetValue(kind, out var offers))
+        {
+            return offers;
+        }
         var known = Known(kind).Reachable;
-        return _offers[kind] =
-        [
-            .. Tree.Where(m => m is { IsLastCheckValid: true, Snapshot: { LogBin: true, LogReplicaUpdates: true, IsBinlogServer: false } } && (AcceptsErrant || !TransactionsOf(m).HasErrant))
+        return _offers[kind] = [
+            .. Tree.Where(m =>
+                    m
+                        is {
+                            IsLastCheckValid: true,
+                            Snapshot: { LogBin: true, LogReplicaUpdates: true, IsBinlogServer: false }
+                        }
+                    && (AcceptsErrant || !TransactionsOf(m).HasErrant)
+                )
                 .Select(m => (Member: m, Offer: OfferOf(m)!))
                 // MariaDB does not log what filters leave out, so that nobody can go on there.
-                .Where(o => o.Offer?.Kind == kind && !(kind == GtidKind.MariaDb && o.Member.Snapshot.Replication is { HasFilters: true }))
+                .Where(o =>
+                    o.Offer?.Kind == kind
+                    && !(kind == GtidKind.MariaDb && o.Member.Snapshot.Replication is { HasFilters: true })
+                )
                 // One that leaves tables out hands on transactions without their rows: only where nobody else has them.
-                .OrderBy(o => o.Member.Snapshot.Replication?.HasFilters == true).ThenBy(o => known.CountBeyond(o.Offer)).ThenBy(o => o.Member.Key),
+                .OrderBy(o => o.Member.Snapshot.Replication?.HasFilters == true)
+                .ThenBy(o => known.CountBeyond(o.Offer))
+                .ThenBy(o => o.Member.Key),
         ];
     }
 
     /// <summary>What all those that can hand on have together.</summary>
     public GtidSet Offered(GtidKind kind)
     {
-        if (!_offered.TryGetValue(kind, out var offered)) _offered[kind] = offered = Offers(kind).Aggregate(GtidSet.Empty(kind), (all, own) => all.Union(own.Offer));
+        if (!_offered.TryGetValue(kind, out var offered))
+        {
+            _offered[kind] = offered = Offers(kind).Aggregate(GtidSet.Empty(kind), (all, own) => all.Union(own.Offer));
+        }
         return offered;
     }
 
     // What a sibling has only received helps nobody unless its applier gets through it now.
     GtidSet? OfferOf(ClusterMember sibling) =>
-        sibling.Snapshot.Replication is { Applier: ReplicationThreadState.Running, DelaySeconds: 0 } ? TransactionsOf(sibling).Held : TransactionsOf(sibling).Executed;
+        sibling.Snapshot.Replication is { Applier: ReplicationThreadState.Running, DelaySeconds: 0 }
+            ? TransactionsOf(sibling).Held
+            : TransactionsOf(sibling).Executed;
 }

@@ -14,7 +14,12 @@ public interface IBinlogSession
     /// <param name="from">The file and where an event of it begins; position 0 for the file's start.</param>
     /// <param name="limit">How many events to read at most.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    Task<IReadOnlyList<LogEvent>> ReadLogEventsAsync(LogKind kind, BinlogCoordinates from, int limit, CancellationToken cancellationToken);
+    Task<IReadOnlyList<LogEvent>> ReadLogEventsAsync(
+        LogKind kind,
+        BinlogCoordinates from,
+        int limit,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Writes a Pseudo-GTID entry, unless the instance is read-only: the manager's account could write even then.</summary>
     /// <param name="statement">The statement that makes the entry.</param>
@@ -84,7 +89,8 @@ public interface IBinlogSession
     Task<bool> SkipEventGroupAsync(BinlogCoordinates failedAt, CancellationToken cancellationToken);
 
     /// <summary>Stops replication and gives the server its own number again, which it has lent away since a process died that made it fetch what it had lost.</summary>
-    Task TakeServerNumberBackAsync(long number, CancellationToken cancellationToken) => throw new InstanceOperationException("The server has no server_id.");
+    Task TakeServerNumberBackAsync(long number, CancellationToken cancellationToken) =>
+        throw new InstanceOperationException("The server has no server_id.");
 
     /// <summary>The statements that stop replication, run <paramref name="injected"/>, and start what runs now.</summary>
     Task<IReadOnlyList<string>> GetRestartStatementsAsync(string injected, CancellationToken cancellationToken);

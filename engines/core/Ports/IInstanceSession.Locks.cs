@@ -14,5 +14,6 @@ public partial interface IInstanceSession
 
     /// <summary>Ends the other sessions that hold any of these locks, such as a <see cref="LockMark"/>, and nobody else's.</summary>
     /// <returns>Whether there were any.</returns>
-    Task<bool> EndLockHoldersAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) => Task.FromResult(false);
+    Task<bool> EndLockHoldersAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+        Task.FromResult(false);
 }

@@ -21,14 +21,10 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <summary>Tells on whose behalf the session changes the instance, where something beside the server keeps account of that: an agent refuses an older epoch.</summary>
     /// <param name="uid">The recovery or operation.</param>
     /// <param name="epoch">Its fencing token.</param>
-    void ActFor(string uid, long epoch)
-    {
-    }
+    void ActFor(string uid, long epoch) { }
 
     /// <summary>Tells which replicas the instance is about to have, before acknowledgements are switched on: where commits wait for replicas by name, those are meant.</summary>
-    void ExpectReplicas(IReadOnlyList<InstanceKey> replicas)
-    {
-    }
+    void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) { }
 
     /// <summary>A full probe over this session's connection.</summary>
     Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken);
@@ -46,7 +42,8 @@ public partial interface IInstanceSession : IAsyncDisposable
     Task ReconnectReceiverAsync(CancellationToken cancellationToken);
 
     /// <summary>What the receiver has heard of its source; null where it is not connected, or does not tell.</summary>
-    Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken) => Task.FromResult<ReceiverProgress?>(null);
+    Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<ReceiverProgress?>(null);
 
     /// <summary>Forgets the source for good.</summary>
     Task ResetReplicationAsync(CancellationToken cancellationToken);

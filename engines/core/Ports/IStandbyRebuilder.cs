@@ -28,7 +28,12 @@ public interface IStandbyRebuilder
     /// <param name="successor">Its successor, seen after that.</param>
     /// <param name="order">On whose behalf.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    Task<OwnTransactions> ReadOwnAsync(InstanceSnapshot old, InstanceSnapshot successor, SetBackOrder order, CancellationToken cancellationToken);
+    Task<OwnTransactions> ReadOwnAsync(
+        InstanceSnapshot old,
+        InstanceSnapshot successor,
+        SetBackOrder order,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Sets it back and starts it as a standby; what it alone has is gone. One order does this once: asked again, also by another process, it goes on with what was begun.</summary>
     /// <param name="key">The instance.</param>
@@ -36,5 +41,11 @@ public interface IStandbyRebuilder
     /// <param name="order">On whose behalf.</param>
     /// <param name="limit">Bound for the wait; what was begun goes on.</param>
     /// <param name="cancellationToken">Gives up; what was begun goes on.</param>
-    Task FollowAsync(InstanceKey key, InstanceKey source, SetBackOrder order, TimeSpan limit, CancellationToken cancellationToken);
+    Task FollowAsync(
+        InstanceKey key,
+        InstanceKey source,
+        SetBackOrder order,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    );
 }

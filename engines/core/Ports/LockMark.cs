@@ -9,5 +9,6 @@ public static class LockMark
     /// <param name="name">The lock.</param>
     /// <param name="uid">The recovery or operation that holds it.</param>
     /// <param name="epoch">Its fencing token: another manager goes on with the same recovery under a newer one.</param>
-    public static string Of(string name, string uid, long epoch) => string.Create(CultureInfo.InvariantCulture, $"{name}/{uid}/{epoch}");
+    public static string Of(string name, string uid, long epoch) =>
+        string.Create(CultureInfo.InvariantCulture, $"{name}/{uid}/{epoch}");
 }

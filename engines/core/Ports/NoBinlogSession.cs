@@ -21,46 +21,74 @@ internal sealed class NoBinlogSession(InstanceKey key) : IBinlogSession
     public Task<bool> IsCloningAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 
     /// <inheritdoc/>
-    public Task CloneAsync(InstanceKey donor, TimeSpan timeout, CancellationToken cancellationToken) => throw NoSuchThing("a copy over SQL");
+    public Task CloneAsync(InstanceKey donor, TimeSpan timeout, CancellationToken cancellationToken) =>
+        throw NoSuchThing("a copy over SQL");
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<string>> ListLogFilesAsync(LogKind kind, CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+    public Task<IReadOnlyList<string>> ListLogFilesAsync(LogKind kind, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<LogEvent>> ReadLogEventsAsync(LogKind kind, BinlogCoordinates from, int limit, CancellationToken cancellationToken) => throw NoSuchThing("binary logs");
+    public Task<IReadOnlyList<LogEvent>> ReadLogEventsAsync(
+        LogKind kind,
+        BinlogCoordinates from,
+        int limit,
+        CancellationToken cancellationToken
+    ) => throw NoSuchThing("binary logs");
 
     /// <inheritdoc/>
-    public Task<bool> TryWritePseudoGtidAsync(string statement, TimeSpan timeout, CancellationToken cancellationToken) => Task.FromResult(false);
+    public Task<bool> TryWritePseudoGtidAsync(
+        string statement,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(false);
 
     /// <inheritdoc/>
-    public Task<bool> ApplyUntilAsync(BinlogCoordinates position, TimeSpan timeout, CancellationToken cancellationToken) => throw NoSuchThing("replay up to a position and no further");
+    public Task<bool> ApplyUntilAsync(
+        BinlogCoordinates position,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => throw NoSuchThing("replay up to a position and no further");
 
     /// <inheritdoc/>
-    public Task SetGtidPositioningAsync(bool enabled, CancellationToken cancellationToken) => throw NoSuchThing("GTIDs");
+    public Task SetGtidPositioningAsync(bool enabled, CancellationToken cancellationToken) =>
+        throw NoSuchThing("GTIDs");
 
     /// <inheritdoc/>
-    public Task<string?> FindFailedTransactionAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+    public Task<string?> FindFailedTransactionAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<string?>(null);
 
     /// <inheritdoc/>
-    public Task<bool> SkipEventGroupAsync(BinlogCoordinates failedAt, CancellationToken cancellationToken) => throw NoSuchThing("transactions that a standby could leave out");
+    public Task<bool> SkipEventGroupAsync(BinlogCoordinates failedAt, CancellationToken cancellationToken) =>
+        throw NoSuchThing("transactions that a standby could leave out");
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<string>> GetRestartStatementsAsync(string injected, CancellationToken cancellationToken) => throw NoSuchThing("statements that stop and start replication");
+    public Task<IReadOnlyList<string>> GetRestartStatementsAsync(
+        string injected,
+        CancellationToken cancellationToken
+    ) => throw NoSuchThing("statements that stop and start replication");
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<BinaryLog>> ReadBinaryLogsAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<BinaryLog>>([]);
+    public Task<IReadOnlyList<BinaryLog>> ReadBinaryLogsAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<BinaryLog>>([]);
 
     /// <inheritdoc/>
     public Task FlushBinaryLogsAsync(CancellationToken cancellationToken) => throw NoSuchThing("binary logs");
 
     /// <inheritdoc/>
-    public Task PurgeBinaryLogsAsync(string file, CancellationToken cancellationToken) => throw NoSuchThing("binary logs");
+    public Task PurgeBinaryLogsAsync(string file, CancellationToken cancellationToken) =>
+        throw NoSuchThing("binary logs");
 
     /// <inheritdoc/>
-    public Task InjectEmptyTransactionsAsync(IReadOnlyList<string> gtids, CancellationToken cancellationToken) => throw NoSuchThing("GTIDs");
+    public Task InjectEmptyTransactionsAsync(IReadOnlyList<string> gtids, CancellationToken cancellationToken) =>
+        throw NoSuchThing("GTIDs");
 
     /// <inheritdoc/>
-    public Task ReplaceGtidHistoryAsync(string gtidSet, CancellationToken cancellationToken) => throw NoSuchThing("GTIDs");
+    public Task ReplaceGtidHistoryAsync(string gtidSet, CancellationToken cancellationToken) =>
+        throw NoSuchThing("GTIDs");
 
-    private InstanceOperationException NoSuchThing(string what) => new($"{key} is {(key.Engine == DatabaseEngine.OpenGauss ? "an openGauss" : "a PostgreSQL")} server, which has no such thing as {what}.");
+    private InstanceOperationException NoSuchThing(string what) =>
+        new(
+            $"{key} is {(key.Engine == DatabaseEngine.OpenGauss ? "an openGauss" : "a PostgreSQL")} server, which has no such thing as {what}."
+        );
 }

@@ -7,7 +7,12 @@ namespace Ham4Db.Core.Ports;
 /// <param name="UseTls">Switches TLS towards the source on (true), off (false) or keeps it (null).</param>
 /// <param name="Tls">Settings of TLS to use from now on, TLS being switched on; null keeps those that are configured.</param>
 /// <param name="WasPrimary">The instance was a primary until now, so that its own transactions count for its position, and those that it has lost are fetched from the source.</param>
-public sealed record RepointOptions(ReplicationCredentials? Credentials = null, bool? UseTls = null, ReplicationTls? Tls = null, bool WasPrimary = false)
+public sealed record RepointOptions(
+    ReplicationCredentials? Credentials = null,
+    bool? UseTls = null,
+    ReplicationTls? Tls = null,
+    bool WasPrimary = false
+)
 {
     /// <summary>Where to start in the source's binary log; null positions the instance by GTID.</summary>
     public BinlogCoordinates? Position { get; init; }

@@ -10,8 +10,20 @@ public static partial class EventComparison
     // What a server writes about its own files, and remarks that it may leave out.
     static readonly HashSet<string> OwnTypes = new(StringComparer.OrdinalIgnoreCase)
     {
-        "Format_desc", "Rotate", "Stop", "Previous_gtids", "Gtid_list", "Binlog_checkpoint", "Start_encryption",
-        "Heartbeat", "HeartBeat", "Heartbeat_log_event", "Annotate_rows", "Rows_query", "Ignorable", "Transaction_payload",
+        "Format_desc",
+        "Rotate",
+        "Stop",
+        "Previous_gtids",
+        "Gtid_list",
+        "Binlog_checkpoint",
+        "Start_encryption",
+        "Heartbeat",
+        "HeartBeat",
+        "Heartbeat_log_event",
+        "Annotate_rows",
+        "Rows_query",
+        "Ignorable",
+        "Transaction_payload",
     };
 
     /// <summary>Whether a replica that has executed the event has it in its log too.</summary>
@@ -23,12 +35,13 @@ public static partial class EventComparison
         && string.Equals(Normalize(one.Info), Normalize(other.Info), StringComparison.Ordinal);
 
     /// <summary>Whether a transaction may be complete with this event: it commits, or is a statement that is one of its own.</summary>
-    public static bool MayEndTransaction(LogEvent read) => KindOf(read.Type) switch
-    {
-        "Xid" or "XA_prepare" => true,
-        "Query" => read.Info != "BEGIN",
-        _ => false,
-    };
+    public static bool MayEndTransaction(LogEvent read) =>
+        KindOf(read.Type) switch
+        {
+            "Xid" or "XA_prepare" => true,
+            "Query" => read.Info != "BEGIN",
+            _ => false,
+        };
 
     /// <summary>The type without what tells only how the server stored it: compression and the version of row events.</summary>
     internal static string KindOf(string type)

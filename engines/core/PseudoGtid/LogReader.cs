@@ -14,7 +14,10 @@ public sealed class LogReader(IEventLog log, int chunkSize)
     /// <summary>All events from a position on.</summary>
     /// <param name="from">The file and where an event of it begins; position 0 for the file's start.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    public async IAsyncEnumerable<LogEvent> FromAsync(BinlogCoordinates from, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<LogEvent> FromAsync(
+        BinlogCoordinates from,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         BinlogCoordinates? last = null;
         while (true)
@@ -24,20 +27,32 @@ public sealed class LogReader(IEventLog log, int chunkSize)
             var seen = last;
             await foreach (var read in InFileAsync(seen ?? from, cancellationToken))
             {
-                if (seen is { } known && read.At.CompareTo(known) <= 0) continue;
+                if (seen is { } known && read.At.CompareTo(known) <= 0)
+                {
+                    continue;
+                }
                 last = read.At;
                 yield return read;
             }
 
-            if (next is not null) (from, last) = (new BinlogCoordinates(next, 0), null);
-            else if (await FindNextAsync(from.File, cancellationToken) is null) yield break;
+            if (next is not null)
+            {
+                (from, last) = (new BinlogCoordinates(next, 0), null);
+            }
+            else if (await FindNextAsync(from.File, cancellationToken) is null)
+            {
+                yield break;
+            }
         }
     }
 
     /// <summary>The events of one file from a position on.</summary>
     /// <param name="from">The file and where an event of it begins; position 0 for the file's start.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    public async IAsyncEnumerable<LogEvent> InFileAsync(BinlogCoordinates from, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<LogEvent> InFileAsync(
+        BinlogCoordinates from,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         var (at, known, limit) = (from, 0, chunkSize);
         while (true)
@@ -47,12 +62,24 @@ public sealed class LogReader(IEventLog log, int chunkSize)
             var holder = 0;
             for (var i = 0; i < events.Count; i++)
             {
-                var isHeld = i > 0 && events[holder].Type == CompressedTransaction && events[i].EndPosition == events[holder].EndPosition;
-                if (!isHeld) holder = i;
-                if (i >= known) yield return isHeld ? events[i] with { At = events[holder].At } : events[i];
+                var isHeld =
+                    i > 0
+                    && events[holder].Type == CompressedTransaction
+                    && events[i].EndPosition == events[holder].EndPosition;
+                if (!isHeld)
+                {
+                    holder = i;
+                }
+                if (i >= known)
+                {
+                    yield return isHeld ? events[i] with { At = events[holder].At } : events[i];
+                }
             }
 
-            if (events.Count < limit) yield break;
+            if (events.Count < limit)
+            {
+                yield break;
+            }
             at = events[holder].At;
             known = events.Count - holder;
             limit = chunkSize + known;

@@ -12,9 +12,21 @@ public static class ReceivedEvents
     /// <param name="from">Where the part begins in the source's log.</param>
     /// <param name="to">Where it ends there.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    public static async Task<long?> CountAsync(IEventLog relay, int chunkSize, BinlogCoordinates from, BinlogCoordinates to, CancellationToken cancellationToken)
+    public static async Task<long?> CountAsync(
+        IEventLog relay,
+        int chunkSize,
+        BinlogCoordinates from,
+        BinlogCoordinates to,
+        CancellationToken cancellationToken
+    )
     {
-        if ((await relay.ListFilesAsync(cancellationToken)).Select(f => new BinlogCoordinates(f, 0)).Order().ToList() is not [var first, ..]) return null;
+        if (
+            (await relay.ListFilesAsync(cancellationToken)).Select(f => new BinlogCoordinates(f, 0)).Order().ToList()
+            is not [var first, ..]
+        )
+        {
+            return null;
+        }
         var (source, count, hasBeginning, hasEnd) = ("", 0L, false, false);
         await foreach (var read in new LogReader(relay, chunkSize).FromAsync(first, cancellationToken))
         {
@@ -22,14 +34,18 @@ public static class ReceivedEvents
             if (read.Type == "Rotate")
             {
                 source = read.Info.Split(';')[0];
-                hasBeginning |= Position(read) is { } begins && new BinlogCoordinates(source, begins).CompareTo(from) <= 0;
+                hasBeginning |=
+                    Position(read) is { } begins && new BinlogCoordinates(source, begins).CompareTo(from) <= 0;
             }
             else if (source.Length > 0 && EventComparison.IsShared(read))
             {
                 var end = new BinlogCoordinates(source, read.EndPosition);
                 hasBeginning |= end.CompareTo(from) <= 0;
                 hasEnd |= end.CompareTo(to) >= 0;
-                if (end.CompareTo(from) > 0 && end.CompareTo(to) <= 0) count++;
+                if (end.CompareTo(from) > 0 && end.CompareTo(to) <= 0)
+                {
+                    count++;
+                }
             }
         }
 
@@ -37,5 +53,8 @@ public static class ReceivedEvents
     }
 
     static long? Position(LogEvent rotate) =>
-        rotate.Info.Split(";pos=") is [_, var text] && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var position) ? position : null;
+        rotate.Info.Split(";pos=") is [_, var text]
+        && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var position)
+            ? position
+            : null;
 }

@@ -12,9 +12,13 @@ public sealed class SessionLog(IInstanceSession session, LogKind kind) : IEventL
     public string Name => $"the {(kind == LogKind.Binary ? "binary" : "relay")} log of {session.Key}";
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<string>> ListFilesAsync(CancellationToken cancellationToken) => session.Binlog.ListLogFilesAsync(kind, cancellationToken);
+    public Task<IReadOnlyList<string>> ListFilesAsync(CancellationToken cancellationToken) =>
+        session.Binlog.ListLogFilesAsync(kind, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<LogEvent>> ReadAsync(BinlogCoordinates from, int limit, CancellationToken cancellationToken) =>
-        session.Binlog.ReadLogEventsAsync(kind, from, limit, cancellationToken);
+    public Task<IReadOnlyList<LogEvent>> ReadAsync(
+        BinlogCoordinates from,
+        int limit,
+        CancellationToken cancellationToken
+    ) => session.Binlog.ReadLogEventsAsync(kind, from, limit, cancellationToken);
 }

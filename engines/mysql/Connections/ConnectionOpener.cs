@@ -20,12 +20,25 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
 
     /// <summary>Connects and logs in within <paramref name="timeout"/>, however long the server hangs.</summary>
     /// <exception cref="InstanceUnreachableException">It did not work; the failure says why.</exception>
-    public async Task<ServerConnection> OpenAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<ServerConnection> OpenAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         timeout = TimeLeft.AtLeastSome(timeout);
-        if (RefusalOf(key) is { } refusal) throw new InstanceUnreachableException(refusal);
-        if (options.TlsMode != TlsMode.Preferred) return await OpenAsync(key, options.TlsMode, timeout, cancellationToken);
-        if (_plainSince.TryGetValue(key, out var since) && Stopwatch.GetElapsedTime(since) < PlainFor) return await OpenAsync(key, TlsMode.Disabled, timeout, cancellationToken);
+        if (RefusalOf(key) is { } refusal)
+        {
+            throw new InstanceUnreachableException(refusal);
+        }
+        if (options.TlsMode != TlsMode.Preferred)
+        {
+            return await OpenAsync(key, options.TlsMode, timeout, cancellationToken);
+        }
+        if (_plainSince.TryGetValue(key, out var since) && Stopwatch.GetElapsedTime(since) < PlainFor)
+        {
+            return await OpenAsync(key, TlsMode.Disabled, timeout, cancellationToken);
+        }
         var started = Stopwatch.GetTimestamp();
         try
         {
@@ -34,7 +47,12 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
         catch (InstanceUnreachableException exception) when (FailureClassifier.IsTlsFailure(exception.InnerException))
         {
             // It offers TLS that we cannot speak, such as that of an old version.
-            var opened = await OpenAsync(key, TlsMode.Disabled, timeout - Stopwatch.GetElapsedTime(started), cancellationToken);
+            var opened = await OpenAsync(
+                key,
+                TlsMode.Disabled,
+                timeout - Stopwatch.GetElapsedTime(started),
+                cancellationToken
+            );
             _plainSince[key] = Stopwatch.GetTimestamp();
             return opened;
         }
@@ -43,11 +61,23 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
     /// <summary>Whether a server encrypts connections; null when it cannot be asked.</summary>
     public async Task<bool?> SpeaksTlsAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (RefusalOf(key) is not null) return null;
+        if (RefusalOf(key) is not null)
+        {
+            return null;
+        }
         try
         {
-            using var connection = await OpenAsync(key, options.TlsMode == TlsMode.Disabled ? TlsMode.Preferred : options.TlsMode, timeout, cancellationToken);
-            var answer = await connection.QueryAsync("SHOW SESSION STATUS LIKE 'Ssl_cipher'", timeout, cancellationToken);
+            using var connection = await OpenAsync(
+                key,
+                options.TlsMode == TlsMode.Disabled ? TlsMode.Preferred : options.TlsMode,
+                timeout,
+                cancellationToken
+            );
+            var answer = await connection.QueryAsync(
+                "SHOW SESSION STATUS LIKE 'Ssl_cipher'",
+                timeout,
+                cancellationToken
+            );
             return answer is { Error: null, Tables: [{ Count: > 0 } table] } ? table.At(0, 1) is { Length: > 0 } : null;
         }
         catch (InstanceUnreachableException)
@@ -56,50 +86,90 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
         }
     }
 
-    private async Task<ServerConnection> OpenAsync(InstanceKey key, TlsMode tlsMode, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<ServerConnection> OpenAsync(
+        InstanceKey key,
+        TlsMode tlsMode,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         timeout = TimeLeft.AtLeastSome(timeout);
         var started = Stopwatch.GetTimestamp();
         var addresses = await FindAsync(key, timeout, cancellationToken);
-        var connection = new MySqlConnection(ConnectionString(key, addresses, tlsMode, timeout - Stopwatch.GetElapsedTime(started)));
+        var connection = new MySqlConnection(
+            ConnectionString(key, addresses, tlsMode, timeout - Stopwatch.GetElapsedTime(started))
+        );
         var opening = connection.OpenAsync(CancellationToken.None);
         try
         {
-            await opening.WaitAsync(TimeLeft.AtLeastSome(timeout - Stopwatch.GetElapsedTime(started)), cancellationToken);
+            await opening.WaitAsync(
+                TimeLeft.AtLeastSome(timeout - Stopwatch.GetElapsedTime(started)),
+                cancellationToken
+            );
         }
         catch (Exception exception)
         {
             Discard(connection, opening);
-            if (exception is OperationCanceledException && cancellationToken.IsCancellationRequested) throw;
+            if (exception is OperationCanceledException && cancellationToken.IsCancellationRequested)
+            {
+                throw;
+            }
             throw await ExplainAsync(key, addresses, exception, timeout, timeout - Stopwatch.GetElapsedTime(started));
         }
 
-        var opened = new ServerConnection(key, connection, DialectTable.For(ServerVersion.Parse(connection.ServerVersion)));
+        var opened = new ServerConnection(
+            key,
+            connection,
+            DialectTable.For(ServerVersion.Parse(connection.ServerVersion))
+        );
         if (options.DetectBinlogServers && !opened.Dialect.IsBinlogServer)
-            opened = await RecognizeAsync(key, connection, opened, timeout - Stopwatch.GetElapsedTime(started), cancellationToken);
-        if (!opened.Dialect.IsBinlogServer) opened.BeginWith(opened.Dialect.OwnSettings);
+        {
+            opened = await RecognizeAsync(
+                key,
+                connection,
+                opened,
+                timeout - Stopwatch.GetElapsedTime(started),
+                cancellationToken
+            );
+        }
+        if (!opened.Dialect.IsBinlogServer)
+        {
+            opened.BeginWith(opened.Dialect.OwnSettings);
+        }
         return opened;
     }
 
     private static async Task<ServerConnection> RecognizeAsync(
-        InstanceKey key, MySqlConnection connection, ServerConnection opened, TimeSpan left, CancellationToken cancellationToken)
+        InstanceKey key,
+        MySqlConnection connection,
+        ServerConnection opened,
+        TimeSpan left,
+        CancellationToken cancellationToken
+    )
     {
         var answer = await opened.QueryAsync(BinlogServerProbe.Detection, left, cancellationToken);
-        return answer.Tables is [{ Count: > 0 }, ..] ? new ServerConnection(key, connection, DialectTable.BinlogServer) : opened;
+        return answer.Tables is [{ Count: > 0 }, ..]
+            ? new ServerConnection(key, connection, DialectTable.BinlogServer)
+            : opened;
     }
 
     private ProbeFailure? RefusalOf(InstanceKey key)
     {
         // The driver reads a comma as a list of servers and a slash as a local socket; a server's word must lead to neither.
         if (!key.IsValid || !key.Host.All(c => char.IsLetterOrDigit(c) || c is '.' or '-' or '_' or ':' or '%'))
+        {
             return new(ProbeFailureKind.UnknownHost, $"{FailureClassifier.Clean(key.ToString())} is not an address");
+        }
         return options.RefusalFor?.Invoke(key) is { } reason ? new(ProbeFailureKind.NotAllowed, reason) : null;
     }
 
     // A name server may answer otherwise the next time: what was checked is connected to, and not the name.
     private async Task<IPAddress[]?> FindAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (options.AddressesOf is null) return null;
+        if (options.AddressesOf is null)
+        {
+            return null;
+        }
         try
         {
             return await options.AddressesOf(key, cancellationToken).AsTask().WaitAsync(timeout, cancellationToken);
@@ -117,17 +187,31 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
                 _ = task.Exception;
                 connection.Dispose();
             },
-            TaskScheduler.Default);
+            TaskScheduler.Default
+        );
 
     /// <summary>The driver swallows why a connection could not be made; one plain connect tells.</summary>
-    private static async Task<InstanceUnreachableException> ExplainAsync(InstanceKey key, IPAddress[]? addresses, Exception exception, TimeSpan timeout, TimeSpan left)
+    private static async Task<InstanceUnreachableException> ExplainAsync(
+        InstanceKey key,
+        IPAddress[]? addresses,
+        Exception exception,
+        TimeSpan timeout,
+        TimeSpan left
+    )
     {
-        if (exception is MySqlException { ErrorCode: MySqlErrorCode.UnableToConnectToHost, InnerException: null } && !exception.Message.Contains("Timeout", StringComparison.Ordinal))
+        if (
+            exception is MySqlException { ErrorCode: MySqlErrorCode.UnableToConnectToHost, InnerException: null }
+            && !exception.Message.Contains("Timeout", StringComparison.Ordinal)
+        )
         {
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             try
             {
-                await (addresses is null ? socket.ConnectAsync(key.Host, key.Port) : socket.ConnectAsync(addresses, key.Port)).WaitAsync(TimeLeft.AtLeastSome(left));
+                await (
+                    addresses is null
+                        ? socket.ConnectAsync(key.Host, key.Port)
+                        : socket.ConnectAsync(addresses, key.Port)
+                ).WaitAsync(TimeLeft.AtLeastSome(left));
             }
             catch (SocketException socketException)
             {
@@ -148,7 +232,10 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
         var builder = new MySqlConnectionStringBuilder
         {
             // Where the certificate has to name the host nobody else gets a password, wherever the name leads by now.
-            Server = addresses is null || tlsMode == TlsMode.VerifyHost ? key.Host : string.Join(',', addresses.Select(address => address.ToString())),
+            Server =
+                addresses is null || tlsMode == TlsMode.VerifyHost
+                    ? key.Host
+                    : string.Join(',', addresses.Select(address => address.ToString())),
             Port = (uint)key.Port,
             UserID = account.User,
             Password = account.Password,
@@ -167,18 +254,28 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
             CancellationTimeout = -1,
             Keepalive = 15,
         };
-        if (options.TlsCaFile.Length > 0) builder.SslCa = options.TlsCaFile;
-        if (options.TlsCertificateFile.Length > 0) builder.SslCert = options.TlsCertificateFile;
-        if (options.TlsKeyFile.Length > 0) builder.SslKey = options.TlsKeyFile;
+        if (options.TlsCaFile.Length > 0)
+        {
+            builder.SslCa = options.TlsCaFile;
+        }
+        if (options.TlsCertificateFile.Length > 0)
+        {
+            builder.SslCert = options.TlsCertificateFile;
+        }
+        if (options.TlsKeyFile.Length > 0)
+        {
+            builder.SslKey = options.TlsKeyFile;
+        }
         return builder.ConnectionString;
     }
 
-    private static MySqlSslMode Ssl(TlsMode mode) => mode switch
-    {
-        TlsMode.Disabled => MySqlSslMode.Disabled,
-        TlsMode.Required => MySqlSslMode.Required,
-        TlsMode.VerifyCertificate => MySqlSslMode.VerifyCA,
-        TlsMode.VerifyHost => MySqlSslMode.VerifyFull,
-        _ => MySqlSslMode.Preferred,
-    };
+    private static MySqlSslMode Ssl(TlsMode mode) =>
+        mode switch
+        {
+            TlsMode.Disabled => MySqlSslMode.Disabled,
+            TlsMode.Required => MySqlSslMode.Required,
+            TlsMode.VerifyCertificate => MySqlSslMode.VerifyCA,
+            TlsMode.VerifyHost => MySqlSslMode.VerifyFull,
+            _ => MySqlSslMode.Preferred,
+        };
 }

@@ -16,8 +16,17 @@ internal sealed class LifeSigns(ConnectionOpener opener, InstanceKey key)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var answer = ask(ending.Token);
-        for (var silences = 0; silences < MostSilences; silences = await AnswersAsync(cancellationToken) ? 0 : silences + 1)
-            if (await Task.WhenAny(answer, Task.Delay(Interval, ending.Token)) == answer) return await answer;
+        for (
+            var silences = 0;
+            silences < MostSilences;
+            silences = await AnswersAsync(cancellationToken) ? 0 : silences + 1
+        )
+        {
+            if (await Task.WhenAny(answer, Task.Delay(Interval, ending.Token)) == answer)
+            {
+                return await answer;
+            }
+        }
         await ending.CancelAsync();
         try
         {
@@ -40,7 +49,8 @@ internal sealed class LifeSigns(ConnectionOpener opener, InstanceKey key)
         }
         catch (InstanceUnreachableException exception)
         {
-            return exception.Failure.Kind is not (ProbeFailureKind.Timeout or ProbeFailureKind.Refused or ProbeFailureKind.Disconnected);
+            return exception.Failure.Kind
+                is not (ProbeFailureKind.Timeout or ProbeFailureKind.Refused or ProbeFailureKind.Disconnected);
         }
     }
 }

@@ -35,7 +35,10 @@ internal sealed class ResultTable
         while (await reader.ReadAsync())
         {
             var row = new string?[reader.FieldCount];
-            for (var i = 0; i < row.Length; i++) row[i] = Text(reader.GetValue(i));
+            for (var i = 0; i < row.Length; i++)
+            {
+                row[i] = Text(reader.GetValue(i));
+            }
             rows.Add(row);
         }
 
@@ -52,20 +55,25 @@ internal sealed class ResultTable
     public string? FindAt(int row, int column) => column < _rows[row].Length ? _rows[row][column] : null;
 
     /// <summary>A cell by name; null for SQL NULL and for a column that the server does not have.</summary>
-    public string? Find(int row, string column) => _columns.TryGetValue(column, out var index) ? _rows[row][index] : null;
+    public string? Find(int row, string column) =>
+        _columns.TryGetValue(column, out var index) ? _rows[row][index] : null;
 
     private static Dictionary<string, int> ReadColumns(DbDataReader reader)
     {
         var columns = new Dictionary<string, int>(reader.FieldCount, StringComparer.OrdinalIgnoreCase);
-        for (var i = 0; i < reader.FieldCount; i++) columns.TryAdd(reader.GetName(i), i);
+        for (var i = 0; i < reader.FieldCount; i++)
+        {
+            columns.TryAdd(reader.GetName(i), i);
+        }
         return columns;
     }
 
-    private static string? Text(object value) => value switch
-    {
-        DBNull => null,
-        string text => text,
-        byte[] bytes => Encoding.UTF8.GetString(bytes),
-        _ => value.ToString(),
-    };
+    private static string? Text(object value) =>
+        value switch
+        {
+            DBNull => null,
+            string text => text,
+            byte[] bytes => Encoding.UTF8.GetString(bytes),
+            _ => value.ToString(),
+        };
 }

@@ -12,7 +12,8 @@ namespace Ham4Db.Engines.MySql.Connections;
 /// One connection to one server. Every call returns within its bound even when the server hangs: the driver's own cancellation would
 /// open a second connection to kill the query, so none is asked for; the socket is closed later, behind the caller's back.
 /// </summary>
-internal sealed class ServerConnection(InstanceKey key, MySqlConnection connection, MySqlDialect dialect) : IKeptConnection
+internal sealed class ServerConnection(InstanceKey key, MySqlConnection connection, MySqlDialect dialect)
+    : IKeptConnection
 {
     private const int UnknownSystemVariable = 1193;
 
@@ -41,11 +42,13 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
     /// <param name="timeout">Bound; the connection is lost when it is reached.</param>
     /// <param name="cancellationToken">Stops waiting; the connection is lost.</param>
     /// <exception cref="InstanceUnreachableException">The connection broke or the bound was reached.</exception>
-    public Task<BatchResult> QueryAsync(string sql, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(sql, batch: null, timeout, cancellationToken);
+    public Task<BatchResult> QueryAsync(string sql, TimeSpan timeout, CancellationToken cancellationToken) =>
+        QueryAsync(sql, batch: null, timeout, cancellationToken);
 
     /// <summary>Runs a batch that is sent often, in one round trip.</summary>
     /// <exception cref="InstanceUnreachableException">The connection broke or the bound was reached.</exception>
-    public Task<BatchResult> QueryAsync(RepeatedBatch batch, TimeSpan timeout, CancellationToken cancellationToken) => QueryAsync(batch.Sql, batch, timeout, cancellationToken);
+    public Task<BatchResult> QueryAsync(RepeatedBatch batch, TimeSpan timeout, CancellationToken cancellationToken) =>
+        QueryAsync(batch.Sql, batch, timeout, cancellationToken);
 
     /// <summary>As <see cref="QueryAsync(string, TimeSpan, CancellationToken)"/>, and a failing statement is an exception.</summary>
     /// <exception cref="MySqlException">The server refused a statement.</exception>
@@ -58,12 +61,20 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
     /// <summary>Closes the connection; never waits for the server.</summary>
     public void Dispose()
     {
-        if (!IsUsable) return;
+        if (!IsUsable)
+        {
+            return;
+        }
         IsUsable = false;
         connection.Dispose();
     }
 
-    private async Task<BatchResult> QueryAsync(string sql, RepeatedBatch? batch, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<BatchResult> QueryAsync(
+        string sql,
+        RepeatedBatch? batch,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         timeout = TimeLeft.AtLeastSome(timeout);
         var (first, started) = (Interlocked.Exchange(ref _first, ""), Stopwatch.GetTimestamp());
@@ -75,9 +86,21 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
         catch (Exception exception)
         {
             IsUsable = false;
-            if (running.IsCompleted) connection.Dispose();
-            else _ = AbandonAsync(running, TimeSpan.FromSeconds(WholeSeconds(timeout)) - Stopwatch.GetElapsedTime(started));
-            if (exception is OperationCanceledException && cancellationToken.IsCancellationRequested) throw;
+            if (running.IsCompleted)
+            {
+                connection.Dispose();
+            }
+            else
+            {
+                _ = AbandonAsync(
+                    running,
+                    TimeSpan.FromSeconds(WholeSeconds(timeout)) - Stopwatch.GetElapsedTime(started)
+                );
+            }
+            if (exception is OperationCanceledException && cancellationToken.IsCancellationRequested)
+            {
+                throw;
+            }
             throw FailureClassifier.Unreachable(key, exception, timeout);
         }
     }
@@ -86,7 +109,10 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
     private async Task AbandonAsync(Task running, TimeSpan patience)
     {
         await running.WaitAsync(TimeLeft.AtLeastSome(patience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!running.IsCompleted) Socket?.Dispose();
+        if (!running.IsCompleted)
+        {
+            Socket?.Dispose();
+        }
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await connection.DisposeAsync();
     }
@@ -94,7 +120,9 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
     private async Task<BatchResult> RunFirstAsync(string first, string sql, RepeatedBatch? batch, TimeSpan timeout)
     {
         var result = await RunAsync($"{first}; {sql}", batch, timeout);
-        return result is { Tables.Count: 0, Error.Number: UnknownSystemVariable } ? await RunAsync(sql, batch, timeout) : result;
+        return result is { Tables.Count: 0, Error.Number: UnknownSystemVariable }
+            ? await RunAsync(sql, batch, timeout)
+            : result;
     }
 
     private async Task<BatchResult> RunAsync(string sql, RepeatedBatch? batch, TimeSpan timeout)
@@ -103,13 +131,18 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
         try
         {
             // The driver's own bound sets a timer for each read and write. It is needed only where we cannot close the socket.
-            await using var command = new MySqlCommand(sql, connection) { CommandTimeout = Socket is null ? WholeSeconds(timeout) : 0 };
+            await using var command = new MySqlCommand(sql, connection)
+            {
+                CommandTimeout = Socket is null ? WholeSeconds(timeout) : 0,
+            };
             await using var reader = await command.ExecuteReaderAsync();
             do
             {
-                if (reader.FieldCount > 0) tables.Add(await ResultTable.ReadAsync(reader, batch, tables.Count));
-            }
-            while (await reader.NextResultAsync());
+                if (reader.FieldCount > 0)
+                {
+                    tables.Add(await ResultTable.ReadAsync(reader, batch, tables.Count));
+                }
+            } while (await reader.NextResultAsync());
             return new(tables, null);
         }
         catch (MySqlException exception) when (FailureClassifier.IsFromLivingServer(exception))

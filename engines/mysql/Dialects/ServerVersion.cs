@@ -17,20 +17,29 @@ internal readonly partial record struct ServerVersion(ServerFlavor Flavor, Versi
     public static ServerVersion Parse(string version, string comment = "")
     {
         var flavor = FlavorOf(version, comment);
-        if (flavor is ServerFlavor.MariaDb or ServerFlavor.MaxScale && version.StartsWith(ReplicationPrefix, StringComparison.Ordinal))
+        if (
+            flavor is ServerFlavor.MariaDb or ServerFlavor.MaxScale
+            && version.StartsWith(ReplicationPrefix, StringComparison.Ordinal)
+        )
+        {
             version = version[ReplicationPrefix.Length..];
+        }
         var match = NumberPattern().Match(version);
-        return new(flavor, match.Success && Version.TryParse(match.Value, out var number) ? Normalize(number) : new Version(0, 0, 0));
+        return new(
+            flavor,
+            match.Success && Version.TryParse(match.Value, out var number) ? Normalize(number) : new Version(0, 0, 0)
+        );
     }
 
-    private static ServerFlavor FlavorOf(string version, string comment) => version switch
-    {
-        _ when version.Contains("maxscale", StringComparison.OrdinalIgnoreCase) => ServerFlavor.MaxScale,
-        _ when version.Contains("mariadb", StringComparison.OrdinalIgnoreCase) => ServerFlavor.MariaDb,
-        _ when comment.Contains("mariadb", StringComparison.OrdinalIgnoreCase) => ServerFlavor.MariaDb,
-        _ when comment.Contains("percona", StringComparison.OrdinalIgnoreCase) => ServerFlavor.Percona,
-        _ => ServerFlavor.MySql,
-    };
+    private static ServerFlavor FlavorOf(string version, string comment) =>
+        version switch
+        {
+            _ when version.Contains("maxscale", StringComparison.OrdinalIgnoreCase) => ServerFlavor.MaxScale,
+            _ when version.Contains("mariadb", StringComparison.OrdinalIgnoreCase) => ServerFlavor.MariaDb,
+            _ when comment.Contains("mariadb", StringComparison.OrdinalIgnoreCase) => ServerFlavor.MariaDb,
+            _ when comment.Contains("percona", StringComparison.OrdinalIgnoreCase) => ServerFlavor.Percona,
+            _ => ServerFlavor.MySql,
+        };
 
     private static Version Normalize(Version version) => new(version.Major, version.Minor, Math.Max(0, version.Build));
 

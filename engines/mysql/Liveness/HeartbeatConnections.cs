@@ -11,7 +11,12 @@ using MySqlConnector;
 namespace Ham4Db.Engines.MySql.Liveness;
 
 /// <summary>Pings and fences one instance over kept connections. A hung server that wakes finds the request to become read-only before anything that clients sent later.</summary>
-internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener opener, MySqlEngineOptions options, ILogger logger) : IDisposable
+internal sealed class HeartbeatConnections(
+    InstanceKey key,
+    ConnectionOpener opener,
+    MySqlEngineOptions options,
+    ILogger logger
+) : IDisposable
 {
     /// <summary>How long a request to become read-only waits for a hung server.</summary>
     private static readonly TimeSpan FencePatience = TimeSpan.FromHours(1);
@@ -28,9 +33,14 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
     private static readonly RepeatedBatch ReadOnly = new("SELECT @@global.read_only");
     private static readonly RepeatedBatch BothReadOnly = new("SELECT @@global.read_only, @@global.super_read_only");
 
-    private readonly KeptConnections<ServerConnection> _kept = new(() => opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None));
-    private readonly OpeningAttempt<ServerConnection> _opening =
-        new(timeout => opener.OpenAsync(key, timeout, CancellationToken.None), timeout => FailureClassifier.Timeout(key, timeout), options.ConnectTimeout);
+    private readonly KeptConnections<ServerConnection> _kept = new(() =>
+        opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None)
+    );
+    private readonly OpeningAttempt<ServerConnection> _opening = new(
+        timeout => opener.OpenAsync(key, timeout, CancellationToken.None),
+        timeout => FailureClassifier.Timeout(key, timeout),
+        options.ConnectTimeout
+    );
 
     private Task<bool>? _fence;
 
@@ -38,7 +48,11 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
     /// <param name="other">Gives another idle connection to the instance, for when its clients hold all others.</param>
     /// <param name="timeout">How long to wait.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    public async Task<LivenessOutcome> PingAsync(Func<ServerConnection?> other, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<LivenessOutcome> PingAsync(
+        Func<ServerConnection?> other,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         TimeSpan Left() => timeout - Stopwatch.GetElapsedTime(started);
@@ -51,7 +65,8 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             {
                 answer = await connection.QueryAsync(Question(connection.Dialect), Left(), cancellationToken);
             }
-            catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Disconnected && Left() > TimeSpan.Zero)
+            catch (InstanceUnreachableException exception)
+                when (exception.Failure.Kind == ProbeFailureKind.Disconnected && Left() > TimeSpan.Zero)
             {
                 // A kept connection may have been ended by the server for reasons of its own; a new one tells whether the server lives.
                 _kept.Failed(exception.Failure);
@@ -67,13 +82,22 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
 
             var isWritable = answer.Scalar is "0" or "OFF";
             _kept.Give(connection);
-            if (isWritable) _kept.KeepSpare();
+            if (isWritable)
+            {
+                _kept.KeepSpare();
+            }
             return new(true, isWritable, null);
         }
         catch (InstanceUnreachableException exception)
         {
             _kept.Failed(exception.Failure);
-            return new(exception.Failure is { Kind: ProbeFailureKind.AccessDenied or ProbeFailureKind.TooManyConnections } or { IsPartial: true }, null, FailureClassifier.OfWhole(key, exception, timeout));
+            return new(
+                exception.Failure
+                    is { Kind: ProbeFailureKind.AccessDenied or ProbeFailureKind.TooManyConnections }
+                        or { IsPartial: true },
+                null,
+                FailureClassifier.OfWhole(key, exception, timeout)
+            );
         }
     }
 
@@ -81,7 +105,11 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
     /// <param name="other">Gives another idle connection to the instance when liveness has none.</param>
     /// <param name="timeout">How long to wait.</param>
     /// <param name="cancellationToken">Stops waiting; the request stays.</param>
-    public async Task<bool> TryFenceAsync(Func<ServerConnection?> other, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<bool> TryFenceAsync(
+        Func<ServerConnection?> other,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         try
@@ -94,7 +122,10 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
                 Volatile.Write(ref _fence, pending);
             }
 
-            return await pending.WaitAsync(_opening.Left(timeout - Stopwatch.GetElapsedTime(started)), cancellationToken);
+            return await pending.WaitAsync(
+                _opening.Left(timeout - Stopwatch.GetElapsedTime(started)),
+                cancellationToken
+            );
         }
         catch (TimeoutException)
         {
@@ -117,20 +148,26 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
     /// <summary>Closes idle connections; a request that waits for a hung server stays.</summary>
     public void Dispose() => _kept.Dispose();
 
-    private static RepeatedBatch Question(MySqlDialect dialect) => dialect switch
-    {
-        { IsBinlogServer: true } => Time,
-        { HasSuperReadOnly: true } => BothReadOnly,
-        _ => ReadOnly,
-    };
+    private static RepeatedBatch Question(MySqlDialect dialect) =>
+        dialect switch
+        {
+            { IsBinlogServer: true } => Time,
+            { HasSuperReadOnly: true } => BothReadOnly,
+            _ => ReadOnly,
+        };
 
-    private async Task<ServerConnection> OpenOrTakeAsync(Func<ServerConnection?> other, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<ServerConnection> OpenOrTakeAsync(
+        Func<ServerConnection?> other,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             return await _opening.WaitAsync(timeout, cancellationToken);
         }
-        catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.TooManyConnections && other() is { } only)
+        catch (InstanceUnreachableException exception)
+            when (exception.Failure.Kind == ProbeFailureKind.TooManyConnections && other() is { } only)
         {
             return only;
         }
@@ -144,16 +181,23 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             BatchResult? answer = null;
             for (var attempt = 1; answer is null; attempt++)
             {
-                var switching = connection.QueryAsync(ReadOnlySwitch.On(connection.Dialect, options.UseSuperReadOnly), FencePatience, CancellationToken.None);
+                var switching = connection.QueryAsync(
+                    ReadOnlySwitch.On(connection.Dialect, options.UseSuperReadOnly),
+                    FencePatience,
+                    CancellationToken.None
+                );
                 _ = HelpAsync(switching);
                 try
                 {
                     answer = await switching;
                 }
-                catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Disconnected && attempt <= MostKept)
+                catch (InstanceUnreachableException exception)
+                    when (exception.Failure.Kind == ProbeFailureKind.Disconnected && attempt <= MostKept)
                 {
                     // The server may have ended a kept connection long ago. Where a new one cannot be opened either, that says why.
-                    connection = TakeAny() ?? other() ?? await opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None);
+                    connection = TakeAny()
+                        ?? other()
+                        ?? await opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None);
                 }
             }
 
@@ -181,7 +225,12 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
         {
             try
             {
-                await SemiSyncUnblocker.HelpAsync(switching, () => opener.OpenAsync(key, HelperPatience, CancellationToken.None), options.OperationTimeout, CancellationToken.None);
+                await SemiSyncUnblocker.HelpAsync(
+                    switching,
+                    () => opener.OpenAsync(key, HelperPatience, CancellationToken.None),
+                    options.OperationTimeout,
+                    CancellationToken.None
+                );
             }
             catch (Exception exception) when (exception is InstanceUnreachableException or MySqlException)
             {

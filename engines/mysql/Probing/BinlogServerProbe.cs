@@ -18,14 +18,39 @@ internal static class BinlogServerProbe
 
     /// <summary>Probes over <paramref name="connection"/>.</summary>
     /// <exception cref="InstanceUnreachableException">The connection broke, the bound was reached or the router does not tell its source.</exception>
-    public static async Task<InstanceSnapshot> RunAsync(ServerConnection connection, InstanceKey key, DateTimeOffset now, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async Task<InstanceSnapshot> RunAsync(
+        ServerConnection connection,
+        InstanceKey key,
+        DateTimeOffset now,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         var values = new ServerValues();
-        foreach (var statement in (string[])[Detection, "SHOW VARIABLES LIKE 'SERVER_ID'", "SHOW VARIABLES LIKE 'SERVER_UUID'", "SHOW STATUS LIKE 'Uptime'"])
-            if (await AskAsync(statement) is { } pairs) values.AddPairs(pairs);
+        foreach (
+            var statement in (string[])
+                [
+                    Detection,
+                    "SHOW VARIABLES LIKE 'SERVER_ID'",
+                    "SHOW VARIABLES LIKE 'SERVER_UUID'",
+                    "SHOW STATUS LIKE 'Uptime'",
+                ]
+        )
+        {
+            if (await AskAsync(statement) is { } pairs)
+            {
+                values.AddPairs(pairs);
+            }
+        }
         var status = await AskAsync(ReplicationStatement)
-            ?? throw new InstanceUnreachableException(new(ProbeFailureKind.Error, $"{key} is a binary log server and refuses {ReplicationStatement}", IsPartial: true));
+            ?? throw new InstanceUnreachableException(
+                new(
+                    ProbeFailureKind.Error,
+                    $"{key} is a binary log server and refuses {ReplicationStatement}",
+                    IsPartial: true
+                )
+            );
         var binlog = await AskAsync("SHOW MASTER STATUS");
         var replicas = await AskAsync("SHOW SLAVE HOSTS");
 
@@ -45,7 +70,9 @@ internal static class BinlogServerProbe
             LogBin = true,
             LogReplicaUpdates = true,
             BinlogFormat = "INHERIT",
-            BinlogPosition = binlog is { Count: > 0 } ? new(binlog.Find(0, "File") ?? "", ServerValues.ParseNumber(binlog.Find(0, "Position")) ?? 0) : BinlogCoordinates.None,
+            BinlogPosition = binlog is { Count: > 0 }
+                ? new(binlog.Find(0, "File") ?? "", ServerValues.ParseNumber(binlog.Find(0, "Position")) ?? 0)
+                : BinlogCoordinates.None,
             Replication = replication,
             OtherChannels = [.. channels.Where(channel => channel != replication)],
             Replicas = replicas is null ? [] : ReplicaList.FromRegistrations(replicas, out _),
@@ -55,7 +82,11 @@ internal static class BinlogServerProbe
 
         async Task<ResultTable?> AskAsync(string statement)
         {
-            var answer = await connection.QueryAsync(statement, timeout - Stopwatch.GetElapsedTime(started), cancellationToken);
+            var answer = await connection.QueryAsync(
+                statement,
+                timeout - Stopwatch.GetElapsedTime(started),
+                cancellationToken
+            );
             return answer is { Error: null, Tables: [{ } table, ..] } ? table : null;
         }
     }

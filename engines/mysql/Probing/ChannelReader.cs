@@ -18,7 +18,10 @@ internal static class ChannelReader
         for (var row = 0; row < table.Count; row++)
         {
             var channel = ReadRow(table, row);
-            if (!channel.Channel.StartsWith(GroupChannelPrefix, StringComparison.Ordinal)) channels.Add(channel);
+            if (!channel.Channel.StartsWith(GroupChannelPrefix, StringComparison.Ordinal))
+            {
+                channels.Add(channel);
+            }
         }
 
         return channels;
@@ -29,8 +32,12 @@ internal static class ChannelReader
         string Text(params ReadOnlySpan<string> names)
         {
             foreach (var name in names)
+            {
                 if (table.Find(row, name) is { } value)
+                {
                     return value;
+                }
+            }
             return "";
         }
 
@@ -40,7 +47,11 @@ internal static class ChannelReader
         return new()
         {
             Channel = Text("Channel_Name", "Connection_name"),
-            Source = new(DatabaseEngine.MySql, Text("Source_Host", "Master_Host"), (int)Math.Clamp(Number("Source_Port", "Master_Port"), 0, 65535)),
+            Source = new(
+                DatabaseEngine.MySql,
+                Text("Source_Host", "Master_Host"),
+                (int)Math.Clamp(Number("Source_Port", "Master_Port"), 0, 65535)
+            ),
             SourceServerId = Text("Source_UUID", "Master_UUID"),
             SourceServerNumber = Number("Source_Server_Id", "Master_Server_Id"),
             User = Text("Source_User", "Master_User"),
@@ -50,8 +61,14 @@ internal static class ChannelReader
             ReceiverError = Text("Last_IO_Error"),
             ApplierErrorNumber = (int)Number("Last_SQL_Errno"),
             ApplierError = Text("Last_SQL_Error"),
-            Read = new(Text("Source_Log_File", "Master_Log_File"), Number("Read_Source_Log_Pos", "Read_Master_Log_Pos")),
-            Executed = new(Text("Relay_Source_Log_File", "Relay_Master_Log_File"), Number("Exec_Source_Log_Pos", "Exec_Master_Log_Pos")),
+            Read = new(
+                Text("Source_Log_File", "Master_Log_File"),
+                Number("Read_Source_Log_Pos", "Read_Master_Log_Pos")
+            ),
+            Executed = new(
+                Text("Relay_Source_Log_File", "Relay_Master_Log_File"),
+                Number("Exec_Source_Log_Pos", "Exec_Master_Log_Pos")
+            ),
             RelayLog = new(Text("Relay_Log_File"), Number("Relay_Log_Pos")),
             RetrievedGtidSet = OneLine(Text("Retrieved_Gtid_Set", "Gtid_IO_Pos")),
             UsesOracleGtid = Number("Auto_Position") > 0,
@@ -85,12 +102,14 @@ internal static class ChannelReader
         table.Columns.Any(column =>
             column.StartsWith("Replicate_", StringComparison.OrdinalIgnoreCase)
             && !column.Equals("Replicate_Ignore_Server_Ids", StringComparison.OrdinalIgnoreCase)
-            && table.Find(row, column) is { Length: > 0 });
+            && table.Find(row, column) is { Length: > 0 }
+        );
 
-    private static ReplicationThreadState State(string word) => word.ToUpperInvariant() switch
-    {
-        "YES" => ReplicationThreadState.Running,
-        "NO" or "" => ReplicationThreadState.Stopped,
-        _ => ReplicationThreadState.Other,
-    };
+    private static ReplicationThreadState State(string word) =>
+        word.ToUpperInvariant() switch
+        {
+            "YES" => ReplicationThreadState.Running,
+            "NO" or "" => ReplicationThreadState.Stopped,
+            _ => ReplicationThreadState.Other,
+        };
 }

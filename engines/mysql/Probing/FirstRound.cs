@@ -8,8 +8,16 @@ namespace Ham4Db.Engines.MySql.Probing;
 /// <param name="Binlog">The server's own binary log position; null where it could not be asked for.</param>
 /// <param name="Replicas">Registered replicas; null when not asked for or refused.</param>
 /// <param name="HasStatus">Status values were asked for.</param>
-internal sealed record FirstRound(ServerValues Values, ResultTable Channels, ResultTable? Binlog, ResultTable? Replicas, bool HasStatus)
+internal sealed record FirstRound(
+    ServerValues Values,
+    ResultTable Channels,
+    ResultTable? Binlog,
+    ResultTable? Replicas,
+    bool HasStatus
+)
 {
     /// <summary>Commits wait for more acknowledgements than there are replicas to give them; until they end, whoever asks for the binary log's state may wait with them.</summary>
-    public bool IsBinlogLocked => SemiSyncReader.Read(Values, 0) is { SourceEnabled: true, SourceActive: true } semiSync && semiSync.ConnectedReplicas < semiSync.WaitForReplicaCount;
+    public bool IsBinlogLocked =>
+        SemiSyncReader.Read(Values, 0) is { SourceEnabled: true, SourceActive: true } semiSync
+        && semiSync.ConnectedReplicas < semiSync.WaitForReplicaCount;
 }

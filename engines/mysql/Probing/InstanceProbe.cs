@@ -26,28 +26,68 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
 
     /// <summary>Probes over <paramref name="connection"/>.</summary>
     /// <exception cref="InstanceUnreachableException">The connection broke, the bound was reached or the server refuses a statement that a snapshot needs.</exception>
-    public async Task<InstanceSnapshot> RunAsync(ServerConnection connection, InstanceKey key, InstanceMemory memory, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<InstanceSnapshot> RunAsync(
+        ServerConnection connection,
+        InstanceKey key,
+        InstanceMemory memory,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         TimeSpan Left() => timeout - Stopwatch.GetElapsedTime(started);
 
-        if (connection.Dialect.IsBinlogServer) return await BinlogServerProbe.RunAsync(connection, key, timeProvider.GetUtcNow(), timeout, cancellationToken);
-        var isLearning = connection.Facts is null || (timeProvider.GetUtcNow() - connection.Facts.LearnedAt).Duration() >= ServerFacts.Lifetime;
+        if (connection.Dialect.IsBinlogServer)
+        {
+            return await BinlogServerProbe.RunAsync(
+                connection,
+                key,
+                timeProvider.GetUtcNow(),
+                timeout,
+                cancellationToken
+            );
+        }
+        var isLearning =
+            connection.Facts is null
+            || (timeProvider.GetUtcNow() - connection.Facts.LearnedAt).Duration() >= ServerFacts.Lifetime;
         var first = await AskFirstAsync(connection, key, isLearning, Left, cancellationToken)
             ?? await AskFirstAsync(connection, key, isLearning = true, Left, cancellationToken)
-            ?? throw new InstanceUnreachableException(new(ProbeFailureKind.Error, $"{key} keeps losing variables while it is probed"));
-        if (isLearning) connection.Facts = Learn(first.Values);
+            ?? throw new InstanceUnreachableException(
+                new(ProbeFailureKind.Error, $"{key} keeps losing variables while it is probed")
+            );
+        if (isLearning)
+        {
+            connection.Facts = Learn(first.Values);
+        }
 
         var second = new SecondRound(options, key, memory, logger);
         var answers = await second.AskAsync(connection, first, isLearning, Left, cancellationToken);
-        if (answers.TryGetValue(Question.Status, out var status)) first.Values.AddPairs(status);
-        if (answers.TryGetValue(Question.Events, out var events)) Events.Learn(events);
-        if (isLearning) connection.Facts = Complete(connection.Facts!, answers);
-        return _builder.Build(key, connection, first, answers, memory, timeProvider.GetUtcNow()) with { ProbeDuration = Stopwatch.GetElapsedTime(started) };
+        if (answers.TryGetValue(Question.Status, out var status))
+        {
+            first.Values.AddPairs(status);
+        }
+        if (answers.TryGetValue(Question.Events, out var events))
+        {
+            Events.Learn(events);
+        }
+        if (isLearning)
+        {
+            connection.Facts = Complete(connection.Facts!, answers);
+        }
+        return _builder.Build(key, connection, first, answers, memory, timeProvider.GetUtcNow()) with
+        {
+            ProbeDuration = Stopwatch.GetElapsedTime(started),
+        };
     }
 
     /// <returns>Null when a variable that was learned is gone.</returns>
-    private async Task<FirstRound?> AskFirstAsync(ServerConnection connection, InstanceKey key, bool isLearning, Func<TimeSpan> left, CancellationToken cancellationToken)
+    private async Task<FirstRound?> AskFirstAsync(
+        ServerConnection connection,
+        InstanceKey key,
+        bool isLearning,
+        Func<TimeSpan> left,
+        CancellationToken cancellationToken
+    )
     {
         var facts = isLearning ? null : connection.Facts;
         var (hasStatus, mayWait) = (HasStatus(facts), MayWait(facts));
@@ -57,16 +97,36 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
         var tables = batch.Tables;
         if (tables.Count < needed)
         {
-            if (facts is not null && batch.Error?.Number == UnknownSystemVariable) return null;
+            if (facts is not null && batch.Error?.Number == UnknownSystemVariable)
+            {
+                return null;
+            }
             throw Refused(key, asked.Statements[tables.Count], batch.Error, isPartial: tables.Count > 0);
         }
 
         var values = new ServerValues();
         values.SetRow(tables[0]);
-        if (facts is null) values.AddPairs(tables[1]);
-        if (hasStatus) values.AddPairs(tables[facts is null ? 2 : 1]);
-        var first = new FirstRound(values, tables[mayWait ? needed - 1 : needed - 2], mayWait ? null : tables[needed - 1], tables.Count > needed ? tables[needed] : null, hasStatus);
-        return first.Binlog is null && !first.IsBinlogLocked ? first with { Binlog = await AskPositionAsync(connection, key, left(), cancellationToken) } : first;
+        if (facts is null)
+        {
+            values.AddPairs(tables[1]);
+        }
+        if (hasStatus)
+        {
+            values.AddPairs(tables[facts is null ? 2 : 1]);
+        }
+        var first = new FirstRound(
+            values,
+            tables[mayWait ? needed - 1 : needed - 2],
+            mayWait ? null : tables[needed - 1],
+            tables.Count > needed ? tables[needed] : null,
+            hasStatus
+        );
+        return first.Binlog is null && !first.IsBinlogLocked
+            ? first with
+            {
+                Binlog = await AskPositionAsync(connection, key, left(), cancellationToken),
+            }
+            : first;
     }
 
     private static bool HasStatus(ServerFacts? facts) => facts is null or { HasSemiSync: true } or { HasGalera: true };
@@ -78,12 +138,24 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
     {
         var dialect = connection.Dialect;
         List<string> statements = [ProbeStatements.Variables(dialect, facts?.Variables ?? [])];
-        if (facts is null) statements.Add(ProbeStatements.Learn);
-        if (HasStatus(facts)) statements.Add(ProbeStatements.Status);
+        if (facts is null)
+        {
+            statements.Add(ProbeStatements.Learn);
+        }
+        if (HasStatus(facts))
+        {
+            statements.Add(ProbeStatements.Status);
+        }
         statements.Add(dialect.ChannelStatus);
-        if (!MayWait(facts)) statements.Add(dialect.BinlogStatus);
+        if (!MayWait(facts))
+        {
+            statements.Add(dialect.BinlogStatus);
+        }
         // Last, because it is the one that accounts often may not run.
-        if (options.DiscoverByShowSlaveHosts) statements.Add(dialect.Replicas);
+        if (options.DiscoverByShowSlaveHosts)
+        {
+            statements.Add(dialect.Replicas);
+        }
         var batch = new RepeatedBatch(statements);
         // Servers of a version have the same columns. What they call themselves is theirs to choose, hence the limit.
         return _batches.TryGetValue((connection.Version, batch.Sql), out var shared) ? shared
@@ -91,34 +163,55 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
             : batch;
     }
 
-    private static async Task<ResultTable> AskPositionAsync(ServerConnection connection, InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task<ResultTable> AskPositionAsync(
+        ServerConnection connection,
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var batch = await connection.QueryAsync(connection.Dialect.BinlogStatus, timeout, cancellationToken);
-        return batch.Tables is [var table] ? table : throw Refused(key, connection.Dialect.BinlogStatus, batch.Error, isPartial: true);
+        return batch.Tables is [var table]
+            ? table
+            : throw Refused(key, connection.Dialect.BinlogStatus, batch.Error, isPartial: true);
     }
 
-    private static InstanceUnreachableException Refused(InstanceKey key, string statement, MySqlException? error, bool isPartial)
+    private static InstanceUnreachableException Refused(
+        InstanceKey key,
+        string statement,
+        MySqlException? error,
+        bool isPartial
+    )
     {
-        var what = statement.StartsWith("SELECT", StringComparison.Ordinal) ? "reading variables" : statement.Split(" WHERE ")[0];
+        var what = statement.StartsWith("SELECT", StringComparison.Ordinal)
+            ? "reading variables"
+            : statement.Split(" WHERE ")[0];
         var why = error is null ? "no result" : $"error {error.Number}: {FailureClassifier.Clean(error.Message)}";
         return new(new(ProbeFailureKind.Error, $"{key} refuses {what}: {why}", isPartial), error);
     }
 
-    private ServerFacts Learn(ServerValues values) => new()
-    {
-        LearnedAt = timeProvider.GetUtcNow(),
-        Variables = [.. ProbeStatements.OptionalVariables.Where(values.Has)],
-        Settings = SettingRules.Variables.Where(values.Has).ToDictionary(name => name, name => values.Text(name)),
-        UptimeSeconds = values.Number(0, "Uptime"),
-        HasSemiSync = SemiSyncReader.Read(values, 0) is { SourceEnabled: true } or { ReplicaEnabled: true },
-        IsSemiSyncSource = SemiSyncReader.Read(values, 0).SourceEnabled,
-        HasGalera = values.Flag("wsrep_on"),
-    };
+    private ServerFacts Learn(ServerValues values) =>
+        new()
+        {
+            LearnedAt = timeProvider.GetUtcNow(),
+            Variables = [.. ProbeStatements.OptionalVariables.Where(values.Has)],
+            Settings = SettingRules.Variables.Where(values.Has).ToDictionary(name => name, name => values.Text(name)),
+            UptimeSeconds = values.Number(0, "Uptime"),
+            HasSemiSync = SemiSyncReader.Read(values, 0) is { SourceEnabled: true } or { ReplicaEnabled: true },
+            IsSemiSyncSource = SemiSyncReader.Read(values, 0).SourceEnabled,
+            HasGalera = values.Flag("wsrep_on"),
+        };
 
-    private static ServerFacts Complete(ServerFacts facts, IReadOnlyDictionary<Question, ResultTable> answers) => facts with
-    {
-        PurgedGtidSet = answers.TryGetValue(Question.OldestBinlog, out var events) ? SnapshotBuilder.PurgedBefore(events) : "",
-        HasHiddenEvents = ScheduledEvents.AreHidden(answers.GetValueOrDefault(Question.Events), answers.GetValueOrDefault(Question.EventScheduler)),
-        CanReadCredentials = answers.TryGetValue(Question.CredentialsReadable, out var rows) && rows.Count > 0,
-    };
+    private static ServerFacts Complete(ServerFacts facts, IReadOnlyDictionary<Question, ResultTable> answers) =>
+        facts with
+        {
+            PurgedGtidSet = answers.TryGetValue(Question.OldestBinlog, out var events)
+                ? SnapshotBuilder.PurgedBefore(events)
+                : "",
+            HasHiddenEvents = ScheduledEvents.AreHidden(
+                answers.GetValueOrDefault(Question.Events),
+                answers.GetValueOrDefault(Question.EventScheduler)
+            ),
+            CanReadCredentials = answers.TryGetValue(Question.CredentialsReadable, out var rows) && rows.Count > 0,
+        };
 }

@@ -14,8 +14,19 @@ internal static class MariaDbGtid
         foreach (var text in positions.SelectMany(Split))
         {
             var parts = text.Split('-');
-            if (parts.Length != 3 || !ulong.TryParse(parts[0], out var domain) || !ulong.TryParse(parts[1], out _) || !ulong.TryParse(parts[2], out var sequence)) continue;
-            if (!furthest.TryGetValue(domain, out var known) || sequence > known.Sequence) furthest[domain] = (sequence, text);
+            if (
+                parts.Length != 3
+                || !ulong.TryParse(parts[0], out var domain)
+                || !ulong.TryParse(parts[1], out _)
+                || !ulong.TryParse(parts[2], out var sequence)
+            )
+            {
+                continue;
+            }
+            if (!furthest.TryGetValue(domain, out var known) || sequence > known.Sequence)
+            {
+                furthest[domain] = (sequence, text);
+            }
         }
 
         return string.Join(',', furthest.Values.Select(value => value.Text));
@@ -23,14 +34,22 @@ internal static class MariaDbGtid
 
     /// <summary>What a server wrote itself and no more has: the last of its transactions in each domain that another server's gtid_binlog_state tells and that is past its own position.</summary>
     public static string LostOf(string? server, string position, string? state) =>
-        string.Join(',', Split(state).Where(gtid => gtid.Split('-') is [_, var origin, _] && origin == server && !IsReached(gtid, position)));
+        string.Join(
+            ',',
+            Split(state)
+                .Where(gtid => gtid.Split('-') is [_, var origin, _] && origin == server && !IsReached(gtid, position))
+        );
 
     /// <summary>
     /// What is still to come of <paramref name="wanted"/>. What a server wrote itself as a primary is in <paramref name="logged"/> alone: functions that wait look
     /// at gtid_slave_pos and would wait for ever.
     /// </summary>
     public static string WithoutOwn(string wanted, string? server, string? logged) =>
-        string.Join(',', Split(wanted).Where(gtid => !(gtid.Split('-') is [_, var origin, _] && origin == server && IsReached(gtid, logged))));
+        string.Join(
+            ',',
+            Split(wanted)
+                .Where(gtid => !(gtid.Split('-') is [_, var origin, _] && origin == server && IsReached(gtid, logged)))
+        );
 
     private static bool IsReached(string gtid, string? position)
     {
@@ -41,5 +60,8 @@ internal static class MariaDbGtid
     private static ulong Sequence(string gtid) => ulong.TryParse(gtid.Split('-')[^1], out var sequence) ? sequence : 0;
 
     private static IEnumerable<string> Split(string? position) =>
-        (position ?? "").Split([',', '[', ']', '\n', '\r', ' '], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        (position ?? "").Split(
+            [',', '[', ']', '\n', '\r', ' '],
+            StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries
+        );
 }

@@ -14,8 +14,15 @@ internal static class ReplicaList
         List<InstanceKey> replicas = [];
         for (var row = 0; row < table.Count; row++)
         {
-            var key = new InstanceKey(DatabaseEngine.MySql, table.Find(row, "Host") ?? "", (int)Math.Clamp(ServerValues.ParseNumber(table.Find(row, "Port")) ?? 0, 0, 65535));
-            if (key.IsValid) replicas.Add(key);
+            var key = new InstanceKey(
+                DatabaseEngine.MySql,
+                table.Find(row, "Host") ?? "",
+                (int)Math.Clamp(ServerValues.ParseNumber(table.Find(row, "Port")) ?? 0, 0, 65535)
+            );
+            if (key.IsValid)
+            {
+                replicas.Add(key);
+            }
         }
 
         isComplete = replicas.Count == table.Count;
@@ -29,8 +36,15 @@ internal static class ReplicaList
         {
             var address = table.At(row, 0) ?? "";
             var colon = address.LastIndexOf(':');
-            var key = new InstanceKey(DatabaseEngine.MySql, (colon > 0 ? address[..colon] : address).Trim('[', ']'), port);
-            if (key.IsValid) yield return key;
+            var key = new InstanceKey(
+                DatabaseEngine.MySql,
+                (colon > 0 ? address[..colon] : address).Trim('[', ']'),
+                port
+            );
+            if (key.IsValid)
+            {
+                yield return key;
+            }
         }
     }
 }

@@ -7,7 +7,14 @@ namespace Ham4Db.Engines.MySql.Probing;
 /// <param name="Status">ENABLED, DISABLED, or SLAVESIDE_DISABLED and its newer word.</param>
 /// <param name="Created">When it was made, in seconds since 1970.</param>
 /// <param name="Altered">When it was last changed.</param>
-internal sealed record ScheduledEvent(string Schema, string Name, string Definer, string Status, string Created, string Altered)
+internal sealed record ScheduledEvent(
+    string Schema,
+    string Name,
+    string Definer,
+    string Status,
+    string Created,
+    string Altered
+)
 {
     /// <summary>It runs here.</summary>
     public bool IsOn => Status == "ENABLED";
@@ -19,7 +26,10 @@ internal sealed record ScheduledEvent(string Schema, string Name, string Definer
     public string Quoted => $"{Quote(Schema)}.{Quote(Name)}";
 
     /// <summary>Its definer as a statement takes it; the host follows the last <c>@</c>.</summary>
-    public string QuotedDefiner => Definer.LastIndexOf('@') is >= 0 and var at ? $"{Quote(Definer[..at])}@{Quote(Definer[(at + 1)..])}" : Quote(Definer);
+    public string QuotedDefiner =>
+        Definer.LastIndexOf('@') is >= 0 and var at
+            ? $"{Quote(Definer[..at])}@{Quote(Definer[(at + 1)..])}"
+            : Quote(Definer);
 
     private static string Quote(string name) => $"`{name.Replace("`", "``", StringComparison.Ordinal)}`";
 }

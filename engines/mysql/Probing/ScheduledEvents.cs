@@ -18,7 +18,10 @@ internal sealed class ScheduledEvents
     /// <summary>Says what the scheduler is waiting for: whoever may not see events can see that there are some.</summary>
     public const string Scheduler = "SELECT STATE FROM information_schema.PROCESSLIST WHERE USER = 'event_scheduler'";
 
-    private readonly ConcurrentDictionary<(string Schema, string Name, string Created), (string Altered, string AlteredByUs, bool IsOn)> _known = new();
+    private readonly ConcurrentDictionary<
+        (string Schema, string Name, string Created),
+        (string Altered, string AlteredByUs, bool IsOn)
+    > _known = new();
 
     /// <summary>Whether a server runs events and shows us none.</summary>
     public static bool AreHidden(ResultTable? events, ResultTable? scheduler) =>
@@ -28,25 +31,47 @@ internal sealed class ScheduledEvents
     public void Learn(ResultTable events)
     {
         foreach (var next in Read(events))
+        {
             if (!next.IsFromSource)
+            {
                 _known[(next.Schema, next.Name, next.Created)] = (next.Altered, next.Altered, next.IsOn);
+            }
+        }
     }
 
     /// <summary>Takes it that we have switched events off on one server, as on a replica, which counts as a change there.</summary>
     public void Follow(ResultTable events)
     {
         foreach (var next in Read(events))
+        {
             if (next.IsFromSource && _known.TryGetValue((next.Schema, next.Name, next.Created), out var known))
+            {
                 _known[(next.Schema, next.Name, next.Created)] = (known.Altered, next.Altered, known.IsOn);
+            }
+        }
     }
 
     /// <summary>Whether an event was on where it last ran; null when it was not seen there since it was changed.</summary>
-    public bool? WasOn(ScheduledEvent one) => _known.TryGetValue((one.Schema, one.Name, one.Created), out var known) && (known.Altered == one.Altered || known.AlteredByUs == one.Altered) ? known.IsOn : null;
+    public bool? WasOn(ScheduledEvent one) =>
+        _known.TryGetValue((one.Schema, one.Name, one.Created), out var known)
+        && (known.Altered == one.Altered || known.AlteredByUs == one.Altered)
+            ? known.IsOn
+            : null;
 
     /// <summary>Reads the answer to <see cref="List"/>.</summary>
-    public static IEnumerable<ScheduledEvent> Read(ResultTable events) => Enumerable.Range(0, events.Count).Select(row =>
-    {
-        string Text(string column) => events.Find(row, column) ?? "";
-        return new ScheduledEvent(Text("in_schema"), Text("name"), Text("definer"), Text("status"), Text("created"), Text("altered"));
-    });
+    public static IEnumerable<ScheduledEvent> Read(ResultTable events) =>
+        Enumerable
+            .Range(0, events.Count)
+            .Select(row =>
+            {
+                string Text(string column) => events.Find(row, column) ?? "";
+                return new ScheduledEvent(
+                    Text("in_schema"),
+                    Text("name"),
+                    Text("definer"),
+                    Text("status"),
+                    Text("created"),
+                    Text("altered")
+                );
+            });
 }

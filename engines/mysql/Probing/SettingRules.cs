@@ -11,26 +11,94 @@ internal static class SettingRules
 {
     /// <summary>The settings that are looked at beside those of a snapshot.</summary>
     public static readonly string[] Variables =
-        ["sync_binlog", "innodb_flush_log_at_trx_commit", "relay_log_recovery", "replica_preserve_commit_order", "slave_preserve_commit_order", "replica_parallel_workers", "slave_parallel_workers"];
+    [
+        "sync_binlog",
+        "innodb_flush_log_at_trx_commit",
+        "relay_log_recovery",
+        "replica_preserve_commit_order",
+        "slave_preserve_commit_order",
+        "replica_parallel_workers",
+        "slave_parallel_workers",
+    ];
 
     /// <summary>Shorter than this is no repair of a source.</summary>
     private const long ShortAbsenceSeconds = 3600;
 
     private static readonly Rule[] All =
     [
-        new("log_bin", s => !s.Snapshot.LogBin, _ => "OFF", _ => "Nobody can replicate from it: it cannot be promoted.", "log_bin"),
-        new("log_replica_updates (log_slave_updates)", s => s.Snapshot is { LogBin: true, LogReplicaUpdates: false }, _ => "OFF", _ => "What it receives is not in its binary log, so that replicas below it would lack it: it cannot be promoted.", "log_replica_updates=ON (log_slave_updates=ON)"),
-        new("sync_binlog", s => s.Snapshot.LogBin && s.Is("sync_binlog", value => value != "1"), s => s["sync_binlog"], _ => "As a primary it comes back from a power cut without the end of its binary log, which its replicas have.", "sync_binlog=1"),
-        new("innodb_flush_log_at_trx_commit", s => s.Is("innodb_flush_log_at_trx_commit", value => value != "1"), s => s["innodb_flush_log_at_trx_commit"], _ => "A power cut takes the transactions of about the last second, though they were acknowledged.", "innodb_flush_log_at_trx_commit=1"),
+        new(
+            "log_bin",
+            s => !s.Snapshot.LogBin,
+            _ => "OFF",
+            _ => "Nobody can replicate from it: it cannot be promoted.",
+            "log_bin"
+        ),
+        new(
+            "log_replica_updates (log_slave_updates)",
+            s => s.Snapshot is { LogBin: true, LogReplicaUpdates: false },
+            _ => "OFF",
+            _ =>
+                "What it receives is not in its binary log, so that replicas below it would lack it: it cannot be promoted.",
+            "log_replica_updates=ON (log_slave_updates=ON)"
+        ),
+        new(
+            "sync_binlog",
+            s => s.Snapshot.LogBin && s.Is("sync_binlog", value => value != "1"),
+            s => s["sync_binlog"],
+            _ =>
+                "As a primary it comes back from a power cut without the end of its binary log, which its replicas have.",
+            "sync_binlog=1"
+        ),
+        new(
+            "innodb_flush_log_at_trx_commit",
+            s => s.Is("innodb_flush_log_at_trx_commit", value => value != "1"),
+            s => s["innodb_flush_log_at_trx_commit"],
+            _ => "A power cut takes the transactions of about the last second, though they were acknowledged.",
+            "innodb_flush_log_at_trx_commit=1"
+        ),
         // MDEV-33465.
-        new("rpl_semi_sync_slave_enabled", s => s.IsMariaDb && s.Snapshot.SemiSync.ReplicaEnabled && CutsItsLog(s.Version), _ => "ON", s => $"MariaDB {s.Version.ToString(3)} cuts the end of its binary log when it restarts as a primary, with rows that were acknowledged.", "10.6.19, 10.11.9, 11.4.3 or later"),
-        new("SOURCE_RETRY_COUNT", s => !s.IsMariaDb && s.GivesUpAfter is > 0 and < ShortAbsenceSeconds, s => $"{s.RetryCount}", s => $"It gives its source up for good after {s.GivesUpAfter} s without it.", "SOURCE_RETRY_COUNT=86400"),
+        new(
+            "rpl_semi_sync_slave_enabled",
+            s => s.IsMariaDb && s.Snapshot.SemiSync.ReplicaEnabled && CutsItsLog(s.Version),
+            _ => "ON",
+            s =>
+                $"MariaDB {s.Version.ToString(3)} cuts the end of its binary log when it restarts as a primary, with rows that were acknowledged.",
+            "10.6.19, 10.11.9, 11.4.3 or later"
+        ),
+        new(
+            "SOURCE_RETRY_COUNT",
+            s => !s.IsMariaDb && s.GivesUpAfter is > 0 and < ShortAbsenceSeconds,
+            s => $"{s.RetryCount}",
+            s => $"It gives its source up for good after {s.GivesUpAfter} s without it.",
+            "SOURCE_RETRY_COUNT=86400"
+        ),
         // A replica of MariaDB by GTID fetches its relay logs anew.
-        new("relay_log_recovery", s => !s.IsMariaDb && s.Snapshot.IsReplica && s.Is("relay_log_recovery", IsOff), _ => "OFF", _ => "A power cut can leave it with a torn relay log, at which replication stops.", "relay_log_recovery=ON"),
+        new(
+            "relay_log_recovery",
+            s => !s.IsMariaDb && s.Snapshot.IsReplica && s.Is("relay_log_recovery", IsOff),
+            _ => "OFF",
+            _ => "A power cut can leave it with a torn relay log, at which replication stops.",
+            "relay_log_recovery=ON"
+        ),
         // ON by itself from 8.0.27 on.
-        new("replica_preserve_commit_order", s => !s.IsMariaDb && s.Is("replica_parallel_workers", IsMany) | s.Is("slave_parallel_workers", IsMany) && (s.Is("replica_preserve_commit_order", IsOff) || s.Is("slave_preserve_commit_order", IsOff)),
-            _ => "OFF", _ => "Its workers commit in another order than the source did: when it is promoted while one is behind, transactions are missing in between.", "replica_preserve_commit_order=ON"),
-        new("event_scheduler", s => s.HasHiddenEvents, _ => "ON", _ => "It runs scheduled events that our account may not see: after a failover they run nowhere.", "GRANT EVENT to our account, and what lets it keep their definers"),
+        new(
+            "replica_preserve_commit_order",
+            s =>
+                !s.IsMariaDb
+                && s.Is("replica_parallel_workers", IsMany) | s.Is("slave_parallel_workers", IsMany)
+                && (s.Is("replica_preserve_commit_order", IsOff) || s.Is("slave_preserve_commit_order", IsOff)),
+            _ => "OFF",
+            _ =>
+                "Its workers commit in another order than the source did: when it is promoted while one is behind, transactions are missing in between.",
+            "replica_preserve_commit_order=ON"
+        ),
+        new(
+            "event_scheduler",
+            s => s.HasHiddenEvents,
+            _ => "ON",
+            _ => "It runs scheduled events that our account may not see: after a failover they run nowhere.",
+            "GRANT EVENT to our account, and what lets it keep their definers"
+        ),
     ];
 
     /// <summary>What stands against a server's settings.</summary>
@@ -38,25 +106,41 @@ internal static class SettingRules
     /// <param name="facts">What was learned of the server.</param>
     /// <param name="retryCount">How often a replica tries to connect; 0 is for ever, null where that is not told.</param>
     /// <param name="retrySeconds">Seconds between two attempts.</param>
-    public static IReadOnlyList<SettingRisk> RisksOf(InstanceSnapshot snapshot, ServerFacts facts, long? retryCount, long retrySeconds)
+    public static IReadOnlyList<SettingRisk> RisksOf(
+        InstanceSnapshot snapshot,
+        ServerFacts facts,
+        long? retryCount,
+        long retrySeconds
+    )
     {
         var server = new Server(snapshot, facts, retryCount, retrySeconds);
-        return [.. All.Where(rule => rule.Applies(server)).Select(rule => new SettingRisk(rule.Setting, rule.Value(server), rule.Risk(server), rule.Advice))];
+        return
+        [
+            .. All.Where(rule => rule.Applies(server))
+                .Select(rule => new SettingRisk(rule.Setting, rule.Value(server), rule.Risk(server), rule.Advice)),
+        ];
     }
 
     private static bool IsOff(string value) => value is "OFF" or "0";
 
     private static bool IsMany(string value) => ServerValues.ParseNumber(value) > 1;
 
-    private static bool CutsItsLog(Version version) => (version.Major, version.Minor) switch
-    {
-        (10, 6) => version.Build < 19,
-        (10, 11) => version.Build < 9,
-        (11, 4) => version.Build < 3,
-        _ => false,
-    };
+    private static bool CutsItsLog(Version version) =>
+        (version.Major, version.Minor) switch
+        {
+            (10, 6) => version.Build < 19,
+            (10, 11) => version.Build < 9,
+            (11, 4) => version.Build < 3,
+            _ => false,
+        };
 
-    private sealed record Rule(string Setting, Func<Server, bool> Applies, Func<Server, string> Value, Func<Server, string> Risk, string Advice);
+    private sealed record Rule(
+        string Setting,
+        Func<Server, bool> Applies,
+        Func<Server, string> Value,
+        Func<Server, string> Risk,
+        string Advice
+    );
 
     private sealed record Server(InstanceSnapshot Snapshot, ServerFacts Facts, long? RetryCount, long RetrySeconds)
     {
@@ -70,6 +154,7 @@ internal static class SettingRules
 
         public string this[string name] => Facts.Settings.GetValueOrDefault(name, "");
 
-        public bool Is(string name, Func<string, bool> condition) => Facts.Settings.TryGetValue(name, out var value) && condition(value);
+        public bool Is(string name, Func<string, bool> condition) =>
+            Facts.Settings.TryGetValue(name, out var value) && condition(value);
     }
 }

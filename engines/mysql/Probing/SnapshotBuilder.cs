@@ -14,7 +14,13 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
 
     /// <summary>The snapshot of <paramref name="key"/>.</summary>
     public InstanceSnapshot Build(
-        InstanceKey key, ServerConnection connection, FirstRound first, IReadOnlyDictionary<Question, ResultTable> answers, InstanceMemory memory, DateTimeOffset now)
+        InstanceKey key,
+        ServerConnection connection,
+        FirstRound first,
+        IReadOnlyDictionary<Question, ResultTable> answers,
+        InstanceMemory memory,
+        DateTimeOffset now
+    )
     {
         var values = first.Values;
         var facts = connection.Facts!;
@@ -45,12 +51,23 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
             BinlogFormat = logBin ? values.Text("binlog_format") : "",
             BinlogRowImage = values.Text("binlog_row_image"),
             BinlogPosition = Position(first.Binlog, memory),
-            GtidKind = isMariaDb ? GtidKind.MariaDb : gtidMode is "" or "OFF" ? GtidKind.None : GtidKind.Oracle,
+            GtidKind =
+                isMariaDb ? GtidKind.MariaDb
+                : gtidMode is "" or "OFF" ? GtidKind.None
+                : GtidKind.Oracle,
             GtidMode = gtidMode,
-            ExecutedGtidSet = isMariaDb ? MariaDbGtid.Union(values.Text("gtid_binlog_pos"), values.Text("gtid_slave_pos")) : ChannelReader.OneLine(values.Text("gtid_executed")),
+            ExecutedGtidSet = isMariaDb
+                ? MariaDbGtid.Union(values.Text("gtid_binlog_pos"), values.Text("gtid_slave_pos"))
+                : ChannelReader.OneLine(values.Text("gtid_executed")),
             PurgedGtidSet = isMariaDb ? facts.PurgedGtidSet : ChannelReader.OneLine(values.Text("gtid_purged")),
             UsesPseudoGtid = memory.Answer(Question.PseudoGtid) == "1",
-            Replication = isMariaDb && replication is not null ? replication with { AppliedGtidSet = MariaDbGtid.Union(values.Text("gtid_slave_pos")) } : replication,
+            Replication =
+                isMariaDb && replication is not null
+                    ? replication with
+                    {
+                        AppliedGtidSet = MariaDbGtid.Union(values.Text("gtid_slave_pos")),
+                    }
+                    : replication,
             OtherChannels = [.. channels.Where(channel => channel != replication)],
             Replicas = Replicas(key, first, answers),
             SemiSync = SemiSyncReader.Read(values, (int)Math.Clamp(semiSyncPriority, 0, int.MaxValue)),
@@ -62,32 +79,52 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
             ClusterAlias = memory.Answer(Question.ClusterAlias),
             ClusterDomain = memory.Answer(Question.ClusterDomain),
             DetectedPromotionRule = Rule(memory.Answer(Question.PromotionRule)),
-            ReplicationCredentialsAvailable = options.ReplicationCredentialsQuery.Length > 0 || facts.CanReadCredentials,
+            ReplicationCredentialsAvailable =
+                options.ReplicationCredentialsQuery.Length > 0 || facts.CanReadCredentials,
         };
         snapshot = snapshot with { Risks = Risks(snapshot, facts, first.Channels) };
         return facts.HasGalera ? GroupReader.WithGalera(snapshot, values)
-            : answers.TryGetValue(Question.GroupMembers, out var members) ? GroupReader.WithGroup(snapshot, values, members)
+            : answers.TryGetValue(Question.GroupMembers, out var members)
+                ? GroupReader.WithGroup(snapshot, values, members)
             : snapshot;
     }
 
     private static IReadOnlyList<SettingRisk> Risks(InstanceSnapshot snapshot, ServerFacts facts, ResultTable channels)
     {
-        long? Number(string newer, string older) => snapshot.IsReplica && channels.Count > 0 ? ServerValues.ParseNumber(channels.Find(0, newer) ?? channels.Find(0, older)) : null;
-        return SettingRules.RisksOf(snapshot, facts, Number("Source_Retry_Count", "Master_Retry_Count"), Number("Connect_Retry", "Connect_Retry") ?? 0);
+        long? Number(string newer, string older) =>
+            snapshot.IsReplica && channels.Count > 0
+                ? ServerValues.ParseNumber(channels.Find(0, newer) ?? channels.Find(0, older))
+                : null;
+        return SettingRules.RisksOf(
+            snapshot,
+            facts,
+            Number("Source_Retry_Count", "Master_Retry_Count"),
+            Number("Connect_Retry", "Connect_Retry") ?? 0
+        );
     }
 
     private static BinlogCoordinates Position(ResultTable? status, InstanceMemory memory)
     {
-        if (status is null) return memory.BinlogPosition;
-        return memory.BinlogPosition = status.Count > 0 ? new(status.Find(0, "File") ?? "", ServerValues.ParseNumber(status.Find(0, "Position")) ?? 0) : BinlogCoordinates.None;
+        if (status is null)
+        {
+            return memory.BinlogPosition;
+        }
+        return memory.BinlogPosition =
+            status.Count > 0
+                ? new(status.Find(0, "File") ?? "", ServerValues.ParseNumber(status.Find(0, "Position")) ?? 0)
+                : BinlogCoordinates.None;
     }
 
     /// <summary>What the list of earlier transactions at the start of MariaDB's oldest binary log says.</summary>
     public static string PurgedBefore(ResultTable events)
     {
         for (var row = 0; row < events.Count; row++)
+        {
             if (events.Find(row, "Event_type") == "Gtid_list")
+            {
                 return MariaDbGtid.Union(events.Find(row, "Info"));
+            }
+        }
         return "";
     }
 
@@ -98,46 +135,70 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
     private static string MariaDbServerId(ServerValues values, long number) =>
         values.Text("server_uid") is { Length: > 0 } uid ? $"{uid}/{values.Text("hostname")}/{number}" : "";
 
-    private string ReportedHost(InstanceKey key, ServerValues values) => options.HostNameMethod switch
-    {
-        HostNameMethod.HostName => First(values.Text("hostname"), key.Host),
-        HostNameMethod.ReportHost => First(values.Text("report_host"), values.Text("hostname"), key.Host),
-        _ => key.Host,
-    };
+    private string ReportedHost(InstanceKey key, ServerValues values) =>
+        options.HostNameMethod switch
+        {
+            HostNameMethod.HostName => First(values.Text("hostname"), key.Host),
+            HostNameMethod.ReportHost => First(values.Text("report_host"), values.Text("hostname"), key.Host),
+            _ => key.Host,
+        };
 
-    private static List<InstanceKey> Replicas(InstanceKey key, FirstRound first, IReadOnlyDictionary<Question, ResultTable> answers)
+    private static List<InstanceKey> Replicas(
+        InstanceKey key,
+        FirstRound first,
+        IReadOnlyDictionary<Question, ResultTable> answers
+    )
     {
         var replicas = first.Replicas is null ? [] : ReplicaList.FromRegistrations(first.Replicas, out _);
-        if (!answers.TryGetValue(Question.DumpConnections, out var dumps)) return replicas;
+        if (!answers.TryGetValue(Question.DumpConnections, out var dumps))
+        {
+            return replicas;
+        }
         return [.. replicas.Concat(ReplicaList.FromDumpConnections(dumps, key.Port)).Distinct().Order()];
     }
 
     private static long? Lag(IReadOnlyDictionary<Question, ResultTable> answers) =>
-        answers.TryGetValue(Question.Lag, out var table) && table.Count > 0 && ServerValues.ParseNumber(table.At(0, 0)) is { } seconds ? Math.Max(0, seconds) : null;
+        answers.TryGetValue(Question.Lag, out var table)
+        && table.Count > 0
+        && ServerValues.ParseNumber(table.At(0, 0)) is { } seconds
+            ? Math.Max(0, seconds)
+            : null;
 
-    private static PromotionRule? Rule(string word) => word.Trim().ToLowerInvariant() switch
-    {
-        "must" => PromotionRule.Must,
-        "prefer" => PromotionRule.Prefer,
-        "neutral" => PromotionRule.Neutral,
-        "prefer_not" => PromotionRule.PreferNot,
-        "must_not" => PromotionRule.MustNot,
-        _ => null,
-    };
+    private static PromotionRule? Rule(string word) =>
+        word.Trim().ToLowerInvariant() switch
+        {
+            "must" => PromotionRule.Must,
+            "prefer" => PromotionRule.Prefer,
+            "neutral" => PromotionRule.Neutral,
+            "prefer_not" => PromotionRule.PreferNot,
+            "must_not" => PromotionRule.MustNot,
+            _ => null,
+        };
 
     private static string First(params ReadOnlySpan<string> texts)
     {
         foreach (var text in texts)
+        {
             if (text.Length > 0)
+            {
                 return text;
+            }
+        }
         return "";
     }
 
     private static Func<string, string> Pattern(string pattern)
     {
-        if (pattern.Length == 0) return _ => "";
+        if (pattern.Length == 0)
+        {
+            return _ => "";
+        }
         // Not backtracking, so that no host name can hold up a probe.
-        var regex = new Regex(pattern, RegexOptions.CultureInvariant | RegexOptions.NonBacktracking, TimeSpan.FromSeconds(1));
+        var regex = new Regex(
+            pattern,
+            RegexOptions.CultureInvariant | RegexOptions.NonBacktracking,
+            TimeSpan.FromSeconds(1)
+        );
         return host => regex.Match(host) is { Success: true, Groups.Count: > 1 } match ? match.Groups[1].Value : "";
     }
 }

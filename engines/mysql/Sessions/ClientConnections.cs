@@ -20,31 +20,54 @@ internal static class ClientConnections
         """;
 
     /// <summary>Ends them all, each on its own.</summary>
-    public static async Task<EndedClients> EndAsync(ServerConnection connection, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async Task<EndedClients> EndAsync(
+        ServerConnection connection,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var listed = (await connection.ExecuteAsync(ListClients, timeout, cancellationToken)).Tables[0];
         List<Client> clients = [];
         for (var row = 0; row < listed.Count; row++)
+        {
             if (ulong.TryParse(listed.At(row, 0), out var id))
+            {
                 clients.Add(new(id, $"{listed.At(row, 1)} from {listed.At(row, 2)}"));
+            }
+        }
 
         List<string> left = [];
         foreach (var chunk in clients.Chunk(BatchSize))
         {
             // One that may not be ended, or has just gone by itself, ends a batch early.
-            var batch = await connection.QueryAsync(string.Join("; ", chunk.Select(client => $"KILL {client.Id}")), timeout, cancellationToken);
-            if (batch.Error is null) continue;
+            var batch = await connection.QueryAsync(
+                string.Join("; ", chunk.Select(client => $"KILL {client.Id}")),
+                timeout,
+                cancellationToken
+            );
+            if (batch.Error is null)
+            {
+                continue;
+            }
             foreach (var (id, account) in chunk)
-                if ((await connection.QueryAsync($"KILL {id}", timeout, cancellationToken)).Error is { Number: not UnknownThread } refused)
+            {
+                if (
+                    (await connection.QueryAsync($"KILL {id}", timeout, cancellationToken)).Error is
+                    { Number: not UnknownThread } refused
+                )
+                {
                     left.Add($"{FailureClassifier.Clean(account)}: {Reason(refused)}");
+                }
+            }
         }
 
         return new(clients.Count - left.Count, left);
     }
 
-    private static string Reason(MySqlException refused) => refused.ErrorCode == MySqlErrorCode.KillDenied
-        ? "our account may not end it; on MySQL that takes CONNECTION_ADMIN, and SYSTEM_USER for accounts that have it, on MariaDB CONNECTION ADMIN"
-        : $"error {refused.Number}: {FailureClassifier.Clean(refused.Message)}";
+    private static string Reason(MySqlException refused) =>
+        refused.ErrorCode == MySqlErrorCode.KillDenied
+            ? "our account may not end it; on MySQL that takes CONNECTION_ADMIN, and SYSTEM_USER for accounts that have it, on MariaDB CONNECTION ADMIN"
+            : $"error {refused.Number}: {FailureClassifier.Clean(refused.Message)}";
 
     // A class, for which lists and their methods are compiled already: this runs while nobody can write.
     private sealed record Client(ulong Id, string Account);

@@ -11,7 +11,11 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken)
     {
-        var killed = await connection.QueryAsync(string.Create(CultureInfo.InvariantCulture, $"KILL QUERY {connectionId}"), options.OperationTimeout, cancellationToken);
+        var killed = await connection.QueryAsync(
+            string.Create(CultureInfo.InvariantCulture, $"KILL QUERY {connectionId}"),
+            options.OperationTimeout,
+            cancellationToken
+        );
         return killed.Error switch
         {
             null => true,
@@ -25,14 +29,24 @@ internal sealed partial class MySqlSession
     {
         if (!Dialect.HasOfflineMode)
         {
-            if (!shutOut) return;
-            throw new InstanceOperationException($"{Key}: {Dialect.Name} has no offline mode: clients cannot be kept from logging in");
+            if (!shutOut)
+            {
+                return;
+            }
+            throw new InstanceOperationException(
+                $"{Key}: {Dialect.Name} has no offline mode: clients cannot be kept from logging in"
+            );
         }
 
-        await RunAsync(shutOut ? "shutting clients out" : "letting clients in", $"SET GLOBAL offline_mode = {(shutOut ? "ON" : "OFF")}", cancellationToken);
+        await RunAsync(
+            shutOut ? "shutting clients out" : "letting clients in",
+            $"SET GLOBAL offline_mode = {(shutOut ? "ON" : "OFF")}",
+            cancellationToken
+        );
     }
 
     /// <inheritdoc/>
     public async Task<bool> AreClientsShutOutAsync(CancellationToken cancellationToken) =>
-        Dialect.HasOfflineMode && (await RunAsync("reading settings", "SELECT @@global.offline_mode", cancellationToken)).Scalar == "1";
+        Dialect.HasOfflineMode
+        && (await RunAsync("reading settings", "SELECT @@global.offline_mode", cancellationToken)).Scalar == "1";
 }

@@ -13,8 +13,15 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task<string?> WhyNotCloneAsync(CancellationToken cancellationToken)
     {
-        if (Dialect.IsMariaDb) return $"{Key} is a MariaDB server, which has no clone plugin";
-        var plugin = await RunAsync("reading plugins", "SELECT PLUGIN_STATUS FROM information_schema.PLUGINS WHERE PLUGIN_NAME = 'clone'", cancellationToken);
+        if (Dialect.IsMariaDb)
+        {
+            return $"{Key} is a MariaDB server, which has no clone plugin";
+        }
+        var plugin = await RunAsync(
+            "reading plugins",
+            "SELECT PLUGIN_STATUS FROM information_schema.PLUGINS WHERE PLUGIN_NAME = 'clone'",
+            cancellationToken
+        );
         return plugin.Scalar switch
         {
             "ACTIVE" => null,
@@ -26,26 +33,45 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task<bool> IsCloningAsync(CancellationToken cancellationToken)
     {
-        const string Question = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'CLONE INSTANCE FROM%' AND ID <> CONNECTION_ID()";
-        return !Dialect.IsMariaDb && (await RunAsync("looking for a clone operation", Question, cancellationToken)).Scalar is not "0";
+        const string Question =
+            "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'CLONE INSTANCE FROM%' AND ID <> CONNECTION_ID()";
+        return !Dialect.IsMariaDb
+            && (await RunAsync("looking for a clone operation", Question, cancellationToken)).Scalar is not "0";
     }
 
     /// <inheritdoc/>
     public async Task CloneAsync(InstanceKey donor, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (options.RefusalFor?.Invoke(donor) is { } refusal) throw new InstanceOperationException(refusal);
+        if (options.RefusalFor?.Invoke(donor) is { } refusal)
+        {
+            throw new InstanceOperationException(refusal);
+        }
         var account = options.AccountFor?.Invoke(donor) ?? new MySqlAccount(options.User, options.Password);
-        await RunAsync("naming the donor", $"SET GLOBAL clone_valid_donor_list = {SqlText.Quote($"{donor.Host}:{donor.Port}")}", cancellationToken);
-        var statement = $"CLONE INSTANCE FROM {SqlText.Quote(account.User)}@{SqlText.Quote(donor.Host)}:{donor.Port} IDENTIFIED BY {SqlText.Quote(account.Password)}";
+        await RunAsync(
+            "naming the donor",
+            $"SET GLOBAL clone_valid_donor_list = {SqlText.Quote($"{donor.Host}:{donor.Port}")}",
+            cancellationToken
+        );
+        var statement =
+            $"CLONE INSTANCE FROM {SqlText.Quote(account.User)}@{SqlText.Quote(donor.Host)}:{donor.Port} IDENTIFIED BY {SqlText.Quote(account.Password)}";
         // A copy cannot begin under super_read_only; read_only keeps ordinary clients from writing all the same.
-        await RunAsync("making it read-only for others alone", "SET GLOBAL read_only = ON; SET GLOBAL super_read_only = OFF", cancellationToken);
+        await RunAsync(
+            "making it read-only for others alone",
+            "SET GLOBAL read_only = ON; SET GLOBAL super_read_only = OFF",
+            cancellationToken
+        );
         try
         {
             await connection.ExecuteAsync(statement, timeout, cancellationToken);
         }
         catch (MySqlException exception) when (exception.Number == RestartFailed)
         {
-            throw new InstanceUnreachableException(new(ProbeFailureKind.Disconnected, $"{Key} has copied {donor} and stopped, because nothing is there that starts it again"));
+            throw new InstanceUnreachableException(
+                new(
+                    ProbeFailureKind.Disconnected,
+                    $"{Key} has copied {donor} and stopped, because nothing is there that starts it again"
+                )
+            );
         }
         catch (MySqlException exception)
         {

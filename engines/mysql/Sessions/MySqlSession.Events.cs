@@ -14,11 +14,20 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task SetEventsAsync(bool enabled, CancellationToken cancellationToken)
     {
-        if (Dialect.IsBinlogServer) return;
+        if (Dialect.IsBinlogServer)
+        {
+            return;
+        }
         var listed = (await RunAsync("listing scheduled events", ScheduledEvents.List, cancellationToken)).Tables[0];
         List<ScheduledEvent> events = [.. ScheduledEvents.Read(listed)];
-        if (enabled) await SwitchEventsOnAsync(events, cancellationToken);
-        else await SwitchEventsOffAsync(listed, events, cancellationToken);
+        if (enabled)
+        {
+            await SwitchEventsOnAsync(events, cancellationToken);
+        }
+        else
+        {
+            await SwitchEventsOffAsync(listed, events, cancellationToken);
+        }
     }
 
     private async Task SwitchEventsOnAsync(IReadOnlyList<ScheduledEvent> events, CancellationToken cancellationToken)
@@ -26,31 +35,61 @@ internal sealed partial class MySqlSession
         List<string> problems = [];
         foreach (var next in events.Where(e => e.IsFromSource))
         {
-            if (probe.Events.WasOn(next) is not { } wasOn) problems.Add($"{next.Quoted}: it was not seen on a primary since it was changed, so that nobody knows whether it was on");
-            else if (wasOn && await AlterAsync(next, "ENABLE", cancellationToken) is { } refused) problems.Add(refused);
+            if (probe.Events.WasOn(next) is not { } wasOn)
+            {
+                problems.Add(
+                    $"{next.Quoted}: it was not seen on a primary since it was changed, so that nobody knows whether it was on"
+                );
+            }
+            else if (wasOn && await AlterAsync(next, "ENABLE", cancellationToken) is { } refused)
+            {
+                problems.Add(refused);
+            }
         }
 
         Tell("These events are off", problems);
     }
 
     /// <summary>Only here, so that nothing is written that others lack. MySQL keeps events from writing by super_read_only, under which they cannot be changed either.</summary>
-    private async Task SwitchEventsOffAsync(ResultTable listed, IReadOnlyList<ScheduledEvent> events, CancellationToken cancellationToken)
+    private async Task SwitchEventsOffAsync(
+        ResultTable listed,
+        IReadOnlyList<ScheduledEvent> events,
+        CancellationToken cancellationToken
+    )
     {
         probe.Events.Learn(listed);
-        if (!events.Any(e => e.IsOn)) return;
-        if (Dialect.HasSuperReadOnly && (await RunAsync("reading settings", "SELECT @@global.super_read_only", cancellationToken)).Scalar == "1") return;
+        if (!events.Any(e => e.IsOn))
+        {
+            return;
+        }
+        if (
+            Dialect.HasSuperReadOnly
+            && (await RunAsync("reading settings", "SELECT @@global.super_read_only", cancellationToken)).Scalar == "1"
+        )
+        {
+            return;
+        }
         await RunAsync("leaving the binary log out", "SET SESSION sql_log_bin = 0", cancellationToken);
         List<string> problems = [];
         try
         {
             foreach (var next in events.Where(e => e.IsOn))
+            {
                 if (await AlterAsync(next, "DISABLE ON SLAVE", cancellationToken) is { } refused)
+                {
                     problems.Add(refused);
-            probe.Events.Follow((await RunAsync("listing scheduled events", ScheduledEvents.List, cancellationToken)).Tables[0]);
+                }
+            }
+            probe.Events.Follow(
+                (await RunAsync("listing scheduled events", ScheduledEvents.List, cancellationToken)).Tables[0]
+            );
         }
         finally
         {
-            if (connection.IsUsable) await RunAsync("writing the binary log again", "SET SESSION sql_log_bin = 1", CancellationToken.None);
+            if (connection.IsUsable)
+            {
+                await RunAsync("writing the binary log again", "SET SESSION sql_log_bin = 1", CancellationToken.None);
+            }
         }
 
         Tell("These events are still on", problems);
@@ -60,16 +99,24 @@ internal sealed partial class MySqlSession
     /// <returns>Why it was refused; null when it was not.</returns>
     private async Task<string?> AlterAsync(ScheduledEvent one, string how, CancellationToken cancellationToken)
     {
-        var answer = await connection.QueryAsync($"ALTER DEFINER = {one.QuotedDefiner} EVENT {one.Quoted} {how}", options.OperationTimeout, cancellationToken);
+        var answer = await connection.QueryAsync(
+            $"ALTER DEFINER = {one.QuotedDefiner} EVENT {one.Quoted} {how}",
+            options.OperationTimeout,
+            cancellationToken
+        );
         return answer.Error is { } refused ? $"{FailureClassifier.Clean(one.Quoted)}: {Why(refused)}" : null;
     }
 
-    private string Why(MySqlException refused) => refused.Number is 1044 or 1142 or 1227
-        ? $"our account needs EVENT, and {(Dialect.IsMariaDb ? "SET USER" : "SET_ANY_DEFINER (SET_USER_ID before MySQL 8.2) and SYSTEM_USER (both are SUPER before MySQL 8.0)")}, to switch it and leave it with its definer"
-        : $"error {refused.Number}: {FailureClassifier.Clean(refused.Message)}";
+    private string Why(MySqlException refused) =>
+        refused.Number is 1044 or 1142 or 1227
+            ? $"our account needs EVENT, and {(Dialect.IsMariaDb ? "SET USER" : "SET_ANY_DEFINER (SET_USER_ID before MySQL 8.2) and SYSTEM_USER (both are SUPER before MySQL 8.0)")}, to switch it and leave it with its definer"
+            : $"error {refused.Number}: {FailureClassifier.Clean(refused.Message)}";
 
     private void Tell(string what, List<string> problems)
     {
-        if (problems.Count > 0) throw new InstanceOperationException($"{Key}: {what}: {string.Join("; ", problems)}");
+        if (problems.Count > 0)
+        {
+            throw new InstanceOperationException($"{Key}: {what}: {string.Join("; ", problems)}");
+        }
     }
 }

@@ -33,32 +33,63 @@ internal sealed partial class MySqlSession
     {
         using var other = await opener.OpenAsync(source, options.ConnectTimeout, cancellationToken);
         var told = await other.QueryAsync(other.Dialect.BinlogStatus, options.OperationTimeout, cancellationToken);
-        if (told is not { Error: null, Tables: [{ Count: > 0 } log] }) throw new InstanceOperationException($"{source} does not tell where its binary log ends");
-        var end = new BinlogCoordinates(log.Find(0, "File") ?? "", ServerValues.ParseNumber(log.Find(0, "Position")) ?? 0);
-        await FetchAsync(source, $"before {end}", () => WaitForPositionAsync(end, FetchPatience, cancellationToken), cancellationToken);
+        if (told is not { Error: null, Tables: [{ Count: > 0 } log] })
+        {
+            throw new InstanceOperationException($"{source} does not tell where its binary log ends");
+        }
+        var end = new BinlogCoordinates(
+            log.Find(0, "File") ?? "",
+            ServerValues.ParseNumber(log.Find(0, "Position")) ?? 0
+        );
+        await FetchAsync(
+            source,
+            $"before {end}",
+            () => WaitForPositionAsync(end, FetchPatience, cancellationToken),
+            cancellationToken
+        );
     }
 
-    private async Task FetchAsync(InstanceKey source, string lost, Func<Task<bool>> waitAsync, CancellationToken cancellationToken)
+    private async Task FetchAsync(
+        InstanceKey source,
+        string lost,
+        Func<Task<bool>> waitAsync,
+        CancellationToken cancellationToken
+    )
     {
-        var number = ServerValues.ParseNumber((await RunAsync("reading settings", "SELECT @@global.server_id", cancellationToken)).Scalar) ?? 0;
+        var number = ServerValues.ParseNumber(
+            (await RunAsync("reading settings", "SELECT @@global.server_id", cancellationToken)).Scalar
+        ) ?? 0;
         var borrowed = InstanceSnapshot.StandInFor(number);
         memory.Lend(number, borrowed);
         try
         {
             await RunAsync("borrowing a server_id", $"SET GLOBAL server_id = {borrowed}", cancellationToken);
             await StartReplicationAsync(cancellationToken);
-            if (!await waitAsync()) throw new InstanceOperationException($"it took longer than {FetchPatience.TotalMinutes:0} minutes");
+            if (!await waitAsync())
+            {
+                throw new InstanceOperationException($"it took longer than {FetchPatience.TotalMinutes:0} minutes");
+            }
             await StopReplicationAsync(cancellationToken);
         }
         catch (InstanceOperationException exception)
         {
             // It must not go on without them.
             await ResetReplicationAsync(cancellationToken);
-            throw new InstanceOperationException($"{Key} cannot fetch from {source} what it has lost of its own log ({lost}): {exception.Message}", exception);
+            throw new InstanceOperationException(
+                $"{Key} cannot fetch from {source} what it has lost of its own log ({lost}): {exception.Message}",
+                exception
+            );
         }
         finally
         {
-            if (connection.IsUsable) await connection.QueryAsync($"SET GLOBAL server_id = {number}", options.OperationTimeout, CancellationToken.None);
+            if (connection.IsUsable)
+            {
+                await connection.QueryAsync(
+                    $"SET GLOBAL server_id = {number}",
+                    options.OperationTimeout,
+                    CancellationToken.None
+                );
+            }
             memory.Lend(0, 0);
         }
     }
@@ -67,20 +98,52 @@ internal sealed partial class MySqlSession
     private async Task<string> FindLostAsync(InstanceKey source, CancellationToken cancellationToken)
     {
         using var other = await opener.OpenAsync(source, options.ConnectTimeout, cancellationToken);
-        var told = await other.QueryAsync(Dialect.IsMariaDb ? "SELECT @@global.gtid_binlog_state, @@global.server_id, @@global.gtid_binlog_pos" : "SELECT @@global.gtid_executed", options.OperationTimeout, cancellationToken);
-        if (told.Error is { } refused) throw new InstanceOperationException($"{source} does not tell which transactions it has: error {refused.Number}");
+        var told = await other.QueryAsync(
+            Dialect.IsMariaDb
+                ? "SELECT @@global.gtid_binlog_state, @@global.server_id, @@global.gtid_binlog_pos"
+                : "SELECT @@global.gtid_executed",
+            options.OperationTimeout,
+            cancellationToken
+        );
+        if (told.Error is { } refused)
+        {
+            throw new InstanceOperationException(
+                $"{source} does not tell which transactions it has: error {refused.Number}"
+            );
+        }
         if (Dialect.IsMariaDb)
         {
-            var mine = (await RunAsync("reading positions", "SELECT @@global.gtid_binlog_pos, @@global.gtid_slave_pos, @@global.server_id", cancellationToken)).Tables[0];
+            var mine = (
+                await RunAsync(
+                    "reading positions",
+                    "SELECT @@global.gtid_binlog_pos, @@global.gtid_slave_pos, @@global.server_id",
+                    cancellationToken
+                )
+            ).Tables[0];
             var position = MariaDbGtid.Union(mine.At(0, 0), mine.At(0, 1));
             // One that still takes writes is ahead of its replica by a moment, and a source refuses to start at what it has not got yet.
-            if (MariaDbGtid.WithoutOwn(position, told.Tables[0].At(0, 1), told.Tables[0].At(0, 2)) is { Length: > 0 } coming)
-                await other.QueryAsync($"SELECT MASTER_GTID_WAIT({SqlText.Quote(coming)}, 1)", options.OperationTimeout, cancellationToken);
+            if (
+                MariaDbGtid.WithoutOwn(position, told.Tables[0].At(0, 1), told.Tables[0].At(0, 2)) is
+                { Length: > 0 } coming
+            )
+            {
+                await other.QueryAsync(
+                    $"SELECT MASTER_GTID_WAIT({SqlText.Quote(coming)}, 1)",
+                    options.OperationTimeout,
+                    cancellationToken
+                );
+            }
             return MariaDbGtid.LostOf(mine.At(0, 2), position, told.Scalar);
         }
 
         var theirs = OracleGtidSet.Parse(told.Scalar ?? "");
-        var own = (await RunAsync("reading positions", "SELECT @@global.gtid_executed, @@global.server_uuid", cancellationToken)).Tables[0];
+        var own = (
+            await RunAsync(
+                "reading positions",
+                "SELECT @@global.gtid_executed, @@global.server_uuid",
+                cancellationToken
+            )
+        ).Tables[0];
         var missing = (OracleGtidSet)theirs.Subtract(OracleGtidSet.Parse(own.At(0, 0) ?? ""));
         return missing.Subtract(missing.WithoutServers([own.At(0, 1) ?? ""])).ToString()!;
     }
@@ -90,19 +153,37 @@ internal sealed partial class MySqlSession
     {
         for (var attempt = 1; ; attempt++)
         {
-            var positions = (await RunAsync("reading positions", "SELECT @@global.gtid_binlog_pos, @@global.gtid_slave_pos", cancellationToken)).Tables[0];
+            var positions = (
+                await RunAsync(
+                    "reading positions",
+                    "SELECT @@global.gtid_binlog_pos, @@global.gtid_slave_pos",
+                    cancellationToken
+                )
+            ).Tables[0];
             var (logged, replicated) = (MariaDbGtid.Union(positions.At(0, 0)), MariaDbGtid.Union(positions.At(0, 1)));
             var position = MariaDbGtid.Union(logged, replicated);
-            if (position == replicated) return;
+            if (position == replicated)
+            {
+                return;
+            }
             // One that takes writes is past its own position by the time that it is told of it, and refuses what is behind: it is told to take where it is.
-            var rest = string.Join(',', replicated.Split(',').Where(gtid => !logged.Split(',').Any(other => DomainOf(other) == DomainOf(gtid))));
-            var now = position == MariaDbGtid.Union(logged, rest) ? $"CONCAT_WS(',', @@global.gtid_binlog_pos, NULLIF({SqlText.Quote(rest)}, ''))" : SqlText.Quote(position);
+            var rest = string.Join(
+                ',',
+                replicated.Split(',').Where(gtid => !logged.Split(',').Any(other => DomainOf(other) == DomainOf(gtid)))
+            );
+            var now =
+                position == MariaDbGtid.Union(logged, rest)
+                    ? $"CONCAT_WS(',', @@global.gtid_binlog_pos, NULLIF({SqlText.Quote(rest)}, ''))"
+                    : SqlText.Quote(position);
             try
             {
                 await RunAsync("setting the position", $"SET GLOBAL gtid_slave_pos = {now}", cancellationToken);
                 return;
             }
-            catch (InstanceOperationException exception) when (exception.InnerException is MySqlException { Number: PositionBehindOwnLog } && attempt < PositionAttempts)
+            catch (InstanceOperationException exception)
+                when (exception.InnerException is MySqlException { Number: PositionBehindOwnLog }
+                    && attempt < PositionAttempts
+                )
             {
                 // A commit came in between.
             }

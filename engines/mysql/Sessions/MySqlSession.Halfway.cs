@@ -33,22 +33,36 @@ internal sealed partial class MySqlSession
         var from = channel.RelayLog;
         for (var i = 0; i < LongestTail && await TryReadRelayLogAsync(from, cancellationToken) is { } events; i++)
         {
-            foreach (var next in events) tail.Add(next);
-            from = events.Count == EventsInOneAnswer
-                ? events[^1].At
-                : new(string.Create(CultureInfo.InvariantCulture, $"{from.File[..(from.File.LastIndexOf('.') + 1)]}{from.FileNumber + 1:D6}"), 0);
+            foreach (var next in events)
+            {
+                tail.Add(next);
+            }
+            from =
+                events.Count == EventsInOneAnswer
+                    ? events[^1].At
+                    : new(
+                        string.Create(
+                            CultureInfo.InvariantCulture,
+                            $"{from.File[..(from.File.LastIndexOf('.') + 1)]}{from.FileNumber + 1:D6}"
+                        ),
+                        0
+                    );
         }
 
         return tail;
     }
 
-    private async Task<IReadOnlyList<LogEvent>?> TryReadRelayLogAsync(BinlogCoordinates from, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<LogEvent>?> TryReadRelayLogAsync(
+        BinlogCoordinates from,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             return await ReadLogEventsAsync(LogKind.Relay, from, EventsInOneAnswer, cancellationToken);
         }
-        catch (InstanceOperationException exception) when (exception.InnerException is MySqlException { Number: NoSuchLog })
+        catch (InstanceOperationException exception)
+            when (exception.InnerException is MySqlException { Number: NoSuchLog })
         {
             return null;
         }
@@ -56,12 +70,18 @@ internal sealed partial class MySqlSession
 
     /// <summary>Whether everything that was received whole is applied.</summary>
     private async Task<bool> HasNothingLeftAsync(ReplicationStatus channel, CancellationToken cancellationToken) =>
-        channel is { Receiver: not ReplicationThreadState.Running, RelayLog.IsEmpty: false } && !(await ReadTailAsync(channel, cancellationToken)).HasWhole;
+        channel is { Receiver: not ReplicationThreadState.Running, RelayLog.IsEmpty: false }
+        && !(await ReadTailAsync(channel, cancellationToken)).HasWhole;
 
     /// <summary>Whether the applier would wait for the rest of a transaction, and nobody sends it.</summary>
     private async Task<bool> IsHalfwayAsync(ReplicationStatus channel, CancellationToken cancellationToken) =>
         Dialect.ChangesApplierAlone
-        && channel is { Receiver: not ReplicationThreadState.Running, Applier: ReplicationThreadState.Running, RelayLog.IsEmpty: false }
+        && channel
+            is {
+                Receiver: not ReplicationThreadState.Running,
+                Applier: ReplicationThreadState.Running,
+                RelayLog.IsEmpty: false
+            }
         && channel.Read != channel.Executed
         && (await ReadTailAsync(channel, cancellationToken)).EndsHalfway;
 
@@ -71,7 +91,10 @@ internal sealed partial class MySqlSession
     /// </summary>
     private async Task StopBothAsync(ReplicationStatus channel, CancellationToken cancellationToken)
     {
-        if (channel is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }) return;
+        if (channel is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped })
+        {
+            return;
+        }
         if (!await IsHalfwayAsync(channel, cancellationToken))
         {
             await StopAsync("stopping replication", Dialect.Stop, cancellationToken);
@@ -86,20 +109,32 @@ internal sealed partial class MySqlSession
     private async Task StopHalfwayAsync(CancellationToken cancellationToken)
     {
         var known = new ServerValues();
-        known.AddPairs((await RunAsync("reading settings", $"SHOW GLOBAL VARIABLES WHERE Variable_name IN ({string.Join(", ", StopTimeouts.Select(SqlText.Quote))})", cancellationToken)).Tables[0]);
+        known.AddPairs(
+            (
+                await RunAsync(
+                    "reading settings",
+                    $"SHOW GLOBAL VARIABLES WHERE Variable_name IN ({string.Join(", ", StopTimeouts.Select(SqlText.Quote))})",
+                    cancellationToken
+                )
+            ).Tables[0]
+        );
         var name = Array.Find(StopTimeouts, known.Has);
         var isSet = name is not null && await TrySetAsync(name, "2", cancellationToken);
         try
         {
             await RunAsync("stopping the applier", Dialect.StopApplier, cancellationToken);
         }
-        catch (InstanceOperationException exception) when (exception.InnerException is MySqlException { Number: StopIncomplete })
+        catch (InstanceOperationException exception)
+            when (exception.InnerException is MySqlException { Number: StopIncomplete })
         {
             // It has been told.
         }
         finally
         {
-            if (isSet) await TrySetAsync(name!, known.Text(name!), cancellationToken);
+            if (isSet)
+            {
+                await TrySetAsync(name!, known.Text(name!), cancellationToken);
+            }
         }
     }
 
@@ -107,10 +142,30 @@ internal sealed partial class MySqlSession
     /// <returns>Whether it has ended.</returns>
     private async Task<bool> TryEndApplierAsync(CancellationToken cancellationToken)
     {
-        if (await ReadChannelAsync(cancellationToken) is not { Applier: ReplicationThreadState.Running }) return true;
-        var threads = (await RunAsync("looking for the applier", "SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE '%has read all relay log%'", cancellationToken)).Tables[0];
-        if (threads.Count != 1) return false;
-        if ((await connection.QueryAsync($"KILL {threads.At(0, 0)}", options.OperationTimeout, cancellationToken)).Error is { Number: KillDenied }) return false;
+        if (await ReadChannelAsync(cancellationToken) is not { Applier: ReplicationThreadState.Running })
+        {
+            return true;
+        }
+        var threads = (
+            await RunAsync(
+                "looking for the applier",
+                "SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE '%has read all relay log%'",
+                cancellationToken
+            )
+        ).Tables[0];
+        if (threads.Count != 1)
+        {
+            return false;
+        }
+        if (
+            (
+                await connection.QueryAsync($"KILL {threads.At(0, 0)}", options.OperationTimeout, cancellationToken)
+            ).Error is
+            { Number: KillDenied }
+        )
+        {
+            return false;
+        }
         return await HasApplierEndedAsync(KillPatience, cancellationToken);
     }
 
@@ -119,7 +174,10 @@ internal sealed partial class MySqlSession
         var started = System.Diagnostics.Stopwatch.GetTimestamp();
         while (await ReadChannelAsync(cancellationToken) is { Applier: not ReplicationThreadState.Stopped })
         {
-            if (System.Diagnostics.Stopwatch.GetElapsedTime(started) > within) return false;
+            if (System.Diagnostics.Stopwatch.GetElapsedTime(started) > within)
+            {
+                return false;
+            }
             await Task.Delay(PollInterval * 10, cancellationToken);
         }
 
@@ -129,11 +187,22 @@ internal sealed partial class MySqlSession
     /// <summary>Ends an applier that is halfway before something is changed that it stands against, and waits for that as long as it takes.</summary>
     private async Task EndApplierAsync(CancellationToken cancellationToken)
     {
-        if (!_isHalfway) return;
+        if (!_isHalfway)
+        {
+            return;
+        }
         _isHalfway = false;
         await StopHalfwayAsync(cancellationToken);
-        if (await TryEndApplierAsync(cancellationToken) || await HasApplierEndedAsync(HalfwayPatience, cancellationToken)) return;
-        throw new InstanceOperationException($"{Key}: the applier waits for the rest of a transaction that its source did not send whole, and does not end");
+        if (
+            await TryEndApplierAsync(cancellationToken)
+            || await HasApplierEndedAsync(HalfwayPatience, cancellationToken)
+        )
+        {
+            return;
+        }
+        throw new InstanceOperationException(
+            $"{Key}: the applier waits for the rest of a transaction that its source did not send whole, and does not end"
+        );
     }
 
     /// <summary>
@@ -148,32 +217,71 @@ internal sealed partial class MySqlSession
             return;
         }
 
-        await ChangeSourceAsync([$"{Dialect.Source}_HOST = {SqlText.Quote(ChannelReader.NoSource)}"], cancellationToken);
+        await ChangeSourceAsync(
+            [$"{Dialect.Source}_HOST = {SqlText.Quote(ChannelReader.NoSource)}"],
+            cancellationToken
+        );
         EndLater();
     }
 
     /// <summary>Over a connection of its own, because the session ends before.</summary>
     private void EndLater()
     {
-        if (!_isHalfway) return;
+        if (!_isHalfway)
+        {
+            return;
+        }
         _isHalfway = false;
         _ = FinishAsync(Key, opener, options, probe, memory);
     }
 
     /// <summary>Ends an applier that is halfway, and forgets a source that the server could not forget before. Done twice, or with nothing left to do, it changes nothing.</summary>
-    public static async Task FinishAsync(InstanceKey key, ConnectionOpener opener, MySqlEngineOptions options, InstanceProbe probe, InstanceMemory memory)
+    public static async Task FinishAsync(
+        InstanceKey key,
+        ConnectionOpener opener,
+        MySqlEngineOptions options,
+        InstanceProbe probe,
+        InstanceMemory memory
+    )
     {
-        if (!memory.TryBeginFinishing()) return;
+        if (!memory.TryBeginFinishing())
+        {
+            return;
+        }
         try
         {
-            await using var later = new MySqlSession(key, await opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None), opener, options, probe, memory);
+            await using var later = new MySqlSession(
+                key,
+                await opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None),
+                opener,
+                options,
+                probe,
+                memory
+            );
             // Meanwhile somebody may have given it another source.
-            if (await later.ReadChannelAsync(CancellationToken.None) is not { } channel) return;
-            if (channel.Source.Host != ChannelReader.NoSource && !await later.IsHalfwayAsync(channel, CancellationToken.None)) return;
+            if (await later.ReadChannelAsync(CancellationToken.None) is not { } channel)
+            {
+                return;
+            }
+            if (
+                channel.Source.Host != ChannelReader.NoSource
+                && !await later.IsHalfwayAsync(channel, CancellationToken.None)
+            )
+            {
+                return;
+            }
             await later.StopHalfwayAsync(CancellationToken.None);
-            if (!await later.TryEndApplierAsync(CancellationToken.None)) await later.HasApplierEndedAsync(HalfwayPatience, CancellationToken.None);
-            if (await later.ReadChannelAsync(CancellationToken.None) is { Source.Host: ChannelReader.NoSource, Applier: ReplicationThreadState.Stopped })
+            if (!await later.TryEndApplierAsync(CancellationToken.None))
+            {
+                await later.HasApplierEndedAsync(HalfwayPatience, CancellationToken.None);
+            }
+            if (
+                await later.ReadChannelAsync(CancellationToken.None) is
+                { Source.Host: ChannelReader.NoSource, Applier: ReplicationThreadState.Stopped }
+            )
+            {
                 await later.RunAsync("resetting replication", later.Dialect.ResetAll, CancellationToken.None);
+            }
         }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {

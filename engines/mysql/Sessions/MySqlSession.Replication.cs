@@ -19,17 +19,25 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task StopReplicationAsync(CancellationToken cancellationToken)
     {
-        if (await ReadChannelAsync(cancellationToken) is { } channel) await StopBothAsync(channel, cancellationToken);
+        if (await ReadChannelAsync(cancellationToken) is { } channel)
+        {
+            await StopBothAsync(channel, cancellationToken);
+        }
     }
 
     /// <inheritdoc/>
     public async Task StopReceiverAsync(CancellationToken cancellationToken)
     {
-        if (await ReadChannelAsync(cancellationToken) is not { } channel) return;
+        if (await ReadChannelAsync(cancellationToken) is not { } channel)
+        {
+            return;
+        }
         // Before and not after: MariaDB throws its relay logs away when it starts the applier by GTID while the receiver stands still.
         var mayStart = !Dialect.IsMariaDb || channel.Receiver != ReplicationThreadState.Stopped;
         if (mayStart && channel is { Applier: ReplicationThreadState.Stopped, ApplierErrorNumber: 0 })
+        {
             await RunAsync("starting the applier", Dialect.StartApplier, cancellationToken);
+        }
         await StopAsync("stopping the receiver", Dialect.StopReceiver, cancellationToken);
     }
 
@@ -42,17 +50,42 @@ internal sealed partial class MySqlSession
         for (var looks = 1; ; looks++)
         {
             var channel = await RequireChannelAsync(cancellationToken);
-            if (channel.ReceiverErrorNumber != 0 && !channel.IsRunning) throw NotStarted("receiver", channel.ReceiverErrorNumber, channel.ReceiverError);
-            if (channel.ApplierErrorNumber != 0 && !channel.IsRunning) throw NotStarted("applier", channel.ApplierErrorNumber, channel.ApplierError);
-            if (!channel.IsRunning) runsSince = 0;
-            else if (IsSent(before, channel)) return;
-            else if (runsSince == 0) runsSince = Stopwatch.GetTimestamp();
-            else if (Stopwatch.GetElapsedTime(runsSince) > RefusalTime) return;
+            if (channel.ReceiverErrorNumber != 0 && !channel.IsRunning)
+            {
+                throw NotStarted("receiver", channel.ReceiverErrorNumber, channel.ReceiverError);
+            }
+            if (channel.ApplierErrorNumber != 0 && !channel.IsRunning)
+            {
+                throw NotStarted("applier", channel.ApplierErrorNumber, channel.ApplierError);
+            }
+            if (!channel.IsRunning)
+            {
+                runsSince = 0;
+            }
+            else if (IsSent(before, channel))
+            {
+                return;
+            }
+            else if (runsSince == 0)
+            {
+                runsSince = Stopwatch.GetTimestamp();
+            }
+            else if (Stopwatch.GetElapsedTime(runsSince) > RefusalTime)
+            {
+                return;
+            }
             if (Stopwatch.GetElapsedTime(started) > StartPatience)
-                throw new InstanceOperationException($"{Key}: replication did not start within {StartPatience.TotalSeconds:0} s (receiver {channel.Receiver}, applier {channel.Applier})");
+            {
+                throw new InstanceOperationException(
+                    $"{Key}: replication did not start within {StartPatience.TotalSeconds:0} s (receiver {channel.Receiver}, applier {channel.Applier})"
+                );
+            }
             await Task.Delay(looks <= QuickLooks ? QuickPollInterval : PollInterval, cancellationToken);
             // One that was halfway ends only now that it is sent a whole transaction.
-            if (channel is { Applier: ReplicationThreadState.Stopped, Receiver: ReplicationThreadState.Running }) await RunAsync("starting the applier", Dialect.StartApplier, cancellationToken);
+            if (channel is { Applier: ReplicationThreadState.Stopped, Receiver: ReplicationThreadState.Running })
+            {
+                await RunAsync("starting the applier", Dialect.StartApplier, cancellationToken);
+            }
         }
     }
 
@@ -61,7 +94,8 @@ internal sealed partial class MySqlSession
     /// it has; others are given a moment to refuse.
     /// </summary>
     private static bool IsSent(ReplicationStatus before, ReplicationStatus now) =>
-        before is { UsesGtid: true, Applier: ReplicationThreadState.Stopped, Read.File.Length: 0 } && now.Read.File.Length > 0;
+        before is { UsesGtid: true, Applier: ReplicationThreadState.Stopped, Read.File.Length: 0 }
+        && now.Read.File.Length > 0;
 
     /// <inheritdoc/>
     public async Task ReconnectReceiverAsync(CancellationToken cancellationToken)
@@ -69,7 +103,11 @@ internal sealed partial class MySqlSession
         var channel = await RequireChannelAsync(cancellationToken);
         // MariaDB throws its relay logs away when the receiver starts by GTID while the applier stands still.
         if (channel.UsesMariaDbGtid && channel.Applier != ReplicationThreadState.Running)
-            throw new InstanceOperationException($"{Key}: the receiver is left as it is, because the applier does not run and received transactions would be lost");
+        {
+            throw new InstanceOperationException(
+                $"{Key}: the receiver is left as it is, because the applier does not run and received transactions would be lost"
+            );
+        }
         await StopAsync("stopping the receiver", Dialect.StopReceiver, cancellationToken);
         await RunAsync("starting the receiver", Dialect.StartReceiver, cancellationToken);
     }
@@ -77,7 +115,10 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task ResetReplicationAsync(CancellationToken cancellationToken)
     {
-        if (await ReadOnlyChannelAsync(cancellationToken) is not { } channel) return;
+        if (await ReadOnlyChannelAsync(cancellationToken) is not { } channel)
+        {
+            return;
+        }
         await StopBothAsync(channel, cancellationToken);
         await ForgetSourceAsync(cancellationToken);
     }
@@ -89,18 +130,33 @@ internal sealed partial class MySqlSession
     private async Task StopAsync(string what, string statement, CancellationToken cancellationToken)
     {
         const string Setting = "rpl_semi_sync_slave_kill_conn_timeout";
-        var known = Dialect is { IsMariaDb: true, IsBinlogServer: false } ? await RunAsync("reading semi-synchronous settings", $"SHOW GLOBAL VARIABLES LIKE '{Setting}'", cancellationToken) : null;
+        var known = Dialect is { IsMariaDb: true, IsBinlogServer: false }
+            ? await RunAsync(
+                "reading semi-synchronous settings",
+                $"SHOW GLOBAL VARIABLES LIKE '{Setting}'",
+                cancellationToken
+            )
+            : null;
         var isChanged = false;
         if (known?.Tables is [{ Count: > 0 } table, ..] && table.At(0, 1) is not "1")
+        {
             isChanged = await TrySetAsync(Setting, "1", cancellationToken);
+        }
         await RunAsync(what, statement, cancellationToken);
-        if (isChanged) await TrySetAsync(Setting, known!.Tables[0].At(0, 1) ?? "5", cancellationToken);
+        if (isChanged)
+        {
+            await TrySetAsync(Setting, known!.Tables[0].At(0, 1) ?? "5", cancellationToken);
+        }
     }
 
     private async Task<bool> TrySetAsync(string name, string value, CancellationToken cancellationToken)
     {
         var isNumber = ulong.TryParse(value, out _);
-        return isNumber && (await connection.QueryAsync($"SET GLOBAL {name} = {value}", options.OperationTimeout, cancellationToken)).Error is null;
+        return isNumber
+            && (
+                await connection.QueryAsync($"SET GLOBAL {name} = {value}", options.OperationTimeout, cancellationToken)
+            ).Error
+                is null;
     }
 
     private async Task<ReplicationStatus?> ReadChannelAsync(CancellationToken cancellationToken) =>
@@ -112,7 +168,9 @@ internal sealed partial class MySqlSession
     {
         var channels = await ReadChannelsAsync(cancellationToken);
         return channels.Find(channel => channel.Channel.Length > 0) is { } named
-            ? throw new InstanceOperationException($"{Key} replicates over the named channel '{named.Channel}' from {named.Source}: the sources of such an instance are not changed.")
+            ? throw new InstanceOperationException(
+                $"{Key} replicates over the named channel '{named.Channel}' from {named.Source}: the sources of such an instance are not changed."
+            )
             : channels.SingleOrDefault();
     }
 
@@ -120,8 +178,11 @@ internal sealed partial class MySqlSession
         ChannelReader.Read((await RunAsync("reading replication", Dialect.ChannelStatus, cancellationToken)).Tables[0]);
 
     private async Task<ReplicationStatus> RequireChannelAsync(CancellationToken cancellationToken) =>
-        await ReadChannelAsync(cancellationToken) ?? throw new InstanceOperationException($"{Key} has no source to replicate from");
+        await ReadChannelAsync(cancellationToken)
+        ?? throw new InstanceOperationException($"{Key} has no source to replicate from");
 
     private InstanceOperationException NotStarted(string thread, int number, string error) =>
-        new($"{Key}: replication did not start: the {thread} reports error {number}: {Connections.FailureClassifier.Clean(error)}");
+        new(
+            $"{Key}: replication did not start: the {thread} reports error {number}: {Connections.FailureClassifier.Clean(error)}"
+        );
 }

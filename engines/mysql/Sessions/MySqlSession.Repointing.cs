@@ -18,16 +18,28 @@ internal sealed partial class MySqlSession
     public async Task RepointAsync(InstanceKey source, RepointOptions how, CancellationToken cancellationToken)
     {
         var asked = source;
-        if (options.ReplicationAddress is { } addressOf) source = await addressOf(source, cancellationToken);
+        if (options.ReplicationAddress is { } addressOf)
+        {
+            source = await addressOf(source, cancellationToken);
+        }
         var channel = await ReadOnlyChannelAsync(cancellationToken);
-        var useTls = how.UseTls ?? (channel is null && how.Tls is null ? await ChooseTlsAsync(asked, cancellationToken) : null);
+        var useTls = how.UseTls
+            ?? (channel is null && how.Tls is null ? await ChooseTlsAsync(asked, cancellationToken) : null);
         var word = Dialect.Source;
         List<string> settings = [$"{word}_HOST = {SqlText.Quote(source.Host)}", $"{word}_PORT = {source.Port}"];
         if (how.Credentials is { } credentials)
-            settings.AddRange([$"{word}_USER = {SqlText.Quote(credentials.User)}", $"{word}_PASSWORD = {SqlText.Quote(credentials.Password)}"]);
+        {
+            settings.AddRange([
+                $"{word}_USER = {SqlText.Quote(credentials.User)}",
+                $"{word}_PASSWORD = {SqlText.Quote(credentials.Password)}",
+            ]);
+        }
         settings.AddRange(TlsSettings(how.Tls, useTls));
 
-        if (channel is not null) await StopBothAsync(channel, cancellationToken);
+        if (channel is not null)
+        {
+            await StopBothAsync(channel, cancellationToken);
+        }
         // Followed by GTID, another source makes an applier that is halfway drop what it has begun; how it is positioned cannot be changed meanwhile.
         if (how.Position is null && channel is { UsesOracleGtid: true } && _isHalfway)
         {
@@ -41,13 +53,25 @@ internal sealed partial class MySqlSession
 
         // Without TLS, caching_sha2_password cannot log in a replica that does not know the source's key.
         var isPlain = how.Tls is null && !(useTls ?? channel?.UsesTls ?? false);
-        if (Dialect.HasGetPublicKey && isPlain) settings.Add($"GET_{word}_PUBLIC_KEY = 1");
-        if (Dialect.IsMariaDb && how is { WasPrimary: true, Position: null }) await TakeOwnTransactionsAsPositionAsync(cancellationToken);
+        if (Dialect.HasGetPublicKey && isPlain)
+        {
+            settings.Add($"GET_{word}_PUBLIC_KEY = 1");
+        }
+        if (Dialect.IsMariaDb && how is { WasPrimary: true, Position: null })
+        {
+            await TakeOwnTransactionsAsPositionAsync(cancellationToken);
+        }
         // Found before anything is changed: once it has a source nobody knows any more that it was a primary.
         var lost = how is { WasPrimary: true, Position: null } ? await FindLostAsync(asked, cancellationToken) : "";
         await ChangeSourceAsync([.. settings, .. await LastingSettingsAsync(cancellationToken)], cancellationToken);
-        if (lost.Length > 0) await FetchLostAsync(asked, lost, cancellationToken);
-        if (how is { WasPrimary: true, Position: not null }) await FetchUpToNowAsync(asked, cancellationToken);
+        if (lost.Length > 0)
+        {
+            await FetchLostAsync(asked, lost, cancellationToken);
+        }
+        if (how is { WasPrimary: true, Position: not null })
+        {
+            await FetchUpToNowAsync(asked, cancellationToken);
+        }
     }
 
     /// <summary>Newer servers (MySQL 9, MariaDB 11.8) encrypt unless they are told otherwise, and do not fall back: one that never was a replica is told what its source can do.</summary>
@@ -61,19 +85,32 @@ internal sealed partial class MySqlSession
     /// <summary>What a server forgets, or has too small a preset for, whenever it is given another source: how often it tries again, and how often it wants a sign of life.</summary>
     private async Task<IReadOnlyList<string>> LastingSettingsAsync(CancellationToken cancellationToken)
     {
-        var (word, status) = (Dialect.Source, (await RunAsync("reading replication", Dialect.ChannelStatus, cancellationToken)).Tables[0]);
+        var (word, status) = (
+            Dialect.Source,
+            (await RunAsync("reading replication", Dialect.ChannelStatus, cancellationToken)).Tables[0]
+        );
         List<string> settings = [];
         // A server that never was a replica would wait a minute after each failed attempt, and commits that need its acknowledgement with it.
-        if (status.Count == 0) settings.Add($"{word}_CONNECT_RETRY = 1");
+        if (status.Count == 0)
+        {
+            settings.Add($"{word}_CONNECT_RETRY = 1");
+        }
         if (!Dialect.IsMariaDb)
         {
-            var attempts = status.Count == 0 ? 1 : ServerValues.ParseNumber(status.Find(0, "Source_Retry_Count") ?? status.Find(0, "Master_Retry_Count")) ?? 1;
+            var attempts =
+                status.Count == 0
+                    ? 1
+                    : ServerValues.ParseNumber(
+                        status.Find(0, "Source_Retry_Count") ?? status.Find(0, "Master_Retry_Count")
+                    ) ?? 1;
             // 0 is for ever.
             settings.Add($"{word}_RETRY_COUNT = {(attempts == 0 ? 0 : Math.Max(attempts, ManyAttempts))}");
         }
 
         if (status.Count > 0 && await ReadHeartbeatAsync(status, cancellationToken) is { } period)
+        {
             settings.Add(string.Create(CultureInfo.InvariantCulture, $"{word}_HEARTBEAT_PERIOD = {period}"));
+        }
         return settings;
     }
 
@@ -83,17 +120,28 @@ internal sealed partial class MySqlSession
         var text = status.Find(0, "Slave_heartbeat_period");
         if (!Dialect.IsMariaDb)
         {
-            var told = await connection.QueryAsync("SELECT Heartbeat FROM mysql.slave_master_info WHERE Host <> ''", options.OperationTimeout, cancellationToken);
+            var told = await connection.QueryAsync(
+                "SELECT Heartbeat FROM mysql.slave_master_info WHERE Host <> ''",
+                options.OperationTimeout,
+                cancellationToken
+            );
             text = told is { Error: null, Tables: [{ Count: 1 }] } ? told.Scalar : null;
         }
 
-        return decimal.TryParse(text, NumberStyles.Number, CultureInfo.InvariantCulture, out var period) ? period : null;
+        return decimal.TryParse(text, NumberStyles.Number, CultureInfo.InvariantCulture, out var period)
+            ? period
+            : null;
     }
 
     private IEnumerable<string> Positioning(BinlogCoordinates? position)
     {
-        if (position is not { } at) return [Dialect.IsMariaDb ? "MASTER_USE_GTID = slave_pos" : $"{Dialect.Source}_AUTO_POSITION = 1"];
-        return at.IsEmpty ? throw new InstanceOperationException($"{Key}: no position in a binary log is known to start at") : AtCoordinates(at);
+        if (position is not { } at)
+        {
+            return [Dialect.IsMariaDb ? "MASTER_USE_GTID = slave_pos" : $"{Dialect.Source}_AUTO_POSITION = 1"];
+        }
+        return at.IsEmpty
+            ? throw new InstanceOperationException($"{Key}: no position in a binary log is known to start at")
+            : AtCoordinates(at);
     }
 
     private IEnumerable<string> TlsSettings(ReplicationTls? tls, bool? useTls)
@@ -101,24 +149,44 @@ internal sealed partial class MySqlSession
         var word = Dialect.Source;
         if (tls is null)
         {
-            if (useTls is { } isOn) yield return $"{word}_SSL = {(isOn ? 1 : 0)}";
+            if (useTls is { } isOn)
+            {
+                yield return $"{word}_SSL = {(isOn ? 1 : 0)}";
+            }
             yield break;
         }
 
         yield return $"{word}_SSL = 1";
-        foreach (var (name, value) in ((string, string)[])[("CA", tls.CaFile), ("CAPATH", tls.CaFolder), ("CERT", tls.CertificateFile), ("KEY", tls.KeyFile), ("CIPHER", tls.Cipher)])
+        foreach (
+            var (name, value) in ((string, string)[])
+                [
+                    ("CA", tls.CaFile),
+                    ("CAPATH", tls.CaFolder),
+                    ("CERT", tls.CertificateFile),
+                    ("KEY", tls.KeyFile),
+                    ("CIPHER", tls.Cipher),
+                ]
+        )
+        {
             if (value.Length > 0)
+            {
                 yield return $"{word}_SSL_{name} = {SqlText.Quote(value)}";
+            }
+        }
         yield return $"{word}_SSL_VERIFY_SERVER_CERT = {(tls.VerifiesHost ? 1 : 0)}";
     }
 
     private IEnumerable<string> AtCoordinates(BinlogCoordinates at) =>
-    [
-        $"{Dialect.Source}_LOG_FILE = {SqlText.Quote(at.File)}",
-        $"{Dialect.Source}_LOG_POS = {at.Position}",
-        .. Dialect.IsBinlogServer ? Array.Empty<string>() : [ByCoordinates],
-    ];
+        [
+            $"{Dialect.Source}_LOG_FILE = {SqlText.Quote(at.File)}",
+            $"{Dialect.Source}_LOG_POS = {at.Position}",
+            .. Dialect.IsBinlogServer ? Array.Empty<string>() : [ByCoordinates],
+        ];
 
     private async Task ChangeSourceAsync(IEnumerable<string> settings, CancellationToken cancellationToken) =>
-        await RunAsync("changing the source", $"{Dialect.ChangeSource} {string.Join(", ", settings)}{Dialect.DefaultChannel}", cancellationToken);
+        await RunAsync(
+            "changing the source",
+            $"{Dialect.ChangeSource} {string.Join(", ", settings)}{Dialect.DefaultChannel}",
+            cancellationToken
+        );
 }

@@ -8,7 +8,14 @@ using MySqlConnector;
 namespace Ham4Db.Engines.MySql.Sessions;
 
 /// <summary>Changes on one MySQL or MariaDB server over one connection.</summary>
-internal sealed partial class MySqlSession(InstanceKey key, ServerConnection connection, ConnectionOpener opener, MySqlEngineOptions options, InstanceProbe probe, InstanceMemory memory) : IInstanceSession, IBinlogSession
+internal sealed partial class MySqlSession(
+    InstanceKey key,
+    ServerConnection connection,
+    ConnectionOpener opener,
+    MySqlEngineOptions options,
+    InstanceProbe probe,
+    InstanceMemory memory
+) : IInstanceSession, IBinlogSession
 {
     /// <inheritdoc/>
     public InstanceKey Key { get; } = key;
@@ -20,10 +27,17 @@ internal sealed partial class MySqlSession(InstanceKey key, ServerConnection con
     /// <summary>Makes string literals mean the same on every server, and lets waits for locks end within the bound of an operation.</summary>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        if (Dialect.IsBinlogServer) return;
+        if (Dialect.IsBinlogServer)
+        {
+            return;
+        }
         try
         {
-            await RunAsync("preparing the session", $"SET SESSION sql_mode = '', lock_wait_timeout = {Math.Max(1, (int)options.OperationTimeout.TotalSeconds / 2)}", cancellationToken);
+            await RunAsync(
+                "preparing the session",
+                $"SET SESSION sql_mode = '', lock_wait_timeout = {Math.Max(1, (int)options.OperationTimeout.TotalSeconds / 2)}",
+                cancellationToken
+            );
         }
         catch (InstanceOperationException)
         {
@@ -34,7 +48,10 @@ internal sealed partial class MySqlSession(InstanceKey key, ServerConnection con
 
     /// <inheritdoc/>
     public Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken) =>
-        _lifeSigns.WhileAliveAsync(ending => probe.RunAsync(connection, Key, memory, options.OperationTimeout, ending), cancellationToken);
+        _lifeSigns.WhileAliveAsync(
+            ending => probe.RunAsync(connection, Key, memory, options.OperationTimeout, ending),
+            cancellationToken
+        );
 
     /// <inheritdoc/>
     public async Task SetReadOnlyAsync(bool readOnly, CancellationToken cancellationToken)
@@ -45,10 +62,19 @@ internal sealed partial class MySqlSession(InstanceKey key, ServerConnection con
             return;
         }
 
-        var switching = RunAsync("making it read-only", ReadOnlySwitch.On(Dialect, options.UseSuperReadOnly), cancellationToken);
+        var switching = RunAsync(
+            "making it read-only",
+            ReadOnlySwitch.On(Dialect, options.UseSuperReadOnly),
+            cancellationToken
+        );
         try
         {
-            await SemiSyncUnblocker.HelpAsync(switching, () => opener.OpenAsync(Key, options.ConnectTimeout, cancellationToken), options.OperationTimeout, cancellationToken);
+            await SemiSyncUnblocker.HelpAsync(
+                switching,
+                () => opener.OpenAsync(Key, options.ConnectTimeout, cancellationToken),
+                options.OperationTimeout,
+                cancellationToken
+            );
         }
         catch (Exception exception) when (exception is MySqlException or InstanceUnreachableException)
         {
@@ -65,8 +91,15 @@ internal sealed partial class MySqlSession(InstanceKey key, ServerConnection con
         {
             var clients = await ClientConnections.EndAsync(connection, options.OperationTimeout, cancellationToken);
             // Where even privileged accounts are refused, nobody who is left goes on writing.
-            var isClosedToAll = clients.Left.Count > 0 && !Dialect.IsMariaDb
-                && await connection.QueryAsync("SELECT @@global.super_read_only", options.OperationTimeout, cancellationToken) is { Error: null, Scalar: "1" };
+            var isClosedToAll =
+                clients.Left.Count > 0
+                && !Dialect.IsMariaDb
+                && await connection.QueryAsync(
+                    "SELECT @@global.super_read_only",
+                    options.OperationTimeout,
+                    cancellationToken
+                )
+                    is { Error: null, Scalar: "1" };
             return isClosedToAll ? clients with { Left = [] } : clients;
         }
         catch (MySqlException exception)
@@ -84,12 +117,25 @@ internal sealed partial class MySqlSession(InstanceKey key, ServerConnection con
     }
 
     /// <summary>Runs statements within the bound of an operation, plus <paramref name="extra"/> where the server itself is asked to wait.</summary>
-    private async Task<BatchResult> RunAsync(string what, string sql, CancellationToken cancellationToken, TimeSpan extra = default)
+    private async Task<BatchResult> RunAsync(
+        string what,
+        string sql,
+        CancellationToken cancellationToken,
+        TimeSpan extra = default
+    )
     {
-        if (!connection.IsUsable) throw new InstanceUnreachableException(new(ProbeFailureKind.Disconnected, $"{Key}: the session's connection is lost"));
+        if (!connection.IsUsable)
+        {
+            throw new InstanceUnreachableException(
+                new(ProbeFailureKind.Disconnected, $"{Key}: the session's connection is lost")
+            );
+        }
         try
         {
-            return await _lifeSigns.WhileAliveAsync(ending => connection.ExecuteAsync(sql, options.OperationTimeout + extra, ending), cancellationToken);
+            return await _lifeSigns.WhileAliveAsync(
+                ending => connection.ExecuteAsync(sql, options.OperationTimeout + extra, ending),
+                cancellationToken
+            );
         }
         catch (MySqlException exception)
         {
@@ -98,7 +144,11 @@ internal sealed partial class MySqlSession(InstanceKey key, ServerConnection con
     }
 
     /// <summary>A syntax error quotes the statement, which may hold a password: neither its text nor the exception goes on.</summary>
-    private InstanceOperationException Refused(string what, MySqlException exception) => exception.ErrorCode == MySqlErrorCode.ParseError
-        ? new($"{Key} does not understand the statement for {what} (error {exception.Number})")
-        : new($"{Key} refuses {what}: error {exception.Number}: {FailureClassifier.Clean(exception.Message)}", exception);
+    private InstanceOperationException Refused(string what, MySqlException exception) =>
+        exception.ErrorCode == MySqlErrorCode.ParseError
+            ? new($"{Key} does not understand the statement for {what} (error {exception.Number})")
+            : new(
+                $"{Key} refuses {what}: error {exception.Number}: {FailureClassifier.Clean(exception.Message)}",
+                exception
+            );
 }

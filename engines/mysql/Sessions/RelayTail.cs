@@ -16,14 +16,22 @@ internal sealed class RelayTail
     /// <summary>Takes the next event.</summary>
     public void Add(LogEvent next)
     {
-        if (!EventComparison.IsShared(next)) return;
+        if (!EventComparison.IsShared(next))
+        {
+            return;
+        }
         var begins = next.Info.StartsWith("BEGIN", StringComparison.Ordinal);
-        var ends = EventComparison.MayEndTransaction(next) && !begins && (!_isInside || !next.Type.StartsWith("Query", StringComparison.Ordinal) || IsLast(next.Info));
+        var ends =
+            EventComparison.MayEndTransaction(next)
+            && !begins
+            && (!_isInside || !next.Type.StartsWith("Query", StringComparison.Ordinal) || IsLast(next.Info));
         _isInside = !ends && (_isInside || begins);
         EndsHalfway = !ends;
         HasWhole |= ends;
     }
 
     /// <summary>Statements of a transaction that is logged as such do not end it.</summary>
-    private static bool IsLast(string info) => info.StartsWith("COMMIT", StringComparison.Ordinal) || info.StartsWith("ROLLBACK", StringComparison.Ordinal) && !info.Contains(" TO ", StringComparison.Ordinal);
+    private static bool IsLast(string info) =>
+        info.StartsWith("COMMIT", StringComparison.Ordinal)
+        || info.StartsWith("ROLLBACK", StringComparison.Ordinal) && !info.Contains(" TO ", StringComparison.Ordinal);
 }

@@ -12,20 +12,51 @@ internal static class SemiSyncSwitch
     public static readonly string[] Replica = ["rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled"];
 
     /// <summary>Names of the number of acknowledgements that commits wait for; MariaDB always waits for one.</summary>
-    public static readonly string[] WaitCount = ["rpl_semi_sync_source_wait_for_replica_count", "rpl_semi_sync_master_wait_for_slave_count"];
+    public static readonly string[] WaitCount =
+    [
+        "rpl_semi_sync_source_wait_for_replica_count",
+        "rpl_semi_sync_master_wait_for_slave_count",
+    ];
 
     /// <summary>Those of <paramref name="names"/> that the server has, and whether they are on.</summary>
-    public static async Task<IReadOnlyList<(string Name, bool IsOn)>> ReadAsync(ServerConnection connection, string[] names, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<(string Name, bool IsOn)>> ReadAsync(
+        ServerConnection connection,
+        string[] names,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
-        var known = await connection.ExecuteAsync($"SHOW GLOBAL VARIABLES WHERE Variable_name IN ({string.Join(", ", names.Select(SqlText.Quote))})", timeout, cancellationToken);
+        var known = await connection.ExecuteAsync(
+            $"SHOW GLOBAL VARIABLES WHERE Variable_name IN ({string.Join(", ", names.Select(SqlText.Quote))})",
+            timeout,
+            cancellationToken
+        );
         List<(string, bool)> switches = [];
         for (var row = 0; row < known.Tables[0].Count; row++)
-            if (Array.Find(names, name => name.Equals(known.Tables[0].At(row, 0), StringComparison.OrdinalIgnoreCase)) is { } name)
+        {
+            if (
+                Array.Find(names, name =>
+                    name.Equals(known.Tables[0].At(row, 0), StringComparison.OrdinalIgnoreCase)
+                ) is
+                { } name
+            )
+            {
                 switches.Add((name, known.Tables[0].At(row, 1) == "ON"));
+            }
+        }
         return switches;
     }
 
     /// <summary>Those of <paramref name="names"/> that are on.</summary>
-    public static async Task<IReadOnlyList<string>> EnabledAsync(ServerConnection connection, string[] names, TimeSpan timeout, CancellationToken cancellationToken) =>
-        [.. (await ReadAsync(connection, names, timeout, cancellationToken)).Where(known => known.IsOn).Select(known => known.Name)];
+    public static async Task<IReadOnlyList<string>> EnabledAsync(
+        ServerConnection connection,
+        string[] names,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            .. (await ReadAsync(connection, names, timeout, cancellationToken))
+                .Where(known => known.IsOn)
+                .Select(known => known.Name),
+        ];
 }

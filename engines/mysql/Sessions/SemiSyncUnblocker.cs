@@ -17,9 +17,17 @@ internal static class SemiSyncUnblocker
     /// <param name="openHelper">Opens a connection to help over.</param>
     /// <param name="timeout">Bound for each statement of the help.</param>
     /// <param name="cancellationToken">Stops helping.</param>
-    public static async Task HelpAsync(Task switching, Func<Task<ServerConnection>> openHelper, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async Task HelpAsync(
+        Task switching,
+        Func<Task<ServerConnection>> openHelper,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
-        if (await EndsAsync(switching, Grace, cancellationToken)) return;
+        if (await EndsAsync(switching, Grace, cancellationToken))
+        {
+            return;
+        }
         var opening = openHelper();
         await Task.WhenAny(switching, opening);
         if (switching.IsCompleted)
@@ -29,10 +37,18 @@ internal static class SemiSyncUnblocker
         }
 
         using var helper = await opening;
-        if (await EndsAsync(switching, Grace, cancellationToken)) return;
+        if (await EndsAsync(switching, Grace, cancellationToken))
+        {
+            return;
+        }
         await ClientConnections.EndAsync(helper, timeout, cancellationToken);
-        if (await EndsAsync(switching, Grace, cancellationToken)) return;
-        foreach (var name in await SemiSyncSwitch.EnabledAsync(helper, SemiSyncSwitch.Source, timeout, cancellationToken))
+        if (await EndsAsync(switching, Grace, cancellationToken))
+        {
+            return;
+        }
+        foreach (
+            var name in await SemiSyncSwitch.EnabledAsync(helper, SemiSyncSwitch.Source, timeout, cancellationToken)
+        )
         {
             await helper.ExecuteAsync($"SET GLOBAL {name} = OFF", timeout, cancellationToken);
             await EndsAsync(switching, timeout, cancellationToken);
@@ -44,10 +60,17 @@ internal static class SemiSyncUnblocker
         _ = opening.ContinueWith(
             task =>
             {
-                if (task.IsCompletedSuccessfully) task.Result.Dispose();
-                else _ = task.Exception;
+                if (task.IsCompletedSuccessfully)
+                {
+                    task.Result.Dispose();
+                }
+                else
+                {
+                    _ = task.Exception;
+                }
             },
-            TaskScheduler.Default);
+            TaskScheduler.Default
+        );
 
     private static async Task<bool> EndsAsync(Task task, TimeSpan within, CancellationToken cancellationToken)
     {

@@ -20,7 +20,8 @@ internal sealed class Neighbours(InstanceKey self, IReadOnlyList<Member> members
     public bool Knows(Channel? channel) => channel is null || members.Any(m => IsAt(m, channel.RemoteAddress));
 
     /// <summary>Every other member, to be made known.</summary>
-    public IReadOnlyList<InstanceKey> All() => [.. members.Select(KeyOf).OfType<InstanceKey>().Where(key => key != self).Distinct()];
+    public IReadOnlyList<InstanceKey> All() =>
+        [.. members.Select(KeyOf).OfType<InstanceKey>().Where(key => key != self).Distinct()];
 
     /// <summary>
     /// The primary as the members tell it: the only one that is one now, else the one that was installed as one, if it is not this one. For a standby that is
@@ -35,11 +36,30 @@ internal sealed class Neighbours(InstanceKey self, IReadOnlyList<Member> members
 
     private InstanceKey? Find(Channel? channel, bool isListening)
     {
-        if (channel is not { RemoteAddress.Length: > 0 }) return null;
-        var there = members.Where(m => IsAt(m, channel.RemoteAddress)).Select(KeyOf).OfType<InstanceKey>().Where(key => key != self).Distinct().ToList();
+        if (channel is not { RemoteAddress.Length: > 0 })
+        {
+            return null;
+        }
+        var there = members
+            .Where(m => IsAt(m, channel.RemoteAddress))
+            .Select(KeyOf)
+            .OfType<InstanceKey>()
+            .Where(key => key != self)
+            .Distinct()
+            .ToList();
         // Replication listens on the database's own port or on the next one.
-        if (isListening && there.Where(key => key.Port == channel.RemotePort || key.Port + 1 == channel.RemotePort).ToList() is [var exact]) return exact;
-        if (there is [var only]) return only;
+        if (
+            isListening
+            && there.Where(key => key.Port == channel.RemotePort || key.Port + 1 == channel.RemotePort).ToList()
+                is [var exact]
+        )
+        {
+            return exact;
+        }
+        if (there is [var only])
+        {
+            return only;
+        }
         var expected = self with { Host = channel.RemoteAddress };
         return expected.IsValid && expected != self ? expected : null;
     }
@@ -51,5 +71,10 @@ internal sealed class Neighbours(InstanceKey self, IReadOnlyList<Member> members
     }
 
     private static bool IsAt(Member member, string address) =>
-        member.Address == address || (IPAddress.TryParse(member.Address, out var own) && IPAddress.TryParse(address, out var other) && own.Equals(other));
+        member.Address == address
+        || (
+            IPAddress.TryParse(member.Address, out var own)
+            && IPAddress.TryParse(address, out var other)
+            && own.Equals(other)
+        );
 }

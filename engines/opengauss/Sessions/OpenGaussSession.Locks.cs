@@ -29,7 +29,10 @@ internal sealed partial class OpenGaussSession
         else
         {
             _lease = $"{Guid.NewGuid():N}";
-            if (await LeaseAsync(LeaseStep.LeaseOpen, cancellationToken) is not null) return;
+            if (await LeaseAsync(LeaseStep.LeaseOpen, cancellationToken) is not null)
+            {
+                return;
+            }
             _lease = "";
             Log.NoLeases(logger, key);
         }
@@ -46,31 +49,58 @@ internal sealed partial class OpenGaussSession
             return true;
         }
 
-        for (var started = time.GetTimestamp(); !await TryLockOnceAsync(cancellationToken); await Task.Delay(LockPause, time, cancellationToken))
+        for (
+            var started = time.GetTimestamp();
+            !await TryLockOnceAsync(cancellationToken);
+            await Task.Delay(LockPause, time, cancellationToken)
+        )
         {
-            if (time.GetElapsedTime(started) >= wait) return false;
+            if (time.GetElapsedTime(started) >= wait)
+            {
+                return false;
+            }
         }
 
         return true;
     }
 
     /// <inheritdoc/>
-    public Task ReleaseLockAsync(string name, CancellationToken cancellationToken) => _lease.Length == 0 ? Task.CompletedTask : LeaseAsync(LeaseStep.LeaseUnlock, cancellationToken);
+    public Task ReleaseLockAsync(string name, CancellationToken cancellationToken) =>
+        _lease.Length == 0 ? Task.CompletedTask : LeaseAsync(LeaseStep.LeaseUnlock, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<string> DescribeLockHolderAsync(string name, CancellationToken cancellationToken) => Task.FromResult(AgentStatus.Clean(_holder));
+    public Task<string> DescribeLockHolderAsync(string name, CancellationToken cancellationToken) =>
+        Task.FromResult(AgentStatus.Clean(_holder));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await EndLeaseAsync();
 
     private async Task<bool> TryLockOnceAsync(CancellationToken cancellationToken)
     {
-        if (await LeaseAsync(LeaseStep.LeaseLock, cancellationToken) is not { } state) return true;
+        if (await LeaseAsync(LeaseStep.LeaseLock, cancellationToken) is not { } state)
+        {
+            return true;
+        }
         _holder = state.LockHolder;
-        if (!state.HasLock) return false;
+        if (!state.HasLock)
+        {
+            return false;
+        }
         // A promotion outlives the leases of a manager that has died, and its instance is no primary yet that anybody could see.
-        string[] promotions = [state.Promotion, .. await Task.WhenAll(look.ReachableSiblingsOf(key).Select(other => PromotionAtAsync(other, cancellationToken)))];
-        if (Array.Find(promotions, id => id.Length > 0 && !id.StartsWith(_uid, StringComparison.Ordinal)) is not { } foreign) return true;
+        string[] promotions =
+        [
+            state.Promotion,
+            .. await Task.WhenAll(
+                look.ReachableSiblingsOf(key).Select(other => PromotionAtAsync(other, cancellationToken))
+            ),
+        ];
+        if (
+            Array.Find(promotions, id => id.Length > 0 && !id.StartsWith(_uid, StringComparison.Ordinal))
+            is not { } foreign
+        )
+        {
+            return true;
+        }
         _holder = $"The promotion {foreign}";
         await LeaseAsync(LeaseStep.LeaseUnlock, cancellationToken);
         return false;
@@ -79,7 +109,10 @@ internal sealed partial class OpenGaussSession
     private async Task AwaitOwnPromotionAsync(CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
-        while (time.GetElapsedTime(started) < options.ActionTimeout && (await PromotionAtAsync(key, cancellationToken)).StartsWith(_uid, StringComparison.Ordinal))
+        while (
+            time.GetElapsedTime(started) < options.ActionTimeout
+            && (await PromotionAtAsync(key, cancellationToken)).StartsWith(_uid, StringComparison.Ordinal)
+        )
         {
             await Task.Delay(LockPause, time, cancellationToken);
             look.Memory(key).LastLook = null;
@@ -90,7 +123,15 @@ internal sealed partial class OpenGaussSession
     {
         try
         {
-            return (await client.LeaseAsync(look.AgentOf(other), new LeaseRequest(), TimeSpan.FromSeconds(1), cancellationToken))?.Promotion ?? "";
+            return (
+                await client.LeaseAsync(
+                    look.AgentOf(other),
+                    new LeaseRequest(),
+                    TimeSpan.FromSeconds(1),
+                    cancellationToken
+                )
+            )?.Promotion
+                ?? "";
         }
         catch (InstanceUnreachableException)
         {
@@ -102,7 +143,10 @@ internal sealed partial class OpenGaussSession
     {
         try
         {
-            if (_lease.Length > 0) await LeaseAsync(LeaseStep.LeaseEnd, CancellationToken.None);
+            if (_lease.Length > 0)
+            {
+                await LeaseAsync(LeaseStep.LeaseEnd, CancellationToken.None);
+            }
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
@@ -112,9 +156,17 @@ internal sealed partial class OpenGaussSession
         _lease = "";
     }
 
-    private Task<LeaseState?> LeaseAsync(LeaseStep step, CancellationToken cancellationToken) => client.LeaseAsync(
-        look.AgentOf(key),
-        new LeaseRequest { LeaseId = _lease, Step = step, SilenceMs = (uint)_silence.TotalMilliseconds, Holder = $"Recovery {_uid} on {Environment.MachineName}" },
-        options.AnswerTimeout,
-        cancellationToken);
+    private Task<LeaseState?> LeaseAsync(LeaseStep step, CancellationToken cancellationToken) =>
+        client.LeaseAsync(
+            look.AgentOf(key),
+            new LeaseRequest
+            {
+                LeaseId = _lease,
+                Step = step,
+                SilenceMs = (uint)_silence.TotalMilliseconds,
+                Holder = $"Recovery {_uid} on {Environment.MachineName}",
+            },
+            options.AnswerTimeout,
+            cancellationToken
+        );
 }

@@ -21,9 +21,20 @@ internal sealed partial class OpenGaussSession
     public async Task StartReplicationAsync(CancellationToken cancellationToken)
     {
         var instance = await DescribeAsync(cancellationToken);
-        if (instance.Process is { Alive: true }) return;
-        if (instance.Fenced || instance.HalfBuilt) throw new InstanceOperationException($"{key} is {(instance.HalfBuilt ? "half built" : AgentStatus.Describe(instance))}: it cannot be started as it is.");
-        await ActAsync(new ActRequest { Action = AgentAction.Start, Role = look.StandbyRoleOf(key) }, cancellationToken);
+        if (instance.Process is { Alive: true })
+        {
+            return;
+        }
+        if (instance.Fenced || instance.HalfBuilt)
+        {
+            throw new InstanceOperationException(
+                $"{key} is {(instance.HalfBuilt ? "half built" : AgentStatus.Describe(instance))}: it cannot be started as it is."
+            );
+        }
+        await ActAsync(
+            new ActRequest { Action = AgentAction.Start, Role = look.StandbyRoleOf(key) },
+            cancellationToken
+        );
     }
 
     /// <inheritdoc/>
@@ -41,13 +52,25 @@ internal sealed partial class OpenGaussSession
     public async Task RepointAsync(InstanceKey source, RepointOptions repoint, CancellationToken cancellationToken)
     {
         var instance = await DescribeAsync(cancellationToken);
-        if (instance.Fenced || instance.HalfBuilt || instance.Process is not { Alive: true } || AgentStatus.IsPrimary(instance))
+        if (
+            instance.Fenced
+            || instance.HalfBuilt
+            || instance.Process is not { Alive: true }
+            || AgentStatus.IsPrimary(instance)
+        )
         {
-            throw new InstanceOperationException($"{key} is not a running standby ({(instance.HalfBuilt ? "half built" : AgentStatus.Describe(instance))}). Start it as a standby, or rebuild it.");
+            throw new InstanceOperationException(
+                $"{key} is not a running standby ({(instance.HalfBuilt ? "half built" : AgentStatus.Describe(instance))}). Start it as a standby, or rebuild it."
+            );
         }
 
-        if (await UntilAsync(now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken)) return;
+        if (await UntilAsync(now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken))
+        {
+            return;
+        }
         instance = await DescribeAsync(cancellationToken);
-        throw new InstanceOperationException($"{key} did not connect to {source} within {options.FollowTimeout.TotalSeconds:F0} s; its state: {AgentStatus.Describe(instance)}. Restart or rebuild it.");
+        throw new InstanceOperationException(
+            $"{key} did not connect to {source} within {options.FollowTimeout.TotalSeconds:F0} s; its state: {AgentStatus.Describe(instance)}. Restart or rebuild it."
+        );
     }
 }

@@ -20,12 +20,25 @@ internal sealed partial class OpenGaussSession
         var instance = await DescribeAsync(cancellationToken);
         if (readOnly)
         {
-            if (instance.Process is { Alive: true } && look.WhyNot(key, instance) is { } silent) throw new InstanceUnreachableException(silent);
-            if (AgentStatus.IsPrimary(instance) && instance is { Process.Alive: true, Fenced: false } && !(instance.HasReadOnly && instance.ReadOnly)) await ActAsync(AgentAction.SetReadOnly, cancellationToken);
+            if (instance.Process is { Alive: true } && look.WhyNot(key, instance) is { } silent)
+            {
+                throw new InstanceUnreachableException(silent);
+            }
+            if (
+                AgentStatus.IsPrimary(instance)
+                && instance is { Process.Alive: true, Fenced: false }
+                && !(instance.HasReadOnly && instance.ReadOnly)
+            )
+            {
+                await ActAsync(AgentAction.SetReadOnly, cancellationToken);
+            }
             return;
         }
 
-        if (look.WhyNot(key, instance) is { } failure) throw new InstanceUnreachableException(failure);
+        if (look.WhyNot(key, instance) is { } failure)
+        {
+            throw new InstanceUnreachableException(failure);
+        }
         if (instance.Fenced && instance.Process is not { Alive: true })
         {
             await ActAsync(AgentAction.Unfence, cancellationToken);
@@ -33,21 +46,32 @@ internal sealed partial class OpenGaussSession
         }
         else if (AgentStatus.IsStandby(instance))
         {
-            await ActAsync(await HandsOverAsync(cancellationToken) ? AgentAction.Switchover : AgentAction.Failover, cancellationToken);
+            await ActAsync(
+                await HandsOverAsync(cancellationToken) ? AgentAction.Switchover : AgentAction.Failover,
+                cancellationToken
+            );
         }
 
         // It is the primary now, however long that took. Older agents leave it as read-only as its predecessor was.
-        if (!AgentStatus.IsPrimary(instance)) await EndLeaseAsync();
+        if (!AgentStatus.IsPrimary(instance))
+        {
+            await EndLeaseAsync();
+        }
         instance = await DescribeAsync(cancellationToken);
-        if (instance is { HasReadOnly: true, ReadOnly: true }) await ActAsync(AgentAction.SetWritable, cancellationToken);
+        if (instance is { HasReadOnly: true, ReadOnly: true })
+        {
+            await ActAsync(AgentAction.SetWritable, cancellationToken);
+        }
     }
 
     /// <inheritdoc/>
     /// <remarks>The agent ends no single connections.</remarks>
-    public Task<EndedClients> KillClientConnectionsAsync(CancellationToken cancellationToken) => Task.FromResult(EndedClients.None);
+    public Task<EndedClients> KillClientConnectionsAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(EndedClients.None);
 
     /// <inheritdoc/>
-    public Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken) => throw Unsupported("killing a query");
+    public Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken) =>
+        throw Unsupported("killing a query");
 
     /// <inheritdoc/>
     /// <remarks>Whom commits wait for is carried over where it is set. Where it is not, or the instance itself is in the list, any standby counts.</remarks>
@@ -55,17 +79,34 @@ internal sealed partial class OpenGaussSession
     {
         var instance = await DescribeAnsweringAsync(cancellationToken);
         var names = StandbyNames.Parse(instance.SynchronousStandbyNames);
-        if (!enabled) return;
-        if (names.Count == 0 || (instance.NodeName.Length > 0 && names.Names.Contains(instance.NodeName, StringComparer.OrdinalIgnoreCase)))
+        if (!enabled)
+        {
+            return;
+        }
+        if (
+            names.Count == 0
+            || (
+                instance.NodeName.Length > 0
+                && names.Names.Contains(instance.NodeName, StringComparer.OrdinalIgnoreCase)
+            )
+        )
+        {
             await SetStandbysAsync($"{names.Method} {Math.Max(1, names.Count)} (*)", cancellationToken);
+        }
     }
 
     /// <inheritdoc/>
     public async Task SetSemiSyncWaitCountAsync(int count, CancellationToken cancellationToken)
     {
         var names = StandbyNames.Parse((await DescribeAnsweringAsync(cancellationToken)).SynchronousStandbyNames);
-        if (names.Count == count) return;
-        await SetStandbysAsync((names with { Count = count, Names = names.Names.Count >= count ? names.Names : ["*"] }).ToString(), cancellationToken);
+        if (names.Count == count)
+        {
+            return;
+        }
+        await SetStandbysAsync(
+            (names with { Count = count, Names = names.Names.Count >= count ? names.Names : ["*"] }).ToString(),
+            cancellationToken
+        );
     }
 
     /// <inheritdoc/>
@@ -83,7 +124,10 @@ internal sealed partial class OpenGaussSession
     private async Task<bool> HandsOverAsync(CancellationToken cancellationToken)
     {
         // Before a role is handed over its holder was spoken to: whoever did not answer then is not waited for again.
-        if (look.Memory(key).Source is not { } source || !look.Memory(source).AgentAnswers) return false;
+        if (look.Memory(key).Source is not { } source || !look.Memory(source).AgentAnswers)
+        {
+            return false;
+        }
         try
         {
             var primary = await look.DescribeAsync(source, options.AnswerTimeout, cancellationToken);

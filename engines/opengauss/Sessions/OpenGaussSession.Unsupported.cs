@@ -12,7 +12,9 @@ internal sealed partial class OpenGaussSession
     public Task ReattachAsync(CancellationToken cancellationToken) => throw Unsupported("reattaching a standby");
 
     /// <inheritdoc/>
-    public Task SetDelayAsync(long seconds, CancellationToken cancellationToken) => throw Unsupported("setting a replication delay");
+    public Task SetDelayAsync(long seconds, CancellationToken cancellationToken) =>
+        throw Unsupported("setting a replication delay");
 
-    private InstanceOperationException Unsupported(string what) => new($"{key} is an openGauss server: its agent does not support {what}.");
+    private InstanceOperationException Unsupported(string what) =>
+        new($"{key} is an openGauss server: its agent does not support {what}.");
 }

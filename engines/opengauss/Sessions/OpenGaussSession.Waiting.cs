@@ -17,8 +17,11 @@ internal sealed partial class OpenGaussSession
         WaitForReplayAsync(WalSet.Parse(gtidSet).End, timeout, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<bool> WaitForPositionAsync(BinlogCoordinates position, TimeSpan timeout, CancellationToken cancellationToken) =>
-        WaitForReplayAsync((ulong)position.Position, timeout, cancellationToken);
+    public Task<bool> WaitForPositionAsync(
+        BinlogCoordinates position,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => WaitForReplayAsync((ulong)position.Position, timeout, cancellationToken);
 
     /// <inheritdoc/>
     /// <remarks>
@@ -31,15 +34,31 @@ internal sealed partial class OpenGaussSession
         return UntilAsync(
             instance =>
             {
-                if (!AgentStatus.IsStandby(instance) || instance.Positions is not { HasReplayed: true } positions) return true;
-                if (!positions.HasReceived || positions.Replayed + LeftToPromotion >= positions.Received) return true;
-                if (positions.Replayed != before) (before, since) = (positions.Replayed, time.GetTimestamp());
+                if (!AgentStatus.IsStandby(instance) || instance.Positions is not { HasReplayed: true } positions)
+                {
+                    return true;
+                }
+                if (!positions.HasReceived || positions.Replayed + LeftToPromotion >= positions.Received)
+                {
+                    return true;
+                }
+                if (positions.Replayed != before)
+                {
+                    (before, since) = (positions.Replayed, time.GetTimestamp());
+                }
                 return time.GetElapsedTime(since) > StandsStillFor;
             },
             timeout,
-            cancellationToken);
+            cancellationToken
+        );
     }
 
-    private Task<bool> WaitForReplayAsync(ulong target, TimeSpan timeout, CancellationToken cancellationToken) => UntilAsync(
-        instance => AgentStatus.IsPrimary(instance) || (instance.Positions is { HasReplayed: true } positions && positions.Replayed >= target), timeout, cancellationToken);
+    private Task<bool> WaitForReplayAsync(ulong target, TimeSpan timeout, CancellationToken cancellationToken) =>
+        UntilAsync(
+            instance =>
+                AgentStatus.IsPrimary(instance)
+                || (instance.Positions is { HasReplayed: true } positions && positions.Replayed >= target),
+            timeout,
+            cancellationToken
+        );
 }

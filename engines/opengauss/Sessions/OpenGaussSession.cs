@@ -11,7 +11,13 @@ namespace Ham4Db.Engines.OpenGauss.Sessions;
 
 /// <summary>Changes one instance through the agent beside it.</summary>
 internal sealed partial class OpenGaussSession(
-    InstanceKey key, InstanceLook look, AgentClient client, OpenGaussEngineOptions options, TimeProvider time, ILogger logger) : IInstanceSession
+    InstanceKey key,
+    InstanceLook look,
+    AgentClient client,
+    OpenGaussEngineOptions options,
+    TimeProvider time,
+    ILogger logger
+) : IInstanceSession
 {
     private string _uid = "manual";
     private ulong? _epoch;
@@ -27,7 +33,10 @@ internal sealed partial class OpenGaussSession(
     {
         var started = Stopwatch.GetTimestamp();
         var instance = await DescribeAnsweringAsync(cancellationToken);
-        return new SnapshotBuilder(options, key, instance, look.Memory(key)).Build(time.GetUtcNow(), Stopwatch.GetElapsedTime(started));
+        return new SnapshotBuilder(options, key, instance, look.Memory(key)).Build(
+            time.GetUtcNow(),
+            Stopwatch.GetElapsedTime(started)
+        );
     }
 
     private async Task<Instance> DescribeAnsweringAsync(CancellationToken cancellationToken)
@@ -36,15 +45,21 @@ internal sealed partial class OpenGaussSession(
         return look.WhyNot(key, instance) is { } failure ? throw new InstanceUnreachableException(failure) : instance;
     }
 
-    private Task<Instance> DescribeLatelyAsync(CancellationToken cancellationToken) => look.DescribeLatelyAsync(key, options.AnswerTimeout, cancellationToken);
+    private Task<Instance> DescribeLatelyAsync(CancellationToken cancellationToken) =>
+        look.DescribeLatelyAsync(key, options.AnswerTimeout, cancellationToken);
 
-    private Task<Instance> DescribeAsync(CancellationToken cancellationToken) => look.DescribeAsync(key, options.AnswerTimeout, cancellationToken);
+    private Task<Instance> DescribeAsync(CancellationToken cancellationToken) =>
+        look.DescribeAsync(key, options.AnswerTimeout, cancellationToken);
 
     private async Task ActAsync(ActRequest request, CancellationToken cancellationToken)
     {
         var instance = await DescribeLatelyAsync(cancellationToken);
         if (AgentStatus.ManagerOf(instance) is { Length: > 0 } manager)
-            throw new InstanceOperationException($"{manager} controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl.");
+        {
+            throw new InstanceOperationException(
+                $"{manager} controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl."
+            );
+        }
         request.OperationId = $"{_uid}:{request.Action}:{Guid.NewGuid():N}";
         // Epochs of two stores say nothing of each other: under a lease the locks decide who may act.
         request.Epoch = _lease.Length > 0 ? Math.Max(_epoch ?? 0, instance.Epoch) : _epoch ?? instance.Epoch;
@@ -61,7 +76,12 @@ internal sealed partial class OpenGaussSession(
         }
     }
 
-    private Task ActAsync(AgentAction action, CancellationToken cancellationToken) => ActAsync(new ActRequest { Action = action }, cancellationToken);
+    private Task ActAsync(AgentAction action, CancellationToken cancellationToken) =>
+        ActAsync(new ActRequest { Action = action }, cancellationToken);
 
-    private Task<bool> UntilAsync(Func<Instance, bool> isReached, TimeSpan timeout, CancellationToken cancellationToken) => look.UntilAsync(key, isReached, timeout, cancellationToken);
+    private Task<bool> UntilAsync(
+        Func<Instance, bool> isReached,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => look.UntilAsync(key, isReached, timeout, cancellationToken);
 }

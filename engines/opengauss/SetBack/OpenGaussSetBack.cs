@@ -13,8 +13,14 @@ namespace Ham4Db.Engines.OpenGauss.SetBack;
 /// Sets a former primary back by the agent on its host. openGauss itself compares logs when a standby connects: one that follows with the data that it has
 /// had nothing of its own. One that cannot is built anew (gs_ctl build) if that was decided, by a person or by the configuration: what it alone has cannot be counted.
 /// </summary>
-internal sealed class OpenGaussSetBack(AgentClient client, IAgentDirectory directory, InstanceLook look, OpenGaussEngineOptions options, TimeProvider time, ILogger logger)
-    : AgentSetBack(Engine.Opengauss, client, directory)
+internal sealed class OpenGaussSetBack(
+    AgentClient client,
+    IAgentDirectory directory,
+    InstanceLook look,
+    OpenGaussEngineOptions options,
+    TimeProvider time,
+    ILogger logger
+) : AgentSetBack(Engine.Opengauss, client, directory)
 {
     // One that cannot follow may seem to for a moment, each time that it tries.
     private static readonly TimeSpan FollowsFor = TimeSpan.FromSeconds(3);
@@ -24,42 +30,84 @@ internal sealed class OpenGaussSetBack(AgentClient client, IAgentDirectory direc
     public override bool BringsBackWhatIsDown => true;
 
     /// <inheritdoc/>
-    public override string? WhyNot(InstanceKey key) => look.Memory(key) switch
-    {
-        { Manager: { Length: > 0 } manager } => $"{manager} controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl.",
-        { AgentAnswers: false } => $"The agent beside {key} does not answer.",
-        _ => null,
-    };
+    public override string? WhyNot(InstanceKey key) =>
+        look.Memory(key) switch
+        {
+            { Manager: { Length: > 0 } manager } =>
+                $"{manager} controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl.",
+            { AgentAnswers: false } => $"The agent beside {key} does not answer.",
+            _ => null,
+        };
 
     /// <inheritdoc/>
-    public override async Task<OwnTransactions> ReadOwnAsync(InstanceSnapshot old, InstanceSnapshot successor, SetBackOrder order, CancellationToken cancellationToken)
+    public override async Task<OwnTransactions> ReadOwnAsync(
+        InstanceSnapshot old,
+        InstanceSnapshot successor,
+        SetBackOrder order,
+        CancellationToken cancellationToken
+    )
     {
-        if (await FollowsAsItIsAsync(old.Key, successor.Key, order, cancellationToken)) return new OwnTransactions(0, AreBeforeRestart: true, "the new primary has all of its WAL");
+        if (await FollowsAsItIsAsync(old.Key, successor.Key, order, cancellationToken))
+        {
+            return new OwnTransactions(0, AreBeforeRestart: true, "the new primary has all of its WAL");
+        }
         var state = AgentStatus.DescribeState(await DescribeAsync(old.Key, cancellationToken));
         await StopAsync(old.Key, order, cancellationToken);
-        if (options.RebuildsOldPrimary) Log.Rebuilding(logger, old.Key, successor.Key, state);
-        return new OwnTransactions(null, AreBeforeRestart: false, $"it cannot replicate with its present data ({state}), and its unreplicated transactions cannot be counted")
+        if (options.RebuildsOldPrimary)
+        {
+            Log.Rebuilding(logger, old.Key, successor.Key, state);
+        }
+        return new OwnTransactions(
+            null,
+            AreBeforeRestart: false,
+            $"it cannot replicate with its present data ({state}), and its unreplicated transactions cannot be counted"
+        )
         {
             AreExpendable = options.RebuildsOldPrimary,
         };
     }
 
     /// <inheritdoc/>
-    public override async Task FollowAsync(InstanceKey key, InstanceKey source, SetBackOrder order, TimeSpan limit, CancellationToken cancellationToken)
+    public override async Task FollowAsync(
+        InstanceKey key,
+        InstanceKey source,
+        SetBackOrder order,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
     {
         var instance = await DescribeAsync(key, cancellationToken);
         if (!instance.HalfBuilt && look.Follows(key, instance, source))
         {
-            if (instance.Fenced) await ActAsync(key, order, new ActRequest { Action = AgentAction.Unfence }, options.ActionTimeout, cancellationToken);
+            if (instance.Fenced)
+            {
+                await ActAsync(
+                    key,
+                    order,
+                    new ActRequest { Action = AgentAction.Unfence },
+                    options.ActionTimeout,
+                    cancellationToken
+                );
+            }
             return;
         }
 
         // It followed with the data that it has, and was not yet known to have nothing of its own: it is looked at again.
         if (!instance.HalfBuilt && !order.IsApproved && !options.RebuildsOldPrimary)
-            throw new InstanceOperationException($"{key} no longer replicates from {source}: {AgentStatus.DescribeState(instance)}.");
+        {
+            throw new InstanceOperationException(
+                $"{key} no longer replicates from {source}: {AgentStatus.DescribeState(instance)}."
+            );
+        }
         await base.FollowAsync(key, source, order, limit, cancellationToken);
-        if (!await look.UntilAsync(key, now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken))
-            throw new InstanceOperationException($"{key} was rebuilt but does not replicate from {source}: {AgentStatus.Describe(await DescribeAsync(key, cancellationToken))}.");
+        if (
+            !await look.UntilAsync(key, now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken)
+        )
+        {
+            throw new InstanceOperationException(
+                $"{key} was rebuilt but does not replicate from {source}: {AgentStatus.Describe(await DescribeAsync(key, cancellationToken))}."
+            );
+        }
     }
 
     /// <inheritdoc/>
@@ -67,11 +115,22 @@ internal sealed class OpenGaussSetBack(AgentClient client, IAgentDirectory direc
     protected override bool IsStandby(Instance instance) => AgentStatus.IsStandby(instance) && !instance.Fenced;
 
     // That a program could not start it is no more than a sign that it cannot. That the agent refused, as when it works for another manager, is none.
-    private async Task<bool> FollowsAsItIsAsync(InstanceKey key, InstanceKey source, SetBackOrder order, CancellationToken cancellationToken)
+    private async Task<bool> FollowsAsItIsAsync(
+        InstanceKey key,
+        InstanceKey source,
+        SetBackOrder order,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            await ActAsync(key, order, new ActRequest { Action = AgentAction.Start, Role = Role.Standby }, options.ActionTimeout, cancellationToken);
+            await ActAsync(
+                key,
+                order,
+                new ActRequest { Action = AgentAction.Start, Role = Role.Standby },
+                options.ActionTimeout,
+                cancellationToken
+            );
         }
         catch (InstanceOperationException exception) when (exception.InnerException is not RpcException)
         {
@@ -83,12 +142,21 @@ internal sealed class OpenGaussSetBack(AgentClient client, IAgentDirectory direc
             key,
             instance =>
             {
-                if (!look.Follows(key, instance, source)) seen = null;
-                else if (seen?.Receiver != instance.Receiver.Pid) seen = (instance.Receiver.Pid, time.GetTimestamp());
+                if (!look.Follows(key, instance, source))
+                {
+                    seen = null;
+                }
+                else if (seen?.Receiver != instance.Receiver.Pid)
+                {
+                    seen = (instance.Receiver.Pid, time.GetTimestamp());
+                }
                 return seen is { Since: var since } && time.GetElapsedTime(since) >= FollowsFor;
             },
             options.RejoinTimeout,
             cancellationToken,
-            instance => instance is { State: State.NeedRepair, Detail: not (Detail.Disconnected or Detail.Connecting) } || instance.Process is not { Alive: true });
+            instance =>
+                instance is { State: State.NeedRepair, Detail: not (Detail.Disconnected or Detail.Connecting) }
+                || instance.Process is not { Alive: true }
+        );
     }
 }

@@ -53,8 +53,13 @@ internal sealed class ConnInfo
         get
         {
             var host = Get("hostaddr") is { Length: > 0 } address && !IsStopped ? address : RawHost;
-            if (IsStopped) host = host[StoppedPrefix.Length..];
-            var port = int.TryParse(First(Get("port")), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : StandardPort;
+            if (IsStopped)
+            {
+                host = host[StoppedPrefix.Length..];
+            }
+            var port = int.TryParse(First(Get("port")), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : StandardPort;
             return new InstanceKey(DatabaseEngine.PostgreSql, First(host), port);
         }
     }
@@ -65,13 +70,16 @@ internal sealed class ConnInfo
     public static ConnInfo Parse(string text)
     {
         var trimmed = text.Trim();
-        return trimmed.StartsWith("postgres://", StringComparison.Ordinal) || trimmed.StartsWith("postgresql://", StringComparison.Ordinal)
+        return
+            trimmed.StartsWith("postgres://", StringComparison.Ordinal)
+            || trimmed.StartsWith("postgresql://", StringComparison.Ordinal)
             ? new ConnInfo(ParseUri(trimmed))
             : new ConnInfo(ParseList(trimmed));
     }
 
     /// <summary>The same settings, towards another source; a stop and a detached mark are lifted.</summary>
-    public ConnInfo To(InstanceKey source) => With("host", source.Host).With("port", source.Port.ToString(CultureInfo.InvariantCulture)).Without("hostaddr");
+    public ConnInfo To(InstanceKey source) =>
+        With("host", source.Host).With("port", source.Port.ToString(CultureInfo.InvariantCulture)).Without("hostaddr");
 
     /// <summary>The same settings, connecting to nobody until <see cref="Started"/>.</summary>
     public ConnInfo Stopped() => IsStopped || !HasSource ? this : WithHost(StoppedPrefix + Source.Host);
@@ -83,7 +91,8 @@ internal sealed class ConnInfo
     public ConnInfo Detached() => Source.IsDetached ? this : WithHost(InstanceKey.DetachedPrefix + Source.Host);
 
     /// <summary>The same settings without the detached mark.</summary>
-    public ConnInfo Reattached() => Source is { IsDetached: true, Host: var host } ? WithHost(host[InstanceKey.DetachedPrefix.Length..]) : this;
+    public ConnInfo Reattached() =>
+        Source is { IsDetached: true, Host: var host } ? WithHost(host[InstanceKey.DetachedPrefix.Length..]) : this;
 
     /// <summary>Sources that the standby has left, the latest first: its slots may still be there.</summary>
     public IReadOnlyList<LeftSource> Left =>
@@ -93,35 +102,54 @@ internal sealed class ConnInfo
 
     /// <summary>The same settings with another note of the sources that the standby has left.</summary>
     public ConnInfo Leaving(IEnumerable<LeftSource> sources) =>
-        string.Join(',', sources.Take(MostLeft)) is { Length: > 0 } list ? With(DefaultName, LeftPrefix + list) : Without(DefaultName);
+        string.Join(',', sources.Take(MostLeft)) is { Length: > 0 } list
+            ? With(DefaultName, LeftPrefix + list)
+            : Without(DefaultName);
 
     /// <summary>Another text that means the same.</summary>
-    public ConnInfo Touched() => Get(DefaultName) switch
-    {
-        "" => With(DefaultName, "walreceiver"),
-        "walreceiver" => Without(DefaultName),
-        ['.', .. var rest] => With(DefaultName, rest),
-        var note => With(DefaultName, "." + note),
-    };
+    public ConnInfo Touched() =>
+        Get(DefaultName) switch
+        {
+            "" => With(DefaultName, "walreceiver"),
+            "walreceiver" => Without(DefaultName),
+            ['.', .. var rest] => With(DefaultName, rest),
+            var note => With(DefaultName, "." + note),
+        };
 
     /// <summary>The same settings with one of them changed; an empty value leaves it as it is.</summary>
     public ConnInfo With(string name, string value)
     {
-        if (value.Length == 0) return this;
+        if (value.Length == 0)
+        {
+            return this;
+        }
         var at = _settings.FindIndex(s => s.Key == name);
         List<KeyValuePair<string, string>> settings = [.. _settings];
-        if (at < 0) settings.Add(KeyValuePair.Create(name, value));
-        else settings[at] = KeyValuePair.Create(name, value);
+        if (at < 0)
+        {
+            settings.Add(KeyValuePair.Create(name, value));
+        }
+        else
+        {
+            settings[at] = KeyValuePair.Create(name, value);
+        }
         return new ConnInfo(settings);
     }
 
     /// <summary>libpq's <c>keyword='value'</c> list.</summary>
-    public override string ToString() => string.Join(' ', _settings.Select(s => $"{s.Key}='{s.Value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal)}'"));
+    public override string ToString() =>
+        string.Join(
+            ' ',
+            _settings.Select(s =>
+                $"{s.Key}='{s.Value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal)}'"
+            )
+        );
 
     private ConnInfo Without(string name) => new(_settings.Where(s => s.Key != name));
 
     // Of several hosts only the first is kept: the others would be connected to in its place.
-    private ConnInfo WithHost(string host) => With("host", host).With("port", Source.Port.ToString(CultureInfo.InvariantCulture)).Without("hostaddr");
+    private ConnInfo WithHost(string host) =>
+        With("host", host).With("port", Source.Port.ToString(CultureInfo.InvariantCulture)).Without("hostaddr");
 
     private string Get(string name) => _settings.LastOrDefault(s => s.Key == name).Value ?? "";
 
@@ -132,22 +160,40 @@ internal sealed class ConnInfo
         var at = 0;
         while (true)
         {
-            while (at < text.Length && char.IsWhiteSpace(text[at])) at++;
+            while (at < text.Length && char.IsWhiteSpace(text[at]))
+            {
+                at++;
+            }
             var equals = text.IndexOf('=', Math.Min(at, text.Length));
-            if (at >= text.Length || equals < 0) yield break;
+            if (at >= text.Length || equals < 0)
+            {
+                yield break;
+            }
             var name = text[at..equals].Trim();
             at = equals + 1;
-            while (at < text.Length && char.IsWhiteSpace(text[at])) at++;
+            while (at < text.Length && char.IsWhiteSpace(text[at]))
+            {
+                at++;
+            }
             var isQuoted = at < text.Length && text[at] == '\'';
-            if (isQuoted) at++;
+            if (isQuoted)
+            {
+                at++;
+            }
             var value = new StringBuilder();
             while (at < text.Length && (isQuoted ? text[at] != '\'' : !char.IsWhiteSpace(text[at])))
             {
-                if (text[at] == '\\' && at + 1 < text.Length) at++;
+                if (text[at] == '\\' && at + 1 < text.Length)
+                {
+                    at++;
+                }
                 value.Append(text[at++]);
             }
 
-            if (isQuoted) at++;
+            if (isQuoted)
+            {
+                at++;
+            }
             yield return KeyValuePair.Create(name, value.ToString());
         }
     }
@@ -161,14 +207,23 @@ internal sealed class ConnInfo
         {
             var (user, password) = Split(authority[..at], ':');
             yield return KeyValuePair.Create("user", Uri.UnescapeDataString(user));
-            if (password.Length > 0) yield return KeyValuePair.Create("password", Uri.UnescapeDataString(password));
+            if (password.Length > 0)
+            {
+                yield return KeyValuePair.Create("password", Uri.UnescapeDataString(password));
+            }
             authority = authority[(at + 1)..];
         }
 
         var hosts = authority.Split(',').Select(HostAndPort).ToList();
         yield return KeyValuePair.Create("host", string.Join(',', hosts.Select(h => h.Host)));
-        if (hosts.Any(h => h.Port.Length > 0)) yield return KeyValuePair.Create("port", string.Join(',', hosts.Select(h => h.Port)));
-        if (database.Length > 0) yield return KeyValuePair.Create("dbname", Uri.UnescapeDataString(database));
+        if (hosts.Any(h => h.Port.Length > 0))
+        {
+            yield return KeyValuePair.Create("port", string.Join(',', hosts.Select(h => h.Port)));
+        }
+        if (database.Length > 0)
+        {
+            yield return KeyValuePair.Create("dbname", Uri.UnescapeDataString(database));
+        }
         foreach (var pair in query.Split('&', StringSplitOptions.RemoveEmptyEntries))
         {
             var (name, value) = Split(pair, '=');
@@ -179,7 +234,9 @@ internal sealed class ConnInfo
     private static (string Host, string Port) HostAndPort(string text)
     {
         var colon = text.LastIndexOf(':');
-        return colon > text.LastIndexOf(']') ? (Uri.UnescapeDataString(text[..colon].Trim('[', ']')), text[(colon + 1)..]) : (Uri.UnescapeDataString(text.Trim('[', ']')), "");
+        return colon > text.LastIndexOf(']')
+            ? (Uri.UnescapeDataString(text[..colon].Trim('[', ']')), text[(colon + 1)..])
+            : (Uri.UnescapeDataString(text.Trim('[', ']')), "");
     }
 
     private static (string Before, string After) Split(string text, char separator)

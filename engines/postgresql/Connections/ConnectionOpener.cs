@@ -16,18 +16,34 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
 
     /// <summary>Connects and logs in within <paramref name="timeout"/>, however long the server hangs.</summary>
     /// <exception cref="InstanceUnreachableException">It did not work; the failure says why.</exception>
-    public async Task<ServerConnection> OpenAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<ServerConnection> OpenAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
-        if (RefusalOf(key) is { } refusal) throw new InstanceUnreachableException(refusal);
+        if (RefusalOf(key) is { } refusal)
+        {
+            throw new InstanceUnreachableException(refusal);
+        }
         var started = Stopwatch.GetTimestamp();
         var hosts = await FindAsync(key, timeout, cancellationToken);
         for (var next = 0; ; next++)
         {
             try
             {
-                return await OpenAsync(key, hosts[next], (timeout - Stopwatch.GetElapsedTime(started)) / (hosts.Length - next), timeout, cancellationToken);
+                return await OpenAsync(
+                    key,
+                    hosts[next],
+                    (timeout - Stopwatch.GetElapsedTime(started)) / (hosts.Length - next),
+                    timeout,
+                    cancellationToken
+                );
             }
-            catch (InstanceUnreachableException exception) when (next < hosts.Length - 1 && exception.Failure.Kind is ProbeFailureKind.Refused or ProbeFailureKind.Timeout)
+            catch (InstanceUnreachableException exception)
+                when (next < hosts.Length - 1
+                    && exception.Failure.Kind is ProbeFailureKind.Refused or ProbeFailureKind.Timeout
+                )
             {
                 // The name has another address.
             }
@@ -37,10 +53,16 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
     // A name server may answer otherwise the next time: what was checked is connected to, and not the name, unless the certificate has to name the host.
     private async Task<string[]> FindAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (options.AddressesOf is null) return [key.Host];
+        if (options.AddressesOf is null)
+        {
+            return [key.Host];
+        }
         try
         {
-            var addresses = await options.AddressesOf(key, cancellationToken).AsTask().WaitAsync(timeout > TimeSpan.Zero ? timeout : TimeSpan.FromMilliseconds(1), cancellationToken);
+            var addresses = await options
+                .AddressesOf(key, cancellationToken)
+                .AsTask()
+                .WaitAsync(timeout > TimeSpan.Zero ? timeout : TimeSpan.FromMilliseconds(1), cancellationToken);
             return options.SslMode == VerifyHost ? [key.Host] : [.. addresses.Select(address => address.ToString())];
         }
         catch (Exception exception) when (exception is SocketException or TimeoutException)
@@ -49,7 +71,13 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
         }
     }
 
-    private async Task<ServerConnection> OpenAsync(InstanceKey key, string host, TimeSpan left, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<ServerConnection> OpenAsync(
+        InstanceKey key,
+        string host,
+        TimeSpan left,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var connection = _sources.GetOrAdd((key, host), SourceOf).CreateConnection();
         var opening = connection.OpenAsync(CancellationToken.None);
@@ -66,8 +94,12 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
                     _ = task.Exception;
                     connection.Dispose();
                 },
-                TaskScheduler.Default);
-            if (exception is OperationCanceledException && cancellationToken.IsCancellationRequested) throw;
+                TaskScheduler.Default
+            );
+            if (exception is OperationCanceledException && cancellationToken.IsCancellationRequested)
+            {
+                throw;
+            }
             throw FailureClassifier.Unreachable(key, exception, timeout);
         }
     }
@@ -76,13 +108,17 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
     private ProbeFailure? RefusalOf(InstanceKey key)
     {
         if (!key.IsValid || !key.Host.All(c => char.IsLetterOrDigit(c) || c is '.' or '-' or '_' or ':' or '%'))
+        {
             return new(ProbeFailureKind.UnknownHost, $"{FailureClassifier.Clean(key.ToString())} is not an address");
+        }
         return options.RefusalFor?.Invoke(key) is { } reason ? new(ProbeFailureKind.NotAllowed, reason) : null;
     }
 
     // Answers are asked for as text: the server's types need not be known, which saves a look at its catalogue.
     private NpgsqlDataSource SourceOf((InstanceKey Key, string Host) target) =>
-        new NpgsqlDataSourceBuilder(ConnectionString(target.Key, target.Host)).ConfigureTypeLoading(types => types.EnableTypeLoading(false)).Build();
+        new NpgsqlDataSourceBuilder(ConnectionString(target.Key, target.Host))
+            .ConfigureTypeLoading(types => types.EnableTypeLoading(false))
+            .Build();
 
     private string ConnectionString(InstanceKey key, string host)
     {
@@ -107,7 +143,10 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
             // Literals are quoted by doubling the quote alone.
             Options = "-c standard_conforming_strings=on",
         };
-        if (options.RootCertificateFile.Length > 0) builder.RootCertificate = options.RootCertificateFile;
+        if (options.RootCertificateFile.Length > 0)
+        {
+            builder.RootCertificate = options.RootCertificateFile;
+        }
         return builder.ConnectionString;
     }
 }

@@ -32,7 +32,8 @@ internal sealed class SessionConnections(InstanceKey key, ConnectionOpener opene
             {
                 kept.Dispose();
             }
-            catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Disconnected)
+            catch (InstanceUnreachableException exception)
+                when (exception.Failure.Kind == ProbeFailureKind.Disconnected)
             {
                 // A new one tells whether the server lives.
             }
@@ -48,7 +49,10 @@ internal sealed class SessionConnections(InstanceKey key, ConnectionOpener opene
     {
         lock (_lock)
         {
-            if (_idle is not [.., var last]) return null;
+            if (_idle is not [.., var last])
+            {
+                return null;
+            }
             _idle.Remove(last);
             return last.Connection;
         }
@@ -59,10 +63,18 @@ internal sealed class SessionConnections(InstanceKey key, ConnectionOpener opene
         if (await TryResetAsync(connection))
         {
             var idle = new Idle(connection);
-            lock (_lock) _idle.Add(idle);
+            lock (_lock)
+            {
+                _idle.Add(idle);
+            }
             await Task.Delay(KeptFor);
             lock (_lock)
-                if (!_idle.Remove(idle)) return;
+            {
+                if (!_idle.Remove(idle))
+                {
+                    return;
+                }
+            }
         }
 
         connection.Dispose();
@@ -73,7 +85,10 @@ internal sealed class SessionConnections(InstanceKey key, ConnectionOpener opene
     {
         try
         {
-            if (connection.IsUsable) await connection.AskAsync("DISCARD ALL", KeptFor, CancellationToken.None);
+            if (connection.IsUsable)
+            {
+                await connection.AskAsync("DISCARD ALL", KeptFor, CancellationToken.None);
+            }
             return connection.IsUsable;
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or PostgresException)

@@ -10,16 +10,27 @@ using Npgsql;
 namespace Ham4Db.Engines.PostgreSql.Liveness;
 
 /// <summary>Pings and fences one instance over kept connections. A hung server that wakes finds the request to become read-only before anything that clients sent later.</summary>
-internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener opener, PostgreSqlEngineOptions options, ILogger logger) : IDisposable
+internal sealed class HeartbeatConnections(
+    InstanceKey key,
+    ConnectionOpener opener,
+    PostgreSqlEngineOptions options,
+    ILogger logger
+) : IDisposable
 {
-    private const string Question = "SELECT (NOT pg_is_in_recovery() AND current_setting('default_transaction_read_only') = 'off')::text";
+    private const string Question =
+        "SELECT (NOT pg_is_in_recovery() AND current_setting('default_transaction_read_only') = 'off')::text";
 
     /// <summary>How long a request to become read-only waits for a hung server.</summary>
     private static readonly TimeSpan FencePatience = TimeSpan.FromHours(1);
 
-    private readonly KeptConnections<ServerConnection> _kept = new(() => opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None));
-    private readonly OpeningAttempt<ServerConnection> _opening =
-        new(timeout => opener.OpenAsync(key, timeout, CancellationToken.None), timeout => FailureClassifier.Timeout(key, timeout), options.ConnectTimeout);
+    private readonly KeptConnections<ServerConnection> _kept = new(() =>
+        opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None)
+    );
+    private readonly OpeningAttempt<ServerConnection> _opening = new(
+        timeout => opener.OpenAsync(key, timeout, CancellationToken.None),
+        timeout => FailureClassifier.Timeout(key, timeout),
+        options.ConnectTimeout
+    );
 
     private Task<bool>? _fence;
 
@@ -37,7 +48,8 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
             {
                 answer = await connection.AskAsync(Question, Left(), cancellationToken);
             }
-            catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Disconnected && Left() > TimeSpan.Zero)
+            catch (InstanceUnreachableException exception)
+                when (exception.Failure.Kind == ProbeFailureKind.Disconnected && Left() > TimeSpan.Zero)
             {
                 // A kept connection may have been ended by the server for reasons of its own; a new one tells whether the server lives.
                 _kept.Failed(exception.Failure);
@@ -47,13 +59,20 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
 
             var isWritable = answer[0][0] is "true" or "t";
             _kept.Give(connection);
-            if (isWritable) _kept.KeepSpare();
+            if (isWritable)
+            {
+                _kept.KeepSpare();
+            }
             return new(true, isWritable, null);
         }
         catch (InstanceUnreachableException exception)
         {
             _kept.Failed(exception.Failure);
-            return new(exception.Failure.Kind is ProbeFailureKind.AccessDenied or ProbeFailureKind.TooManyConnections, null, exception.Failure);
+            return new(
+                exception.Failure.Kind is ProbeFailureKind.AccessDenied or ProbeFailureKind.TooManyConnections,
+                null,
+                exception.Failure
+            );
         }
         catch (PostgresException exception)
         {
@@ -74,7 +93,10 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
                 Volatile.Write(ref _fence, pending);
             }
 
-            return await pending.WaitAsync(_opening.Left(timeout - Stopwatch.GetElapsedTime(started)), cancellationToken);
+            return await pending.WaitAsync(
+                _opening.Left(timeout - Stopwatch.GetElapsedTime(started)),
+                cancellationToken
+            );
         }
         catch (TimeoutException)
         {
@@ -100,19 +122,38 @@ internal sealed class HeartbeatConnections(InstanceKey key, ConnectionOpener ope
         try
         {
             // A standby is read-only by itself, and would be so after its promotion too if this were set on it.
-            if (await connection.AskAsync("SELECT pg_is_in_recovery()::text", FencePatience, CancellationToken.None) is [["true" or "t"], ..])
+            if (
+                await connection.AskAsync("SELECT pg_is_in_recovery()::text", FencePatience, CancellationToken.None)
+                is [["true" or "t"], ..]
+            )
             {
                 _kept.Give(connection);
                 return true;
             }
 
-            await connection.AskAsync("ALTER SYSTEM SET default_transaction_read_only = 'on'", FencePatience, CancellationToken.None);
+            await connection.AskAsync(
+                "ALTER SYSTEM SET default_transaction_read_only = 'on'",
+                FencePatience,
+                CancellationToken.None
+            );
             await connection.AskAsync("SELECT pg_reload_conf()::text", FencePatience, CancellationToken.None);
-            while (await connection.AskAsync("SELECT current_setting('default_transaction_read_only')", FencePatience, CancellationToken.None) is not [["on"], ..])
+            while (
+                await connection.AskAsync(
+                    "SELECT current_setting('default_transaction_read_only')",
+                    FencePatience,
+                    CancellationToken.None
+                )
+                    is not [["on"], ..]
+            )
+            {
                 await Task.Delay(5);
+            }
             var clients = await ClientConnections.EndAsync(connection, FencePatience, CancellationToken.None);
             Log.Fenced(logger, key, (long)Stopwatch.GetElapsedTime(started).TotalMilliseconds, clients.Ended);
-            if (clients.Left.Count > 0) Log.ClientsLeft(logger, key, string.Join("; ", clients.Left));
+            if (clients.Left.Count > 0)
+            {
+                Log.ClientsLeft(logger, key, string.Join("; ", clients.Left));
+            }
             _kept.Give(connection);
             return true;
         }

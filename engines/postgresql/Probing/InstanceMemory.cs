@@ -7,7 +7,10 @@ namespace Ham4Db.Engines.PostgreSql.Probing;
 internal sealed class InstanceMemory
 {
     // Histories of timelines never change.
-    private readonly ConcurrentDictionary<(string System, uint Timeline), IReadOnlyList<(uint Timeline, ulong End)>> _histories = new();
+    private readonly ConcurrentDictionary<
+        (string System, uint Timeline),
+        IReadOnlyList<(uint Timeline, ulong End)>
+    > _histories = new();
 
     private Beginning? _beginning;
 
@@ -29,18 +32,36 @@ internal sealed class InstanceMemory
         (StandbyName, SlotName) = (facts.StandbyName, facts.SlotName);
         IdleSlots = [.. slots.Where(s => s is { IsPhysical: true, IsActive: false, From: > 0 }).Select(s => s.Name)];
         // It has moved for good when it streams from its new source, or is a primary.
-        if (isStreaming) SlotsLeft.Add(facts);
+        if (isStreaming)
+        {
+            SlotsLeft.Add(facts);
+        }
     }
 
     /// <summary>The earliest checkpoint of a primary that was seen since it started: the first is made as it starts. Null where none tells anything.</summary>
     public Beginning? BeginningOf(ServerFacts facts)
     {
-        if (facts.IsInRecovery || facts.StartedAt is not { } started) return null;
+        if (facts.IsInRecovery || facts.StartedAt is not { } started)
+        {
+            return null;
+        }
         // Its clock was put back since it started: from then on nothing tells what was before and what after.
-        if (facts.UptimeSeconds < 0) return _beginning = new Beginning(started, Xid: null, 0);
-        if (facts.CheckpointXid is not { } xid || facts.CheckpointTimeline != facts.WrittenTimeline) return null;
-        if (_beginning is not { } known || known.StartedAt != started || (known.Xid is not null && known.Timeline != facts.WrittenTimeline))
+        if (facts.UptimeSeconds < 0)
+        {
+            return _beginning = new Beginning(started, Xid: null, 0);
+        }
+        if (facts.CheckpointXid is not { } xid || facts.CheckpointTimeline != facts.WrittenTimeline)
+        {
+            return null;
+        }
+        if (
+            _beginning is not { } known
+            || known.StartedAt != started
+            || (known.Xid is not null && known.Timeline != facts.WrittenTimeline)
+        )
+        {
             _beginning = new Beginning(started, xid, facts.CheckpointPosition) { Timeline = facts.WrittenTimeline };
+        }
         return _beginning;
     }
 
@@ -49,5 +70,6 @@ internal sealed class InstanceMemory
         timeline <= 1 ? [] : _histories.GetValueOrDefault((system, timeline));
 
     /// <summary>Remembers the history of a timeline.</summary>
-    public void Remember(string system, uint timeline, IReadOnlyList<(uint Timeline, ulong End)> history) => _histories[(system, timeline)] = history;
+    public void Remember(string system, uint timeline, IReadOnlyList<(uint Timeline, ulong End)> history) =>
+        _histories[(system, timeline)] = history;
 }

@@ -12,13 +12,29 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
 {
     /// <summary>Runs the probe.</summary>
     /// <exception cref="InstanceUnreachableException">The server is gone, did not answer in time, or refuses the questions.</exception>
-    public async Task<InstanceSnapshot> RunAsync(ServerConnection connection, InstanceKey key, InstanceMemory memory, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<InstanceSnapshot> RunAsync(
+        ServerConnection connection,
+        InstanceKey key,
+        InstanceMemory memory,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         try
         {
             var answers = await connection.AskAsync(
-                [ProbeStatements.Server, ProbeStatements.Receiver, ProbeStatements.Senders, ProbeStatements.Slots, ProbeStatements.Settings, ProbeStatements.Writers], timeout, cancellationToken);
+                [
+                    ProbeStatements.Server,
+                    ProbeStatements.Receiver,
+                    ProbeStatements.Senders,
+                    ProbeStatements.Slots,
+                    ProbeStatements.Settings,
+                    ProbeStatements.Writers,
+                ],
+                timeout,
+                cancellationToken
+            );
             var seenAt = time.GetUtcNow();
             var facts = new ServerFacts(answers[0][0]);
             var receiver = answers[1] is [{ } row, ..] && row[0] is not null ? row : null;
@@ -27,8 +43,21 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
             memory.See(facts, isStreaming: receiver is ["streaming", ..], slots);
             var timeline = await FindTimelineAsync(facts, receiver, connection, timeout, cancellationToken);
             var history = await ReadHistoryAsync(facts, timeline, connection, memory, timeout, cancellationToken);
-            var risks = new SettingRisks(answers[4].ToDictionary(s => s[0]!, s => s[1]), senders, slots, [.. answers[5].Select(w => w[0]!)]);
-            return new SnapshotBuilder(options, key, facts, memory.BeginningOf(facts), receiver, senders).Build(timeline, history, seenAt, Stopwatch.GetElapsedTime(started)) with { Risks = risks.Find() };
+            var risks = new SettingRisks(
+                answers[4].ToDictionary(s => s[0]!, s => s[1]),
+                senders,
+                slots,
+                [.. answers[5].Select(w => w[0]!)]
+            );
+            return new SnapshotBuilder(options, key, facts, memory.BeginningOf(facts), receiver, senders).Build(
+                timeline,
+                history,
+                seenAt,
+                Stopwatch.GetElapsedTime(started)
+            ) with
+            {
+                Risks = risks.Find(),
+            };
         }
         catch (PostgresException exception)
         {
@@ -36,18 +65,46 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
         }
     }
 
-    private static async Task<uint> FindTimelineAsync(ServerFacts facts, string?[]? receiver, ServerConnection connection, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task<uint> FindTimelineAsync(
+        ServerFacts facts,
+        string?[]? receiver,
+        ServerConnection connection,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
-        if (!facts.IsInRecovery) return facts.WrittenTimeline;
-        if (receiver is not null && uint.TryParse(receiver[1], NumberStyles.None, CultureInfo.InvariantCulture, out var received)) return received;
+        if (!facts.IsInRecovery)
+        {
+            return facts.WrittenTimeline;
+        }
+        if (
+            receiver is not null
+            && uint.TryParse(receiver[1], NumberStyles.None, CultureInfo.InvariantCulture, out var received)
+        )
+        {
+            return received;
+        }
         var segments = await connection.AskAsync(ProbeStatements.Segments, timeout, cancellationToken);
-        return TimelineHistory.Newest(segments.Select(s => (s[0] ?? "", s[1] ?? "")), Math.Max(facts.Received, facts.Replayed), facts.SegmentSize);
+        return TimelineHistory.Newest(
+            segments.Select(s => (s[0] ?? "", s[1] ?? "")),
+            Math.Max(facts.Received, facts.Replayed),
+            facts.SegmentSize
+        );
     }
 
     private static async Task<IReadOnlyList<(uint Timeline, ulong End)>?> ReadHistoryAsync(
-        ServerFacts facts, uint timeline, ServerConnection connection, InstanceMemory memory, TimeSpan timeout, CancellationToken cancellationToken)
+        ServerFacts facts,
+        uint timeline,
+        ServerConnection connection,
+        InstanceMemory memory,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
-        if (memory.HistoryOf(facts.SystemIdentifier, timeline) is { } known) return known;
+        if (memory.HistoryOf(facts.SystemIdentifier, timeline) is { } known)
+        {
+            return known;
+        }
         try
         {
             var content = await connection.AskAsync(ProbeStatements.History(timeline), timeout, cancellationToken);
@@ -55,7 +112,8 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
             memory.Remember(facts.SystemIdentifier, timeline, history);
             return history;
         }
-        catch (PostgresException exception) when (exception.SqlState is PostgresErrorCodes.UndefinedFile or PostgresErrorCodes.InsufficientPrivilege)
+        catch (PostgresException exception)
+            when (exception.SqlState is PostgresErrorCodes.UndefinedFile or PostgresErrorCodes.InsufficientPrivilege)
         {
             return null;
         }

@@ -29,7 +29,8 @@ internal static class ProbeStatements
         """;
 
     /// <summary>The receiver of a standby; no row where none runs, and no status while it connects.</summary>
-    public const string Receiver = "SELECT status, received_tli::text, flushed_lsn::text, pid::text FROM pg_stat_wal_receiver";
+    public const string Receiver =
+        "SELECT status, received_tli::text, flushed_lsn::text, pid::text FROM pg_stat_wal_receiver";
 
     /// <summary>
     /// Who receives from this server. Only a standby tells what it has replayed: subscribers do too and are known by their logical slots, and
@@ -59,8 +60,10 @@ internal static class ProbeStatements
         """;
 
     /// <summary>The newest segment of each timeline that the server holds.</summary>
-    public const string Segments = "SELECT substr(name, 1, 8), max(substr(name, 9)) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$' GROUP BY 1";
+    public const string Segments =
+        "SELECT substr(name, 1, 8), max(substr(name, 9)) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$' GROUP BY 1";
 
     /// <summary>Where the timelines before one were left.</summary>
-    public static string History(uint timeline) => $"SELECT pg_read_file({SqlText.Literal($"pg_wal/{timeline:X8}.history")})";
+    public static string History(uint timeline) =>
+        $"SELECT pg_read_file({SqlText.Literal($"pg_wal/{timeline:X8}.history")})";
 }

@@ -10,5 +10,13 @@ namespace Ham4Db.Engines.PostgreSql.Probing;
 internal sealed record Sender(string Name, string Host, bool IsStreaming, bool IsWaitedFor, bool IsStandby, string Slot)
 {
     /// <summary>Reads a row.</summary>
-    public static Sender Of(string?[] row) => new(row[0] ?? "", row[1] ?? "", row[2] == "streaming", row[3] is "sync" or "quorum" or "potential", row[4] is "true" or "t", row[5] ?? "");
+    public static Sender Of(string?[] row) =>
+        new(
+            row[0] ?? "",
+            row[1] ?? "",
+            row[2] == "streaming",
+            row[3] is "sync" or "quorum" or "potential",
+            row[4] is "true" or "t",
+            row[5] ?? ""
+        );
 }

@@ -19,7 +19,10 @@ internal sealed class ServerFacts(string?[] row)
     public ulong Flushed => Position(7);
 
     /// <summary>The timeline that a primary writes; 0 on a standby.</summary>
-    public uint WrittenTimeline => uint.TryParse(Text(8), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var timeline) ? timeline : 0;
+    public uint WrittenTimeline =>
+        uint.TryParse(Text(8), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var timeline)
+            ? timeline
+            : 0;
 
     /// <summary>Up to where a standby has received since it last began to; may be before <see cref="Replayed"/>.</summary>
     public ulong Received => Position(9);
@@ -41,7 +44,10 @@ internal sealed class ServerFacts(string?[] row)
     public string ClusterName => Text(18);
 
     /// <summary>The name under which it shows itself at a source.</summary>
-    public string StandbyName => PrimaryConnInfo.ApplicationName is { Length: > 0 } given ? given : ClusterName.Length > 0 ? ClusterName : "walreceiver";
+    public string StandbyName =>
+        PrimaryConnInfo.ApplicationName is { Length: > 0 } given ? given
+        : ClusterName.Length > 0 ? ClusterName
+        : "walreceiver";
 
     public long SegmentSize => Number(19) ?? (16 << 20);
 
@@ -55,8 +61,12 @@ internal sealed class ServerFacts(string?[] row)
     public DateTimeOffset? ReplayedAt => Moment(22);
 
     /// <summary>The first free number of a transaction at the latest checkpoint.</summary>
-    public long? CheckpointXid => Text(23).Split(':') is [var epoch, var number] && uint.TryParse(epoch, NumberStyles.None, CultureInfo.InvariantCulture, out var high)
-        && uint.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var low) ? ((long)high << 32) | low : null;
+    public long? CheckpointXid =>
+        Text(23).Split(':') is [var epoch, var number]
+        && uint.TryParse(epoch, NumberStyles.None, CultureInfo.InvariantCulture, out var high)
+        && uint.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var low)
+            ? ((long)high << 32) | low
+            : null;
 
     /// <summary>Where the log goes on after the latest checkpoint.</summary>
     public ulong CheckpointPosition => Position(24);
@@ -67,9 +77,19 @@ internal sealed class ServerFacts(string?[] row)
     private string Text(int column) => row[column] ?? "";
 
     private DateTimeOffset? Moment(int column) =>
-        DateTimeOffset.TryParse(Text(column), CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out var at) ? at : null;
+        DateTimeOffset.TryParse(
+            Text(column),
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AdjustToUniversal,
+            out var at
+        )
+            ? at
+            : null;
 
-    private long? Number(int column) => long.TryParse(row[column], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
+    private long? Number(int column) =>
+        long.TryParse(row[column], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
 
     private ulong Position(int column) => WalSet.PositionOf(row[column]);
 }

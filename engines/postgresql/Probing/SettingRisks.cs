@@ -8,7 +8,12 @@ namespace Ham4Db.Engines.PostgreSql.Probing;
 /// <param name="senders">Who receives from the server.</param>
 /// <param name="slots">Its replication slots.</param>
 /// <param name="writers">Accounts and databases that a read-only server does not keep from writing.</param>
-internal sealed class SettingRisks(IReadOnlyDictionary<string, string?> settings, IReadOnlyList<Sender> senders, IReadOnlyList<SlotFacts> slots, IReadOnlyList<string> writers)
+internal sealed class SettingRisks(
+    IReadOnlyDictionary<string, string?> settings,
+    IReadOnlyList<Sender> senders,
+    IReadOnlyList<SlotFacts> slots,
+    IReadOnlyList<string> writers
+)
 {
     /// <summary>Those that the server has.</summary>
     public IReadOnlyList<SettingRisk> Find()
@@ -16,27 +21,99 @@ internal sealed class SettingRisks(IReadOnlyDictionary<string, string?> settings
         var waits = StandbyNames.Parse(settings.GetValueOrDefault("synchronous_standby_names") ?? "").Count > 0;
         var impostor = senders.FirstOrDefault(s => s is { IsStandby: false, IsStreaming: true, IsWaitedFor: true });
         var withoutSlot = senders.FirstOrDefault(s => s is { IsStandby: true, Slot: "" });
-        var abandoned = slots.Where(s => s is { IsActive: false, KeepsMuch: true }).Select(s => $"'{s.Name}', which keeps {s.Kept} of log").ToList();
+        var abandoned = slots
+            .Where(s => s is { IsActive: false, KeepsMuch: true })
+            .Select(s => $"'{s.Name}', which keeps {s.Kept} of log")
+            .ToList();
 
         // One line is one rule.
         (string Setting, bool Applies, string Risk, string Advice)[] rules =
         [
-            ("fsync", Is("fsync", "off"), "A crash of the machine loses rows that were acknowledged, and can leave the data damaged.", "fsync=on"),
-            ("full_page_writes", Is("full_page_writes", "off"), "A crash of the machine can leave pages half written, which nothing mends.", "full_page_writes=on"),
-            ("synchronous_commit", waits && Is("synchronous_commit", "off", "local"), "synchronous_standby_names is set and commits do not wait for it: a failover can lose acknowledged rows.", "synchronous_commit=on"),
-            ("synchronous_standby_names", impostor is not null, $"{impostor?.Name} can acknowledge commits and is no standby: a failover loses what it alone has.", "the names of the standbys in place of *"),
-            ("wal_log_hints", Is("wal_log_hints", "off") && Is("data_checksums", "off"), "pg_rewind cannot set this server back after a failover: all of it has to be copied anew.", "wal_log_hints=on"),
-            ("wal_keep_size", Is("wal_keep_size", "0") && Is("archive_mode", "off") && withoutSlot is not null, $"{withoutSlot?.Name} streams without a slot: once it was away for a moment too long it has to be copied anew.", "wal_keep_size=1GB"),
-            ("max_wal_senders", senders.Count >= Number("max_wal_senders"), "All of them are in use: no other standby can follow this server.", "a higher max_wal_senders"),
-            ("max_replication_slots", slots.Count > 0 && slots.Count >= Number("max_replication_slots"), "All of them are in use: no standby that streams through a slot can be moved below this server.", "a higher max_replication_slots"),
-            ("max_slot_wal_keep_size", Is("max_slot_wal_keep_size", "-1") && abandoned.Count > 0, $"Nobody uses the slot {string.Join(", nor ", abandoned)}: that grows until the disk is full.", "pg_drop_replication_slot"),
-            ("allow_alter_system", Is("allow_alter_system", "off"), "Ham4Db changes settings by ALTER SYSTEM: here it can neither fail over nor move a standby.", "allow_alter_system=on"),
-            ("default_transaction_read_only", writers.Count > 0, $"It is off for {string.Join(", ", writers)} whatever the server's is: these write on a primary that has lost its role, and the rows are lost.", "ALTER ROLE … RESET default_transaction_read_only"),
+            (
+                "fsync",
+                Is("fsync", "off"),
+                "A crash of the machine loses rows that were acknowledged, and can leave the data damaged.",
+                "fsync=on"
+            ),
+            (
+                "full_page_writes",
+                Is("full_page_writes", "off"),
+                "A crash of the machine can leave pages half written, which nothing mends.",
+                "full_page_writes=on"
+            ),
+            (
+                "synchronous_commit",
+                waits && Is("synchronous_commit", "off", "local"),
+                "synchronous_standby_names is set and commits do not wait for it: a failover can lose acknowledged rows.",
+                "synchronous_commit=on"
+            ),
+            (
+                "synchronous_standby_names",
+                impostor is not null,
+                $"{impostor?.Name} can acknowledge commits and is no standby: a failover loses what it alone has.",
+                "the names of the standbys in place of *"
+            ),
+            (
+                "wal_log_hints",
+                Is("wal_log_hints", "off") && Is("data_checksums", "off"),
+                "pg_rewind cannot set this server back after a failover: all of it has to be copied anew.",
+                "wal_log_hints=on"
+            ),
+            (
+                "wal_keep_size",
+                Is("wal_keep_size", "0") && Is("archive_mode", "off") && withoutSlot is not null,
+                $"{withoutSlot?.Name} streams without a slot: once it was away for a moment too long it has to be copied anew.",
+                "wal_keep_size=1GB"
+            ),
+            (
+                "max_wal_senders",
+                senders.Count >= Number("max_wal_senders"),
+                "All of them are in use: no other standby can follow this server.",
+                "a higher max_wal_senders"
+            ),
+            (
+                "max_replication_slots",
+                slots.Count > 0 && slots.Count >= Number("max_replication_slots"),
+                "All of them are in use: no standby that streams through a slot can be moved below this server.",
+                "a higher max_replication_slots"
+            ),
+            (
+                "max_slot_wal_keep_size",
+                Is("max_slot_wal_keep_size", "-1") && abandoned.Count > 0,
+                $"Nobody uses the slot {string.Join(", nor ", abandoned)}: that grows until the disk is full.",
+                "pg_drop_replication_slot"
+            ),
+            (
+                "allow_alter_system",
+                Is("allow_alter_system", "off"),
+                "Ham4Db changes settings by ALTER SYSTEM: here it can neither fail over nor move a standby.",
+                "allow_alter_system=on"
+            ),
+            (
+                "default_transaction_read_only",
+                writers.Count > 0,
+                $"It is off for {string.Join(", ", writers)} whatever the server's is: these write on a primary that has lost its role, and the rows are lost.",
+                "ALTER ROLE … RESET default_transaction_read_only"
+            ),
         ];
-        return [.. rules.Where(rule => rule.Applies).Select(rule => new SettingRisk(rule.Setting, settings.GetValueOrDefault(rule.Setting) ?? "", rule.Risk, rule.Advice))];
+        return
+        [
+            .. rules
+                .Where(rule => rule.Applies)
+                .Select(rule => new SettingRisk(
+                    rule.Setting,
+                    settings.GetValueOrDefault(rule.Setting) ?? "",
+                    rule.Risk,
+                    rule.Advice
+                )),
+        ];
     }
 
-    private bool Is(string name, params string[] values) => settings.GetValueOrDefault(name) is { } value && values.Contains(value);
+    private bool Is(string name, params string[] values) =>
+        settings.GetValueOrDefault(name) is { } value && values.Contains(value);
 
-    private int Number(string name) => int.TryParse(settings.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var number) ? number : int.MaxValue;
+    private int Number(string name) =>
+        int.TryParse(settings.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var number)
+            ? number
+            : int.MaxValue;
 }

@@ -13,5 +13,12 @@ internal sealed record SlotFacts(string Name, bool IsPhysical, bool IsActive, bo
 {
     /// <summary>Reads a row.</summary>
     public static SlotFacts Of(string?[] row) =>
-        new(row[0] ?? "", row[1] == "physical", row[2] is "true" or "t", row[3] is "extended" or "unreserved", WalSet.PositionOf(row[4]), row[5] ?? "");
+        new(
+            row[0] ?? "",
+            row[1] == "physical",
+            row[2] is "true" or "t",
+            row[3] is "extended" or "unreserved",
+            WalSet.PositionOf(row[4]),
+            row[5] ?? ""
+        );
 }

@@ -6,7 +6,14 @@ using Ham4Db.Core.Model;
 namespace Ham4Db.Engines.PostgreSql.Probing;
 
 /// <summary>Makes a snapshot of a probe's answers.</summary>
-internal sealed class SnapshotBuilder(PostgreSqlEngineOptions options, InstanceKey key, ServerFacts facts, Beginning? beginning, string?[]? receiver, IReadOnlyList<Sender> senders)
+internal sealed class SnapshotBuilder(
+    PostgreSqlEngineOptions options,
+    InstanceKey key,
+    ServerFacts facts,
+    Beginning? beginning,
+    string?[]? receiver,
+    IReadOnlyList<Sender> senders
+)
 {
     private static readonly TimeSpan PatternTimeout = TimeSpan.FromMilliseconds(100);
 
@@ -17,7 +24,12 @@ internal sealed class SnapshotBuilder(PostgreSqlEngineOptions options, InstanceK
     /// <param name="history">Where the earlier timelines were left; null when that cannot be read.</param>
     /// <param name="seenAt">When the server answered.</param>
     /// <param name="duration">How long the probe took.</param>
-    public InstanceSnapshot Build(uint timeline, IReadOnlyList<(uint Timeline, ulong End)>? history, DateTimeOffset seenAt, TimeSpan duration)
+    public InstanceSnapshot Build(
+        uint timeline,
+        IReadOnlyList<(uint Timeline, ulong End)>? history,
+        DateTimeOffset seenAt,
+        TimeSpan duration
+    )
     {
         var isKnown = timeline > 0 && history is not null;
         var replication = Replication(isKnown ? Wal(history!, timeline, Math.Max(facts.Received, facts.Replayed)) : "");
@@ -38,12 +50,16 @@ internal sealed class SnapshotBuilder(PostgreSqlEngineOptions options, InstanceK
             LogReplicaUpdates = true,
             BinlogPosition = facts.IsInRecovery ? BinlogCoordinates.None : Coordinates(timeline, facts.Flushed),
             GtidKind = isKnown ? GtidKind.Wal : GtidKind.None,
-            ExecutedGtidSet = isKnown ? Wal(history!, timeline, facts.IsInRecovery ? facts.Replayed : facts.Flushed) : "",
+            ExecutedGtidSet = isKnown
+                ? Wal(history!, timeline, facts.IsInRecovery ? facts.Replayed : facts.Flushed)
+                : "",
             Replication = replication,
             Replicas = Replicas(),
             SemiSync = SemiSync(),
             XidMark = Mark(),
-            StartPosition = beginning is null ? BinlogCoordinates.None : Coordinates(beginning.Timeline, beginning.Position),
+            StartPosition = beginning is null
+                ? BinlogCoordinates.None
+                : Coordinates(beginning.Timeline, beginning.Position),
             LagSeconds = replication?.LagSeconds,
             DataCenter = Match(options.DataCenterPattern),
             Region = Match(options.RegionPattern),
@@ -54,27 +70,37 @@ internal sealed class SnapshotBuilder(PostgreSqlEngineOptions options, InstanceK
         };
     }
 
-    private XidMark? Mark() => facts switch
-    {
-        { IsInRecovery: true, ReplayedXid: { } xid, ReplayedAt: { } at } => new XidMark(xid, at),
-        { IsInRecovery: false } when beginning is { Xid: { } xid } => new XidMark(xid, beginning.StartedAt),
-        _ => null,
-    };
+    private XidMark? Mark() =>
+        facts switch
+        {
+            { IsInRecovery: true, ReplayedXid: { } xid, ReplayedAt: { } at } => new XidMark(xid, at),
+            { IsInRecovery: false } when beginning is { Xid: { } xid } => new XidMark(xid, beginning.StartedAt),
+            _ => null,
+        };
 
     private ReplicationStatus? Replication(string received)
     {
         var source = facts.PrimaryConnInfo;
         // A primary keeps the settings of its days as a standby; they mean nothing there.
-        if (!facts.IsInRecovery || !source.HasSource) return null;
+        if (!facts.IsInRecovery || !source.HasSource)
+        {
+            return null;
+        }
         var isConnected = receiver is ["streaming", ..];
         var isStopped = source.IsStopped || source.Source.IsDetached;
         return new ReplicationStatus
         {
             Source = source.Source,
             User = source.User,
-            Receiver = isConnected && !isStopped ? ReplicationThreadState.Running : isStopped ? ReplicationThreadState.Stopped : ReplicationThreadState.Other,
+            Receiver =
+                isConnected && !isStopped ? ReplicationThreadState.Running
+                : isStopped ? ReplicationThreadState.Stopped
+                : ReplicationThreadState.Other,
             Applier = facts.IsReplayPaused ? ReplicationThreadState.Stopped : ReplicationThreadState.Running,
-            ReceiverError = isConnected || isStopped ? "" : $"error connecting to {source.Source}: the WAL receiver is not streaming; the server's log says why",
+            ReceiverError =
+                isConnected || isStopped
+                    ? ""
+                    : $"error connecting to {source.Source}: the WAL receiver is not streaming; the server's log says why",
             RetrievedGtidSet = received,
             UsesWal = true,
             LagSeconds = facts.Received <= facts.Replayed ? 0 : facts.SecondsSinceReplayedCommit,
@@ -87,13 +113,18 @@ internal sealed class SnapshotBuilder(PostgreSqlEngineOptions options, InstanceK
 
     // A standby that calls itself by an address is found there; else it is expected where its connection comes from, on this server's port.
     private List<InstanceKey> Replicas() =>
-    [
-        .. senders.Where(s => s.IsStandby).Select(s => AddressOf(s.Name) ?? new InstanceKey(DatabaseEngine.PostgreSql, s.Host, key.Port))
-            .Where(replica => replica.IsValid && replica != key).Distinct(),
-    ];
+        [
+            .. senders
+                .Where(s => s.IsStandby)
+                .Select(s => AddressOf(s.Name) ?? new InstanceKey(DatabaseEngine.PostgreSql, s.Host, key.Port))
+                .Where(replica => replica.IsValid && replica != key)
+                .Distinct(),
+        ];
 
     private static InstanceKey? AddressOf(string name) =>
-        name.LastIndexOf(':') > 0 && InstanceKey.TryParse(name, DatabaseEngine.PostgreSql, 0, out var address) ? address : null;
+        name.LastIndexOf(':') > 0 && InstanceKey.TryParse(name, DatabaseEngine.PostgreSql, 0, out var address)
+            ? address
+            : null;
 
     private SemiSyncStatus SemiSync()
     {
@@ -112,11 +143,21 @@ internal sealed class SnapshotBuilder(PostgreSqlEngineOptions options, InstanceK
     }
 
     private string Match(string pattern) =>
-        pattern.Length > 0 && Regex.Match(key.Host, pattern, RegexOptions.None, PatternTimeout) is { Success: true, Groups.Count: > 1 } match ? match.Groups[1].Value : "";
+        pattern.Length > 0
+        && Regex.Match(key.Host, pattern, RegexOptions.None, PatternTimeout)
+            is { Success: true, Groups.Count: > 1 } match
+            ? match.Groups[1].Value
+            : "";
 
-    private static string Wal(IReadOnlyList<(uint Timeline, ulong End)> history, uint timeline, ulong position) => WalSet.Of(history, timeline, position).ToString();
+    private static string Wal(IReadOnlyList<(uint Timeline, ulong End)> history, uint timeline, ulong position) =>
+        WalSet.Of(history, timeline, position).ToString();
 
     // The timeline stands where MySQL has the file: together they are the place.
     private static BinlogCoordinates Coordinates(uint timeline, ulong position) =>
-        position == 0 ? BinlogCoordinates.None : new BinlogCoordinates(timeline == 0 ? "wal" : timeline.ToString("X8", CultureInfo.InvariantCulture), (long)position);
+        position == 0
+            ? BinlogCoordinates.None
+            : new BinlogCoordinates(
+                timeline == 0 ? "wal" : timeline.ToString("X8", CultureInfo.InvariantCulture),
+                (long)position
+            );
 }

@@ -13,8 +13,14 @@ internal static class TimelineHistory
         foreach (var line in content.Split('\n'))
         {
             var parts = line.Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
-            if (parts.Length >= 2 && uint.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var timeline) && WalSet.TryParsePosition(parts[1], out var end))
+            if (
+                parts.Length >= 2
+                && uint.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var timeline)
+                && WalSet.TryParsePosition(parts[1], out var end)
+            )
+            {
                 history.Add((timeline, end));
+            }
         }
 
         return history;
@@ -27,12 +33,26 @@ internal static class TimelineHistory
     /// <returns>0 when that cannot be told.</returns>
     public static uint Newest(IEnumerable<(string Timeline, string Segment)> segments, ulong position, long segmentSize)
     {
-        if (position == 0 || segmentSize <= 0) return 0;
+        if (position == 0 || segmentSize <= 0)
+        {
+            return 0;
+        }
         var number = (position - 1) / (ulong)segmentSize;
         var perFile = (1UL << 32) / (ulong)segmentSize;
         var needed = string.Create(CultureInfo.InvariantCulture, $"{number / perFile:X8}{number % perFile:X8}");
-        return segments.Where(s => string.CompareOrdinal(s.Segment, needed) >= 0)
-            .Select(s => uint.TryParse(s.Timeline, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var timeline) ? timeline : 0)
-            .DefaultIfEmpty(0u).Max();
+        return segments
+            .Where(s => string.CompareOrdinal(s.Segment, needed) >= 0)
+            .Select(s =>
+                uint.TryParse(
+                    s.Timeline,
+                    NumberStyles.AllowHexSpecifier,
+                    CultureInfo.InvariantCulture,
+                    out var timeline
+                )
+                    ? timeline
+                    : 0
+            )
+            .DefaultIfEmpty(0u)
+            .Max();
     }
 }

@@ -29,12 +29,21 @@ internal static class ClientConnections
     /// <summary>Ends them, each on its own, and returns when they have gone.</summary>
     /// <exception cref="InstanceUnreachableException">The server is gone.</exception>
     /// <exception cref="PostgresException">It does not tell who is connected.</exception>
-    public static async Task<EndedClients> EndAsync(ServerConnection connection, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async Task<EndedClients> EndAsync(
+        ServerConnection connection,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
-        var clients = (await connection.AskAsync(List, timeout, cancellationToken)).Select(row => (Process: row[0]!, Name: row[1] ?? "", Obstacle: row[2] ?? "")).ToList();
+        var clients = (await connection.AskAsync(List, timeout, cancellationToken))
+            .Select(row => (Process: row[0]!, Name: row[1] ?? "", Obstacle: row[2] ?? ""))
+            .ToList();
         var left = clients.Where(c => c.Obstacle.Length > 0).Select(c => $"{c.Name}: {Explain(c.Obstacle)}").ToList();
         var told = clients.Where(c => c.Obstacle.Length == 0).ToDictionary(c => c.Process, c => c.Name);
-        if (told.Count == 0) return new EndedClients(0, left);
+        if (told.Count == 0)
+        {
+            return new EndedClients(0, left);
+        }
         foreach (var (process, reason) in await TellAsync(connection, [.. told.Keys], timeout, cancellationToken))
         {
             left.Add($"{told[process]}: {reason}");
@@ -42,43 +51,83 @@ internal static class ClientConnections
         }
 
         var remaining = await WaitAsync(connection, [.. told.Keys], timeout, cancellationToken);
-        left.AddRange(remaining.Select(process => string.Create(CultureInfo.InvariantCulture, $"{told[process]}: it was told to end and has not within {Patience.TotalSeconds:0} s")));
+        left.AddRange(
+            remaining.Select(process =>
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{told[process]}: it was told to end and has not within {Patience.TotalSeconds:0} s"
+                )
+            )
+        );
         return new EndedClients(told.Count - remaining.Count, left);
     }
 
-    private static string Explain(string obstacle) => obstacle switch
-    {
-        "superuser" => "a superuser's session, which only a superuser may end",
-        "subscription" => "the worker of a subscription, which writes until the subscription is disabled",
-        _ => "the manager's account may not end it: it lacks pg_signal_backend",
-    };
+    private static string Explain(string obstacle) =>
+        obstacle switch
+        {
+            "superuser" => "a superuser's session, which only a superuser may end",
+            "subscription" => "the worker of a subscription, which writes until the subscription is disabled",
+            _ => "the manager's account may not end it: it lacks pg_signal_backend",
+        };
 
     /// <summary>Tells all at once; where one of them is refused for a reason of that server's own, one after the other.</summary>
     /// <returns>Who could not be told, and why.</returns>
-    private static async Task<List<(string Process, string Reason)>> TellAsync(ServerConnection connection, IReadOnlyList<string> processes, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task<List<(string Process, string Reason)>> TellAsync(
+        ServerConnection connection,
+        IReadOnlyList<string> processes,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            await connection.AskAsync($"SELECT pg_terminate_backend(process)::text FROM unnest({Array(processes)}) process", timeout, cancellationToken);
+            await connection.AskAsync(
+                $"SELECT pg_terminate_backend(process)::text FROM unnest({Array(processes)}) process",
+                timeout,
+                cancellationToken
+            );
             return [];
         }
         catch (PostgresException exception)
         {
-            if (processes.Count == 1) return [(processes[0], FailureClassifier.Clean(exception.MessageText))];
+            if (processes.Count == 1)
+            {
+                return [(processes[0], FailureClassifier.Clean(exception.MessageText))];
+            }
         }
 
         List<(string, string)> refused = [];
-        foreach (var process in processes) refused.AddRange(await TellAsync(connection, [process], timeout, cancellationToken));
+        foreach (var process in processes)
+        {
+            refused.AddRange(await TellAsync(connection, [process], timeout, cancellationToken));
+        }
         return refused;
     }
 
-    private static async Task<IReadOnlyList<string>> WaitAsync(ServerConnection connection, IReadOnlyList<string> processes, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<string>> WaitAsync(
+        ServerConnection connection,
+        IReadOnlyList<string> processes,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         while (processes.Count > 0)
         {
-            processes = [.. (await connection.AskAsync($"SELECT pid::text FROM pg_stat_activity WHERE pid = ANY ({Array(processes)})", timeout, cancellationToken)).Select(row => row[0]!)];
-            if (processes.Count == 0 || Stopwatch.GetElapsedTime(started) > Patience) break;
+            processes =
+            [
+                .. (
+                    await connection.AskAsync(
+                        $"SELECT pid::text FROM pg_stat_activity WHERE pid = ANY ({Array(processes)})",
+                        timeout,
+                        cancellationToken
+                    )
+                ).Select(row => row[0]!),
+            ];
+            if (processes.Count == 0 || Stopwatch.GetElapsedTime(started) > Patience)
+            {
+                break;
+            }
             await Task.Delay(Pause, cancellationToken);
         }
 

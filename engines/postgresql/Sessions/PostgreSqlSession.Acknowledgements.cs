@@ -20,16 +20,34 @@ internal sealed partial class PostgreSqlSession
     /// <inheritdoc/>
     public async Task SetSemiSyncSourceAsync(bool enabled, CancellationToken cancellationToken)
     {
-        if (!enabled) return;
+        if (!enabled)
+        {
+            return;
+        }
         var facts = await ReadFactsAsync(cancellationToken);
         var set = StandbyNames.Parse(facts.SynchronousStandbyNames);
         var own = _formerName ?? facts.StandbyName;
-        if (set.Count >= _leastCount && (set.Names.Contains("*") || !set.Includes(own))) return;
-        var others = set.Names.Where(name => name != "*" && !string.Equals(name, own, StringComparison.OrdinalIgnoreCase));
-        List<string> names = [.. others.Union(await NamesOfStandbysAsync(cancellationToken), StringComparer.OrdinalIgnoreCase)];
+        if (set.Count >= _leastCount && (set.Names.Contains("*") || !set.Includes(own)))
+        {
+            return;
+        }
+        var others = set.Names.Where(name =>
+            name != "*" && !string.Equals(name, own, StringComparison.OrdinalIgnoreCase)
+        );
+        List<string> names =
+        [
+            .. others.Union(await NamesOfStandbysAsync(cancellationToken), StringComparer.OrdinalIgnoreCase),
+        ];
         // Nobody is known who could acknowledge: a commit is to wait all the same.
-        if (names.Count == 0) names.Add("no-standby-is-known");
-        await SetAsync("synchronous_standby_names", new StandbyNames(set.Count == 0 ? "ANY" : set.Method, Math.Max(set.Count, _leastCount), names).ToString(), cancellationToken);
+        if (names.Count == 0)
+        {
+            names.Add("no-standby-is-known");
+        }
+        await SetAsync(
+            "synchronous_standby_names",
+            new StandbyNames(set.Count == 0 ? "ANY" : set.Method, Math.Max(set.Count, _leastCount), names).ToString(),
+            cancellationToken
+        );
     }
 
     /// <inheritdoc/>
@@ -44,23 +62,53 @@ internal sealed partial class PostgreSqlSession
     public async Task AdmitAsync(string standby, CancellationToken cancellationToken)
     {
         var set = StandbyNames.Parse((await ReadFactsAsync(cancellationToken)).SynchronousStandbyNames);
-        if (set.Count == 0 || set.Includes(standby)) return;
-        var acknowledging = (await AskAsync(ProbeStatements.Senders, cancellationToken)).Select(Sender.Of).Count(sender => sender is { IsStandby: true, IsWaitedFor: true });
-        if (acknowledging <= set.Count) await SetAsync("synchronous_standby_names", (set with { Names = [.. set.Names, standby] }).ToString(), cancellationToken);
+        if (set.Count == 0 || set.Includes(standby))
+        {
+            return;
+        }
+        var acknowledging = (await AskAsync(ProbeStatements.Senders, cancellationToken))
+            .Select(Sender.Of)
+            .Count(sender => sender is { IsStandby: true, IsWaitedFor: true });
+        if (acknowledging <= set.Count)
+        {
+            await SetAsync(
+                "synchronous_standby_names",
+                (set with { Names = [.. set.Names, standby] }).ToString(),
+                cancellationToken
+            );
+        }
     }
 
     private async Task<IEnumerable<string>> NamesOfStandbysAsync(CancellationToken cancellationToken)
     {
-        var connected = (await AskAsync(ProbeStatements.Senders, cancellationToken)).Select(Sender.Of).Where(sender => sender.IsStandby).Select(sender => sender.Name).Order(StringComparer.Ordinal);
-        return connected.Union((await standbys.FindAsync(_expected, cancellationToken)).Select(standby => standby.Name), StringComparer.OrdinalIgnoreCase);
+        var connected = (await AskAsync(ProbeStatements.Senders, cancellationToken))
+            .Select(Sender.Of)
+            .Where(sender => sender.IsStandby)
+            .Select(sender => sender.Name)
+            .Order(StringComparer.Ordinal);
+        return connected.Union(
+            (await standbys.FindAsync(_expected, cancellationToken)).Select(standby => standby.Name),
+            StringComparer.OrdinalIgnoreCase
+        );
     }
 
     /// <summary>Subscribers are to wait for the standbys that a new primary has, and for no others.</summary>
     private async Task LetSubscribersWaitAsync(CancellationToken cancellationToken)
     {
-        var own = (await AskAsync(ProbeStatements.Slots, cancellationToken)).Select(SlotFacts.Of).Where(slot => slot is { IsPhysical: true, IsActive: true }).Select(slot => slot.Name);
-        var coming = (await standbys.FindAsync(_expected, cancellationToken)).Select(standby => standby.Slot).Where(slot => slot.Length > 0);
+        var own = (await AskAsync(ProbeStatements.Slots, cancellationToken))
+            .Select(SlotFacts.Of)
+            .Where(slot => slot is { IsPhysical: true, IsActive: true })
+            .Select(slot => slot.Name);
+        var coming = (await standbys.FindAsync(_expected, cancellationToken))
+            .Select(standby => standby.Slot)
+            .Where(slot => slot.Length > 0);
         string[] slots = [.. own.Union(coming)];
-        await SynchronizedSlots.ChangeAsync(Connection, set => SynchronizedSlots.After(set, slots), options.OperationTimeout, cleaner.Logger, cancellationToken);
+        await SynchronizedSlots.ChangeAsync(
+            Connection,
+            set => SynchronizedSlots.After(set, slots),
+            options.OperationTimeout,
+            cleaner.Logger,
+            cancellationToken
+        );
     }
 }

@@ -26,34 +26,76 @@ internal sealed partial class PostgreSqlSession
     public async Task StopReceiverAsync(CancellationToken cancellationToken)
     {
         var facts = await ReadFactsAsync(cancellationToken);
-        if (!facts.IsInRecovery) return;
+        if (!facts.IsInRecovery)
+        {
+            return;
+        }
         await SetSourceAsync(facts.PrimaryConnInfo.Stopped(), cancellationToken);
         // The receiver writes down what it has before it ends.
-        if (!await UntilAsync(async () => (await AskAsync(ProbeStatements.Receiver, cancellationToken)) is not ([["streaming", ..], ..]), options.OperationTimeout, Pause, cancellationToken))
+        if (
+            !await UntilAsync(
+                async () =>
+                    (await AskAsync(ProbeStatements.Receiver, cancellationToken)) is not ([["streaming", ..], ..]),
+                options.OperationTimeout,
+                Pause,
+                cancellationToken
+            )
+        )
+        {
             throw new InstanceOperationException($"The WAL receiver of {key} does not stop.");
+        }
         // One that is behind on purpose is not waited for.
-        if (facts is { HasArchive: true, IsReplayPaused: false, ApplyDelaySeconds: 0 } && !await WaitForReplayAsync(target: null, ArchivePatience, cancellationToken))
-            throw new InstanceOperationException($"{key} receives nothing any more and still replays from its archive (restore_command): its position is not final after {ArchivePatience.TotalSeconds:F0} s.");
+        if (
+            facts is { HasArchive: true, IsReplayPaused: false, ApplyDelaySeconds: 0 }
+            && !await WaitForReplayAsync(target: null, ArchivePatience, cancellationToken)
+        )
+        {
+            throw new InstanceOperationException(
+                $"{key} receives nothing any more and still replays from its archive (restore_command): its position is not final after {ArchivePatience.TotalSeconds:F0} s."
+            );
+        }
     }
 
     /// <inheritdoc/>
     public async Task StartReplicationAsync(CancellationToken cancellationToken)
     {
         var facts = await StandbyAsync(cancellationToken);
-        if (!facts.PrimaryConnInfo.HasSource) throw new InstanceOperationException($"{key} has no source that it could replicate from (primary_conninfo is empty).");
-        if (facts.PrimaryConnInfo.Source.IsDetached) throw new InstanceOperationException($"{key} is detached; reattach it first.");
+        if (!facts.PrimaryConnInfo.HasSource)
+        {
+            throw new InstanceOperationException(
+                $"{key} has no source that it could replicate from (primary_conninfo is empty)."
+            );
+        }
+        if (facts.PrimaryConnInfo.Source.IsDetached)
+        {
+            throw new InstanceOperationException($"{key} is detached; reattach it first.");
+        }
         await SetSourceAsync(facts.PrimaryConnInfo.Started(), cancellationToken);
-        if (facts.IsReplayPaused) await AskAsync("SELECT pg_wal_replay_resume()::text", cancellationToken);
+        if (facts.IsReplayPaused)
+        {
+            await AskAsync("SELECT pg_wal_replay_resume()::text", cancellationToken);
+        }
         // A receiver calls itself streaming before its source has told that it has no such slot.
         async Task<bool> StreamsAsync()
         {
-            if (await AskAsync(ProbeStatements.Receiver, cancellationToken) is not [["streaming", _, _, var process], ..]) return false;
-            if (facts.PrimarySlotName.Length == 0) return true;
+            if (
+                await AskAsync(ProbeStatements.Receiver, cancellationToken)
+                is not [["streaming", _, _, var process], ..]
+            )
+            {
+                return false;
+            }
+            if (facts.PrimarySlotName.Length == 0)
+            {
+                return true;
+            }
             await Task.Delay(SlotRefusal, cancellationToken);
-            return await AskAsync(ProbeStatements.Receiver, cancellationToken) is [["streaming", _, _, var same], ..] && same == process;
+            return await AskAsync(ProbeStatements.Receiver, cancellationToken) is [["streaming", _, _, var same], ..]
+                && same == process;
         }
 
-        Task<bool> StreamsWithinAsync(TimeSpan patience) => UntilAsync(StreamsAsync, patience, Pause, cancellationToken);
+        Task<bool> StreamsWithinAsync(TimeSpan patience) =>
+            UntilAsync(StreamsAsync, patience, Pause, cancellationToken);
 
         if (!await StreamsWithinAsync(SlotPatience))
         {
@@ -66,7 +108,11 @@ internal sealed partial class PostgreSqlSession
             }
 
             if (!await StreamsWithinAsync(ConnectPatience - SlotPatience))
-                throw new InstanceOperationException($"{key} does not stream from {facts.PrimaryConnInfo.Source} within {ConnectPatience.TotalSeconds:F0} s; its server log says why.");
+            {
+                throw new InstanceOperationException(
+                    $"{key} does not stream from {facts.PrimaryConnInfo.Source} within {ConnectPatience.TotalSeconds:F0} s; its server log says why."
+                );
+            }
         }
 
         memory.SlotsLeft.Add(facts);
@@ -78,34 +124,64 @@ internal sealed partial class PostgreSqlSession
     {
         // A receiver can be ended by superusers alone. It begins anew by itself when its settings change, be it by one that says nothing;
         // that is one change, so that a process which dies here leaves no standby stopped.
-        if (await ReadFactsAsync(cancellationToken) is { IsInRecovery: true } facts) await SetSourceAsync(facts.PrimaryConnInfo.Touched(), cancellationToken);
+        if (await ReadFactsAsync(cancellationToken) is { IsInRecovery: true } facts)
+        {
+            await SetSourceAsync(facts.PrimaryConnInfo.Touched(), cancellationToken);
+        }
     }
 
     /// <inheritdoc/>
     /// <remarks>An idle source keeps no period: its silence proves nothing.</remarks>
     public async Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken) =>
-        await ScalarAsync("SELECT last_msg_receipt_time::text FROM pg_stat_wal_receiver WHERE status = 'streaming'", cancellationToken) is { Length: > 0 } heard
+        await ScalarAsync(
+            "SELECT last_msg_receipt_time::text FROM pg_stat_wal_receiver WHERE status = 'streaming'",
+            cancellationToken
+        )
+            is { Length: > 0 } heard
             ? new(key, heard, HeartbeatPeriod: null)
             : null;
 
     /// <inheritdoc/>
     public async Task ResetReplicationAsync(CancellationToken cancellationToken)
     {
-        if (await ReadFactsAsync(cancellationToken) is not { IsInRecovery: true } facts) return;
+        if (await ReadFactsAsync(cancellationToken) is not { IsInRecovery: true } facts)
+        {
+            return;
+        }
         _formerName = facts.StandbyName;
-        if (facts.PrimarySlotName.Length > 0) _left = [.. LeftBy(facts).Select(left => new LeftSlot(left, facts.PrimarySlotName, facts.SystemIdentifier, key))];
+        if (facts.PrimarySlotName.Length > 0)
+        {
+            _left =
+            [
+                .. LeftBy(facts).Select(left => new LeftSlot(left, facts.PrimarySlotName, facts.SystemIdentifier, key)),
+            ];
+        }
         await SetSourceAsync(ConnInfo.Empty, cancellationToken);
     }
 
     /// <inheritdoc/>
     public async Task RepointAsync(InstanceKey source, RepointOptions repoint, CancellationToken cancellationToken)
     {
-        if (repoint.Position is not null) throw new InstanceOperationException($"{key} is a PostgreSQL server: it is given no position, and finds its place by itself.");
+        if (repoint.Position is not null)
+        {
+            throw new InstanceOperationException(
+                $"{key} is a PostgreSQL server: it is given no position, and finds its place by itself."
+            );
+        }
         var facts = await StandbyAsync(cancellationToken);
         var settings = facts.PrimaryConnInfo.To(source);
-        if (repoint.Credentials is { } account) settings = settings.With("user", account.User).With("password", account.Password);
-        if (facts.ClusterName.Length > 0 && settings.ApplicationName.Length == 0) settings = settings.With("application_name", facts.ClusterName);
-        if (repoint.UseTls is { } useTls) settings = settings.With("sslmode", useTls ? "require" : "disable");
+        if (repoint.Credentials is { } account)
+        {
+            settings = settings.With("user", account.User).With("password", account.Password);
+        }
+        if (facts.ClusterName.Length > 0 && settings.ApplicationName.Length == 0)
+        {
+            settings = settings.With("application_name", facts.ClusterName);
+        }
+        if (repoint.UseTls is { } useTls)
+        {
+            settings = settings.With("sslmode", useTls ? "require" : "disable");
+        }
         if (facts.PrimarySlotName.Length > 0)
         {
             settings = settings.Leaving(LeftBy(facts).Where(left => left.Source != source));
@@ -117,14 +193,21 @@ internal sealed partial class PostgreSqlSession
 
     /// <inheritdoc/>
     public async Task DetachAsync(CancellationToken cancellationToken) =>
-        await SetSourceAsync((await StandbyAsync(cancellationToken)).PrimaryConnInfo.Started().Detached(), cancellationToken);
+        await SetSourceAsync(
+            (await StandbyAsync(cancellationToken)).PrimaryConnInfo.Started().Detached(),
+            cancellationToken
+        );
 
     /// <inheritdoc/>
     public async Task ReattachAsync(CancellationToken cancellationToken) =>
-        await SetSourceAsync((await StandbyAsync(cancellationToken)).PrimaryConnInfo.Reattached().Stopped(), cancellationToken);
+        await SetSourceAsync(
+            (await StandbyAsync(cancellationToken)).PrimaryConnInfo.Reattached().Stopped(),
+            cancellationToken
+        );
 
     /// <inheritdoc/>
-    public Task SetDelayAsync(long seconds, CancellationToken cancellationToken) => SetMillisecondsAsync("recovery_min_apply_delay", seconds * 1000, cancellationToken);
+    public Task SetDelayAsync(long seconds, CancellationToken cancellationToken) =>
+        SetMillisecondsAsync("recovery_min_apply_delay", seconds * 1000, cancellationToken);
 
     /// <inheritdoc/>
     public async Task<ReplicationCredentials?> ReadReplicationCredentialsAsync(CancellationToken cancellationToken)
@@ -139,7 +222,8 @@ internal sealed partial class PostgreSqlSession
         return facts.IsInRecovery
             ? facts
             : throw new InstanceOperationException(
-                $"{key} runs as a primary. To follow another it has to be stopped, set back with pg_rewind (or copied anew with pg_basebackup) and started as a standby, which SQL cannot do: the agent on its host can.");
+                $"{key} runs as a primary. To follow another it has to be stopped, set back with pg_rewind (or copied anew with pg_basebackup) and started as a standby, which SQL cannot do: the agent on its host can."
+            );
     }
 
     /// <summary>Sources that a standby has left once it follows another or none.</summary>
@@ -147,10 +231,13 @@ internal sealed partial class PostgreSqlSession
     {
         var source = facts.PrimaryConnInfo.Reattached().Source;
         var before = facts.PrimaryConnInfo.Left.Where(left => left.Source != source);
-        return source.IsValid ? before.Prepend(new LeftSource(source, Math.Max(facts.Received, facts.Replayed))) : before;
+        return source.IsValid
+            ? before.Prepend(new LeftSource(source, Math.Max(facts.Received, facts.Replayed)))
+            : before;
     }
 
-    private Task SetSourceAsync(ConnInfo settings, CancellationToken cancellationToken) => SetAsync("primary_conninfo", settings.ToString(), cancellationToken);
+    private Task SetSourceAsync(ConnInfo settings, CancellationToken cancellationToken) =>
+        SetAsync("primary_conninfo", settings.ToString(), cancellationToken);
 
     private async Task TryKeepSlotAsync(InstanceKey source, string slot, CancellationToken cancellationToken)
     {
@@ -173,7 +260,8 @@ internal sealed partial class PostgreSqlSession
             await there.AskAsync(
                 $"SELECT pg_create_physical_replication_slot({SqlText.Literal(slot)}, true)::text WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = {SqlText.Literal(slot)})",
                 options.OperationTimeout,
-                cancellationToken);
+                cancellationToken
+            );
         }
         catch (PostgresException exception) when (exception.SqlState == PostgresErrorCodes.DuplicateObject)
         {
@@ -181,7 +269,10 @@ internal sealed partial class PostgreSqlSession
         }
         catch (PostgresException exception)
         {
-            throw new InstanceOperationException($"The replication slot '{slot}' of {key} cannot be made on {source}: {FailureClassifier.Clean(exception.MessageText)}", exception);
+            throw new InstanceOperationException(
+                $"The replication slot '{slot}' of {key} cannot be made on {source}: {FailureClassifier.Clean(exception.MessageText)}",
+                exception
+            );
         }
     }
 }

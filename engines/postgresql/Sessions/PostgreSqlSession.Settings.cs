@@ -17,15 +17,26 @@ internal sealed partial class PostgreSqlSession
         var facts = await ReadFactsAsync(cancellationToken);
         if (facts.IsInRecovery && !readOnly)
         {
-            if (facts.PrimaryConnInfo.HasSource) throw new InstanceOperationException($"{key} is a standby of {facts.PrimaryConnInfo.Source}: only a standby that follows nobody is promoted.");
+            if (facts.PrimaryConnInfo.HasSource)
+            {
+                throw new InstanceOperationException(
+                    $"{key} is a standby of {facts.PrimaryConnInfo.Source}: only a standby that follows nobody is promoted."
+                );
+            }
             await SetAsync("default_transaction_read_only", "off", cancellationToken);
-            if (_expected.Count > 0) await LetSubscribersWaitAsync(cancellationToken);
+            if (_expected.Count > 0)
+            {
+                await LetSubscribersWaitAsync(cancellationToken);
+            }
             await PromoteAsync(cancellationToken);
             return;
         }
 
         await SetAsync("default_transaction_read_only", readOnly ? "on" : "off", cancellationToken);
-        if (readOnly && !facts.IsInRecovery) await FlushAsync(cancellationToken);
+        if (readOnly && !facts.IsInRecovery)
+        {
+            await FlushAsync(cancellationToken);
+        }
     }
 
     /// <inheritdoc/>
@@ -35,7 +46,13 @@ internal sealed partial class PostgreSqlSession
         {
             var clients = await ClientConnections.EndAsync(Connection, options.OperationTimeout, cancellationToken);
             // What they committed last, without waiting for the disk, was acknowledged all the same.
-            if (clients.Ended > 0 && await ScalarAsync("SELECT pg_is_in_recovery()::text", cancellationToken) is "false" or "f") await FlushAsync(cancellationToken);
+            if (
+                clients.Ended > 0
+                && await ScalarAsync("SELECT pg_is_in_recovery()::text", cancellationToken) is "false" or "f"
+            )
+            {
+                await FlushAsync(cancellationToken);
+            }
             return clients;
         }
         catch (PostgresException exception)
@@ -46,7 +63,15 @@ internal sealed partial class PostgreSqlSession
 
     /// <inheritdoc/>
     public async Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken) =>
-        await ScalarAsync(string.Create(CultureInfo.InvariantCulture, $"WITH client AS MATERIALIZED (SELECT pid FROM pg_stat_activity WHERE pid = {connectionId} AND backend_type = 'client backend') SELECT pg_cancel_backend(pid)::text FROM client"), cancellationToken) is "true" or "t";
+        await ScalarAsync(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"WITH client AS MATERIALIZED (SELECT pid FROM pg_stat_activity WHERE pid = {connectionId} AND backend_type = 'client backend') SELECT pg_cancel_backend(pid)::text FROM client"
+            ),
+            cancellationToken
+        )
+            is "true"
+                or "t";
 
     /// <inheritdoc/>
     /// <remarks>Nothing is switched on a standby: its source decides whom it waits for.</remarks>
@@ -56,9 +81,23 @@ internal sealed partial class PostgreSqlSession
     {
         // The server itself would look ten times a second whether it is done.
         await AskAsync("SELECT pg_promote(false)::text", cancellationToken);
-        if (!await UntilAsync(async () => await ScalarAsync("SELECT pg_is_in_recovery()::text", cancellationToken) is "false" or "f", options.OperationTimeout, Pause, cancellationToken))
-            throw new InstanceOperationException($"{key} was told to end its recovery and has not within {options.OperationTimeout.TotalSeconds:F0} s.");
-        foreach (var slot in _left) memory.SlotsLeft.Add(slot);
+        if (
+            !await UntilAsync(
+                async () => await ScalarAsync("SELECT pg_is_in_recovery()::text", cancellationToken) is "false" or "f",
+                options.OperationTimeout,
+                Pause,
+                cancellationToken
+            )
+        )
+        {
+            throw new InstanceOperationException(
+                $"{key} was told to end its recovery and has not within {options.OperationTimeout.TotalSeconds:F0} s."
+            );
+        }
+        foreach (var slot in _left)
+        {
+            memory.SlotsLeft.Add(slot);
+        }
         cleaner.Begin(memory.SlotsLeft);
     }
 
@@ -74,7 +113,10 @@ internal sealed partial class PostgreSqlSession
 
     private async Task SetMillisecondsAsync(string name, long milliseconds, CancellationToken cancellationToken)
     {
-        await AskAsync(string.Create(CultureInfo.InvariantCulture, $"ALTER SYSTEM SET {name} = '{milliseconds}ms'"), cancellationToken);
+        await AskAsync(
+            string.Create(CultureInfo.InvariantCulture, $"ALTER SYSTEM SET {name} = '{milliseconds}ms'"),
+            cancellationToken
+        );
         await AskAsync("SELECT pg_reload_conf()::text", cancellationToken);
     }
 }

@@ -16,11 +16,15 @@ internal sealed partial class PostgreSqlSession
         WaitForReplayAsync(WalSet.Parse(gtidSet).End, timeout, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<bool> WaitForPositionAsync(BinlogCoordinates position, TimeSpan timeout, CancellationToken cancellationToken) =>
-        WaitForReplayAsync((ulong)position.Position, timeout, cancellationToken);
+    public Task<bool> WaitForPositionAsync(
+        BinlogCoordinates position,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => WaitForReplayAsync((ulong)position.Position, timeout, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<bool> WaitForRelayLogAppliedAsync(TimeSpan timeout, CancellationToken cancellationToken) => WaitForReplayAsync(null, timeout, cancellationToken);
+    public Task<bool> WaitForRelayLogAppliedAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        WaitForReplayAsync(null, timeout, cancellationToken);
 
     /// <summary>
     /// Waits until replay has got somewhere, or to the end of all that is there. The last record that was received may be the first half of one: it is
@@ -33,7 +37,10 @@ internal sealed partial class PostgreSqlSession
     private async Task<bool> WaitForReplayAsync(ulong? target, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var facts = await ReadFactsAsync(cancellationToken);
-        if (!facts.IsInRecovery) return true;
+        if (!facts.IsInRecovery)
+        {
+            return true;
+        }
         ulong? before = null;
         return await UntilAsync(
             async () =>
@@ -41,12 +48,21 @@ internal sealed partial class PostgreSqlSession
                 var row = (await AskAsync(Progress, cancellationToken))[0];
                 var (received, replayed) = (WalSet.PositionOf(row[0]), WalSet.PositionOf(row[1]));
                 var asksArchive = facts.HasArchive && row[3] != "streaming";
-                var isAtEnd = before == replayed && row[2] is var wait && (wait == "RecoveryRetrieveRetryInterval" || (!asksArchive && wait is "RecoveryWalStream" or "RecoveryWalAll"));
+                var isAtEnd =
+                    before == replayed
+                    && row[2] is var wait
+                    && (
+                        wait == "RecoveryRetrieveRetryInterval"
+                        || (!asksArchive && wait is "RecoveryWalStream" or "RecoveryWalAll")
+                    );
                 before = replayed;
-                return target is null && asksArchive ? isAtEnd : replayed >= (target ?? received) || (isAtEnd && received >= (target ?? 0));
+                return target is null && asksArchive
+                    ? isAtEnd
+                    : replayed >= (target ?? received) || (isAtEnd && received >= (target ?? 0));
             },
             timeout,
             Pause,
-            cancellationToken);
+            cancellationToken
+        );
     }
 }

@@ -17,7 +17,8 @@ internal sealed partial class PostgreSqlSession(
     InstanceProbe probe,
     InstanceMemory memory,
     StandbyLookup standbys,
-    SlotCleaner cleaner) : IInstanceSession
+    SlotCleaner cleaner
+) : IInstanceSession
 {
     /// <summary>How often a state is looked at that a server reaches by itself.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
@@ -28,15 +29,21 @@ internal sealed partial class PostgreSqlSession(
     public InstanceKey Key => key;
 
     // Afterwards the connection may be another session's.
-    private ServerConnection Connection => _connection ?? throw new InstanceUnreachableException(new(ProbeFailureKind.Disconnected, $"{key}: the session has ended"));
+    private ServerConnection Connection =>
+        _connection
+        ?? throw new InstanceUnreachableException(new(ProbeFailureKind.Disconnected, $"{key}: the session has ended"));
 
     /// <inheritdoc/>
-    public Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken) => probe.RunAsync(Connection, key, memory, options.OperationTimeout, cancellationToken);
+    public Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken) =>
+        probe.RunAsync(Connection, key, memory, options.OperationTimeout, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _connection, null) is { } left) connections.Give(left);
+        if (Interlocked.Exchange(ref _connection, null) is { } left)
+        {
+            connections.Give(left);
+        }
         return ValueTask.CompletedTask;
     }
 
@@ -52,29 +59,53 @@ internal sealed partial class PostgreSqlSession(
         }
     }
 
-    private InstanceOperationException Refused(PostgresException exception) => new(FailureClassifier.Classify(key, exception, options.OperationTimeout).Message, exception);
+    private InstanceOperationException Refused(PostgresException exception) =>
+        new(FailureClassifier.Classify(key, exception, options.OperationTimeout).Message, exception);
 
     private async Task<string> ScalarAsync(string question, CancellationToken cancellationToken) =>
         await AskAsync(question, cancellationToken) is [[{ } value, ..], ..] ? value : "";
 
-    private async Task<ServerFacts> ReadFactsAsync(CancellationToken cancellationToken) => new((await AskAsync(ProbeStatements.Server, cancellationToken))[0]);
+    private async Task<ServerFacts> ReadFactsAsync(CancellationToken cancellationToken) =>
+        new((await AskAsync(ProbeStatements.Server, cancellationToken))[0]);
 
     // The postmaster reads its files again and tells the others, this session too; until that is through the old value would be believed.
     private async Task SetAsync(string name, string value, CancellationToken cancellationToken)
     {
-        if (await ScalarAsync($"SELECT current_setting('{name}')", cancellationToken) == value) return;
+        if (await ScalarAsync($"SELECT current_setting('{name}')", cancellationToken) == value)
+        {
+            return;
+        }
         await AskAsync($"ALTER SYSTEM SET {name} = {SqlText.Literal(value)}", cancellationToken);
         await AskAsync("SELECT pg_reload_conf()::text", cancellationToken);
-        if (!await UntilAsync(async () => await ScalarAsync($"SELECT current_setting('{name}')", cancellationToken) == value, options.OperationTimeout, Pause, cancellationToken))
-            throw new InstanceOperationException($"{key} did not take over {name}: a file that is read after postgresql.auto.conf, or the command line, sets it.");
+        if (
+            !await UntilAsync(
+                async () => await ScalarAsync($"SELECT current_setting('{name}')", cancellationToken) == value,
+                options.OperationTimeout,
+                Pause,
+                cancellationToken
+            )
+        )
+        {
+            throw new InstanceOperationException(
+                $"{key} did not take over {name}: a file that is read after postgresql.auto.conf, or the command line, sets it."
+            );
+        }
     }
 
-    private static async Task<bool> UntilAsync(Func<Task<bool>> isReached, TimeSpan timeout, TimeSpan pause, CancellationToken cancellationToken)
+    private static async Task<bool> UntilAsync(
+        Func<Task<bool>> isReached,
+        TimeSpan timeout,
+        TimeSpan pause,
+        CancellationToken cancellationToken
+    )
     {
         var started = System.Diagnostics.Stopwatch.GetTimestamp();
         while (!await isReached())
         {
-            if (System.Diagnostics.Stopwatch.GetElapsedTime(started) > timeout) return false;
+            if (System.Diagnostics.Stopwatch.GetElapsedTime(started) > timeout)
+            {
+                return false;
+            }
             await Task.Delay(pause, cancellationToken);
         }
 

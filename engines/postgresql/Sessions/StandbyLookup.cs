@@ -14,16 +14,23 @@ internal sealed class StandbyLookup(Func<InstanceKey, InstanceMemory> memoryOf, 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     /// <summary>Looks them up. One that was never seen and does not answer is expected under its address.</summary>
-    public async Task<IReadOnlyList<(string Name, string Slot)>> FindAsync(IReadOnlyList<InstanceKey> standbys, CancellationToken cancellationToken) =>
-        await Task.WhenAll(standbys.Select(key => FindAsync(key, cancellationToken)));
+    public async Task<IReadOnlyList<(string Name, string Slot)>> FindAsync(
+        IReadOnlyList<InstanceKey> standbys,
+        CancellationToken cancellationToken
+    ) => await Task.WhenAll(standbys.Select(key => FindAsync(key, cancellationToken)));
 
     private async Task<(string Name, string Slot)> FindAsync(InstanceKey key, CancellationToken cancellationToken)
     {
-        if (memoryOf(key) is { StandbyName.Length: > 0 } known) return (known.StandbyName, known.SlotName);
+        if (memoryOf(key) is { StandbyName.Length: > 0 } known)
+        {
+            return (known.StandbyName, known.SlotName);
+        }
         try
         {
             using var connection = await opener.OpenAsync(key, Patience, cancellationToken);
-            var facts = new ServerFacts((await connection.AskAsync(ProbeStatements.Server, Patience, cancellationToken))[0]);
+            var facts = new ServerFacts(
+                (await connection.AskAsync(ProbeStatements.Server, Patience, cancellationToken))[0]
+            );
             return (facts.StandbyName, facts.SlotName);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or PostgresException)

@@ -10,41 +10,94 @@ namespace Ham4Db.Engines.PostgreSql.SetBack;
 /// <summary>Sets a former primary back by the agent on its host: <c>pg_rewind</c> where that can be, else a base backup.</summary>
 /// <param name="client">Speaks to agents.</param>
 /// <param name="directory">Knows where they are.</param>
-public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory directory) : AgentSetBack(Engine.Postgresql, client, directory)
+public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory directory)
+    : AgentSetBack(Engine.Postgresql, client, directory)
 {
     private static readonly TimeSpan ReadTime = TimeSpan.FromMinutes(3);
 
     /// <inheritdoc/>
-    public override async Task<OwnTransactions> ReadOwnAsync(InstanceSnapshot old, InstanceSnapshot successor, SetBackOrder order, CancellationToken cancellationToken)
+    public override async Task<OwnTransactions> ReadOwnAsync(
+        InstanceSnapshot old,
+        InstanceSnapshot successor,
+        SetBackOrder order,
+        CancellationToken cancellationToken
+    )
     {
-        if (!GtidSet.TryParse(old.GtidKind, old.ExecutedGtidSet, out var had) || had is not WalSet { IsEmpty: false } own
-            || !GtidSet.TryParse(successor.GtidKind, successor.ExecutedGtidSet, out var has) || has is not WalSet theirs)
-            return new OwnTransactions(null, AreBeforeRestart: false, "it is not known where its log and that of its successor part");
+        if (
+            !GtidSet.TryParse(old.GtidKind, old.ExecutedGtidSet, out var had)
+            || had is not WalSet { IsEmpty: false } own
+            || !GtidSet.TryParse(successor.GtidKind, successor.ExecutedGtidSet, out var has)
+            || has is not WalSet theirs
+        )
+        {
+            return new OwnTransactions(
+                null,
+                AreBeforeRestart: false,
+                "it is not known where its log and that of its successor part"
+            );
+        }
         if (theirs.Timeline <= own.Timeline || theirs.EndOf(own.Timeline) is not { } fork)
-            return new OwnTransactions(null, AreBeforeRestart: false, $"it is on timeline {own.Timeline}, of which {successor.Key} knows nothing");
+        {
+            return new OwnTransactions(
+                null,
+                AreBeforeRestart: false,
+                $"it is on timeline {own.Timeline}, of which {successor.Key} knows nothing"
+            );
+        }
         // What it wrote since it came back with an older state stands at places where its successor has something else.
-        if (order.StartedBehind) fork = (ulong)old.StartPosition.Position;
+        if (order.StartedBehind)
+        {
+            fork = (ulong)old.StartPosition.Position;
+        }
         var part = await Client.ReadLogAsync(AgentOf(old.Key), own.Timeline, fork, ReadTime, cancellationToken);
         var place = $"beyond {WalSet.Position(fork)} of timeline {own.Timeline}";
         // Less than it told when it ran: files are missing.
         if (!part.Whole || part.End < own.End)
-            return new OwnTransactions(null, AreBeforeRestart: false, $"its log {place} can be read up to {WalSet.Position(part.End)} only");
-        if (part.Commits == 0) return new OwnTransactions(0, AreBeforeRestart: true, $"it has no transaction {place}");
-        var since = part.CommitsSinceStart > 0 ? string.Create(CultureInfo.InvariantCulture, $", {part.CommitsSinceStart} of them since it was started again") : "";
+        {
+            return new OwnTransactions(
+                null,
+                AreBeforeRestart: false,
+                $"its log {place} can be read up to {WalSet.Position(part.End)} only"
+            );
+        }
+        if (part.Commits == 0)
+        {
+            return new OwnTransactions(0, AreBeforeRestart: true, $"it has no transaction {place}");
+        }
+        var since =
+            part.CommitsSinceStart > 0
+                ? string.Create(
+                    CultureInfo.InvariantCulture,
+                    $", {part.CommitsSinceStart} of them since it was started again"
+                )
+                : "";
         return new OwnTransactions(
             (long)part.Commits,
             part is { StartedAgain: true, CommitsSinceStart: 0 },
-            string.Create(CultureInfo.InvariantCulture, $"it has {part.Commits} transactions {place}{since}, the first: {Clean(part.FirstCommit)}"));
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"it has {part.Commits} transactions {place}{since}, the first: {Clean(part.FirstCommit)}"
+            )
+        );
     }
 
     /// <summary>Lets a source's commits wait for a standby of a name too; null where nobody can.</summary>
     public Func<InstanceKey, string, CancellationToken, Task>? AdmitAsync { get; set; }
 
     /// <inheritdoc/>
-    public override async Task FollowAsync(InstanceKey key, InstanceKey source, SetBackOrder order, TimeSpan limit, CancellationToken cancellationToken)
+    public override async Task FollowAsync(
+        InstanceKey key,
+        InstanceKey source,
+        SetBackOrder order,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
     {
         // Its agent calls it by the node's name at its source. Beforehand: whoever waits for the end may be gone by then.
-        if (AdmitAsync is { } admit) await admit(source, (await DescribeAsync(key, cancellationToken)).NodeName, cancellationToken);
+        if (AdmitAsync is { } admit)
+        {
+            await admit(source, (await DescribeAsync(key, cancellationToken)).NodeName, cancellationToken);
+        }
         await base.FollowAsync(key, source, order, limit, cancellationToken);
     }
 

@@ -10,7 +10,9 @@ internal readonly record struct LeftSource(InstanceKey Source, ulong Position)
 {
     /// <summary>Reads <c>host:port@16/B374D848</c>; null for anything else.</summary>
     public static LeftSource? Parse(string text) =>
-        text.LastIndexOf('@') is > 0 and var at && InstanceKey.TryParse(text[..at], DatabaseEngine.PostgreSql, 0, out var source) && WalSet.TryParsePosition(text[(at + 1)..], out var position)
+        text.LastIndexOf('@') is > 0 and var at
+        && InstanceKey.TryParse(text[..at], DatabaseEngine.PostgreSql, 0, out var source)
+        && WalSet.TryParsePosition(text[(at + 1)..], out var position)
             ? new LeftSource(source, position)
             : null;
 

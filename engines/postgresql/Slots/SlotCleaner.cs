@@ -30,19 +30,35 @@ internal sealed class SlotCleaner(ConnectionOpener opener, PostgreSqlEngineOptio
     public void Begin(SlotsLeft slots)
     {
         foreach (var slot in slots.Open)
-            if (_working.TryAdd(slot, value: true)) _ = CleanAsync(slot, slots);
+        {
+            if (_working.TryAdd(slot, value: true))
+            {
+                _ = CleanAsync(slot, slots);
+            }
+        }
     }
 
     private async Task CleanAsync(LeftSlot slot, SlotsLeft slots)
     {
         try
         {
-            if (await IsGoneAsync(slot, slots)) slots.Settle(slot);
-            else await Task.Delay(PauseAfterFailure);
+            if (await IsGoneAsync(slot, slots))
+            {
+                slots.Settle(slot);
+            }
+            else
+            {
+                await Task.Delay(PauseAfterFailure);
+            }
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or PostgresException)
         {
-            Log.SlotLeft(logger, slot.At.Source, slot.Name, FailureClassifier.Classify(slot.At.Source, exception, options.ConnectTimeout).Message);
+            Log.SlotLeft(
+                logger,
+                slot.At.Source,
+                slot.Name,
+                FailureClassifier.Classify(slot.At.Source, exception, options.ConnectTimeout).Message
+            );
             await Task.Delay(PauseAfterFailure);
         }
         finally
@@ -56,23 +72,40 @@ internal sealed class SlotCleaner(ConnectionOpener opener, PostgreSqlEngineOptio
         using var former = await opener.OpenAsync(slot.At.Source, options.ConnectTimeout, CancellationToken.None);
         using var now = await opener.OpenAsync(slot.Now, options.ConnectTimeout, CancellationToken.None);
         // Two addresses of one server: the slot is in use.
-        if (await AskAsync(former, Start) is [[var started]] && await AskAsync(now, Start) is [[var other]] && started == other) return true;
+        if (
+            await AskAsync(former, Start) is [[var started]]
+            && await AskAsync(now, Start) is [[var other]]
+            && started == other
+        )
+        {
+            return true;
+        }
         for (var attempt = 1; attempt <= Attempts && slots.Open.Contains(slot); attempt++)
         {
             if ((await AskAsync(former, Drop(slot))).Count > 0)
             {
                 Log.SlotDropped(logger, slot.At.Source, slot.Name);
-                await SynchronizedSlots.ChangeAsync(former, set => [.. set.Where(name => name != slot.Name)], options.OperationTimeout, logger, CancellationToken.None);
+                await SynchronizedSlots.ChangeAsync(
+                    former,
+                    set => [.. set.Where(name => name != slot.Name)],
+                    options.OperationTimeout,
+                    logger,
+                    CancellationToken.None
+                );
             }
 
-            if ((await AskAsync(former, $"SELECT slot_name FROM pg_replication_slots WHERE {Is(slot)}")).Count == 0) return true;
+            if ((await AskAsync(former, $"SELECT slot_name FROM pg_replication_slots WHERE {Is(slot)}")).Count == 0)
+            {
+                return true;
+            }
             await Task.Delay(Pause);
         }
 
         return false;
     }
 
-    private Task<IReadOnlyList<string?[]>> AskAsync(ServerConnection connection, string question) => connection.AskAsync(question, options.OperationTimeout, CancellationToken.None);
+    private Task<IReadOnlyList<string?[]>> AskAsync(ServerConnection connection, string question) =>
+        connection.AskAsync(question, options.OperationTimeout, CancellationToken.None);
 
     private static string Drop(LeftSlot slot) =>
         $"WITH idle AS MATERIALIZED (SELECT slot_name FROM pg_replication_slots WHERE {Is(slot)} AND NOT active) SELECT pg_drop_replication_slot(slot_name)::text FROM idle";

@@ -13,33 +13,61 @@ internal sealed class SlotsLeft
     {
         get
         {
-            lock (_lock) return [.. _isGone.Where(slot => !slot.Value).Select(slot => slot.Key)];
+            lock (_lock)
+            {
+                return [.. _isGone.Where(slot => !slot.Value).Select(slot => slot.Key)];
+            }
         }
     }
 
     /// <summary>Takes over what a standby that streams says of the sources before.</summary>
     public void Add(ServerFacts facts)
     {
-        if (facts.PrimarySlotName.Length == 0) return;
+        if (facts.PrimarySlotName.Length == 0)
+        {
+            return;
+        }
         lock (_lock)
         {
-            List<LeftSlot> said = [.. facts.PrimaryConnInfo.Left.Select(left => new LeftSlot(left, facts.PrimarySlotName, facts.SystemIdentifier, facts.PrimaryConnInfo.Source))];
+            List<LeftSlot> said =
+            [
+                .. facts.PrimaryConnInfo.Left.Select(left => new LeftSlot(
+                    left,
+                    facts.PrimarySlotName,
+                    facts.SystemIdentifier,
+                    facts.PrimaryConnInfo.Source
+                )),
+            ];
             // One that it went back to is in use again.
-            foreach (var slot in _isGone.Keys.Except(said).ToList()) _isGone.Remove(slot);
-            foreach (var slot in said) _isGone.TryAdd(slot, value: false);
+            foreach (var slot in _isGone.Keys.Except(said).ToList())
+            {
+                _isGone.Remove(slot);
+            }
+            foreach (var slot in said)
+            {
+                _isGone.TryAdd(slot, value: false);
+            }
         }
     }
 
     /// <summary>Takes over one of a server that has become a primary.</summary>
     public void Add(LeftSlot slot)
     {
-        lock (_lock) _isGone.TryAdd(slot, value: false);
+        lock (_lock)
+        {
+            _isGone.TryAdd(slot, value: false);
+        }
     }
 
     /// <summary>It is not there any more, or is somebody else's.</summary>
     public void Settle(LeftSlot slot)
     {
         lock (_lock)
-            if (_isGone.ContainsKey(slot)) _isGone[slot] = true;
+        {
+            if (_isGone.ContainsKey(slot))
+            {
+                _isGone[slot] = true;
+            }
+        }
     }
 }

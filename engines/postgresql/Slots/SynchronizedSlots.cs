@@ -16,19 +16,39 @@ internal static class SynchronizedSlots
     /// <param name="set">What it has, which may be meant for any server of the cluster.</param>
     /// <param name="standbys">Slots of the standbys that it has or gets.</param>
     public static IReadOnlyList<string> After(IReadOnlyList<string> set, IReadOnlyList<string> standbys) =>
-        set.Count == 0 ? [] : set.Intersect(standbys).ToList() is { Count: > 0 } kept ? kept : standbys;
+        set.Count == 0 ? []
+        : set.Intersect(standbys).ToList() is { Count: > 0 } kept ? kept
+        : standbys;
 
     /// <summary>Changes the list of a server where it has one. What keeps that from being done holds back subscribers and nothing else: it is told.</summary>
     public static async Task ChangeAsync(
-        ServerConnection connection, Func<IReadOnlyList<string>, IReadOnlyList<string>> change, TimeSpan timeout, ILogger logger, CancellationToken cancellationToken)
+        ServerConnection connection,
+        Func<IReadOnlyList<string>, IReadOnlyList<string>> change,
+        TimeSpan timeout,
+        ILogger logger,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            if (await connection.AskAsync($"SELECT current_setting('{Setting}', true)", timeout, cancellationToken) is not [[{ Length: > 0 } text]]) return;
+            if (
+                await connection.AskAsync($"SELECT current_setting('{Setting}', true)", timeout, cancellationToken)
+                is not [[{ Length: > 0 } text]]
+            )
+            {
+                return;
+            }
             string[] set = [.. text.Split(',').Select(name => name.Trim(' ', '"'))];
             var wanted = change(set);
-            if (set.SequenceEqual(wanted)) return;
-            await connection.AskAsync($"ALTER SYSTEM SET {Setting} = {SqlText.Literal(string.Join(", ", wanted))}", timeout, cancellationToken);
+            if (set.SequenceEqual(wanted))
+            {
+                return;
+            }
+            await connection.AskAsync(
+                $"ALTER SYSTEM SET {Setting} = {SqlText.Literal(string.Join(", ", wanted))}",
+                timeout,
+                cancellationToken
+            );
             await connection.AskAsync("SELECT pg_reload_conf()::text", timeout, cancellationToken);
         }
         catch (PostgresException exception)

@@ -18,12 +18,14 @@ internal static class AzureRow
     {
         var entity = new TableEntity(write.PartitionKey, write.RowKey) { [WriteId] = Guid.NewGuid().ToString("N") };
         var (json, number) = (write.Json ?? "", 0);
-        for (var start = 0; start < json.Length;)
+        for (var start = 0; start < json.Length; )
         {
             var end = Math.Min(start + PartLength, json.Length);
             // Half of a surrogate pair would not survive the way as UTF-8.
             if (end < json.Length && char.IsHighSurrogate(json[end - 1]))
+            {
                 end--;
+            }
             entity[Part + number++] = json[start..end];
             start = end;
         }
@@ -44,13 +46,19 @@ internal static class AzureRow
     /// <summary>True if a row that was read is what this action wrote.</summary>
     public static bool IsFrom(TableTransactionAction action, TableEntity read) =>
         action.ActionType != TableTransactionActionType.Delete
-        && read.GetString(WriteId) is { } id && id == ((TableEntity)action.Entity).GetString(WriteId);
+        && read.GetString(WriteId) is { } id
+        && id == ((TableEntity)action.Entity).GetString(WriteId);
 
     private static string Json(TableEntity entity)
     {
         if (!entity.ContainsKey(Part + 1))
+        {
             return entity.GetString(Part + 0) ?? "";
-        var parts = Enumerable.Range(0, entity.Count).Select(number => entity.GetString(Part + number)).TakeWhile(part => part is not null);
+        }
+        var parts = Enumerable
+            .Range(0, entity.Count)
+            .Select(number => entity.GetString(Part + number))
+            .TakeWhile(part => part is not null);
         return string.Concat(parts);
     }
 }

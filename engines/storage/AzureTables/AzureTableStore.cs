@@ -57,18 +57,25 @@ public sealed class AzureTableStore(TableServiceClient service) : ITableStore
         async Task<int> WriteAll()
         {
             foreach (var group in groups)
+            {
                 await WriteGroup(table, group, ct);
+            }
             return groups.Count;
         }
     }
 
-    private async IAsyncEnumerable<StoredRow> Read(string table, EncodedRange range, [EnumeratorCancellation] CancellationToken ct)
+    private async IAsyncEnumerable<StoredRow> Read(
+        string table,
+        EncodedRange range,
+        [EnumeratorCancellation] CancellationToken ct
+    )
     {
         var client = await failures.Guard(() => tables.Get(table, ct), ct);
         var left = range.Limit ?? int.MaxValue;
         await using var pages = client
             .QueryAsync<TableEntity>(Filter(range), Math.Min(left, MaxPageRows), cancellationToken: ct)
-            .AsPages().GetAsyncEnumerator(ct);
+            .AsPages()
+            .GetAsyncEnumerator(ct);
         while (left > 0 && await failures.Guard(() => pages.MoveNextAsync().AsTask(), ct))
         {
             foreach (var entity in pages.Current.Values.Take(left))
@@ -80,14 +87,20 @@ public sealed class AzureTableStore(TableServiceClient service) : ITableStore
     }
 
     // Stored keys hold no quote, so a bound cannot end its literal.
-    private static string Filter(EncodedRange range) => string.Join(" and ", new[]
-    {
-        ("PartitionKey eq", range.PartitionKey),
-        ("PartitionKey ge", range.FromPartitionKey),
-        ("PartitionKey lt", range.ToPartitionKey),
-        ("RowKey ge", range.FromRowKey),
-        ("RowKey lt", range.ToRowKey),
-    }.Where(bound => bound.Item2 is not null).Select(bound => $"{bound.Item1} '{bound.Item2}'"));
+    private static string Filter(EncodedRange range) =>
+        string.Join(
+            " and ",
+            new[]
+            {
+                ("PartitionKey eq", range.PartitionKey),
+                ("PartitionKey ge", range.FromPartitionKey),
+                ("PartitionKey lt", range.ToPartitionKey),
+                ("RowKey ge", range.FromRowKey),
+                ("RowKey lt", range.ToRowKey),
+            }
+                .Where(bound => bound.Item2 is not null)
+                .Select(bound => $"{bound.Item1} '{bound.Item2}'")
+        );
 
     private async Task<string> WriteOne(string table, EncodedWrite write, CancellationToken ct)
     {
@@ -98,14 +111,24 @@ public sealed class AzureTableStore(TableServiceClient service) : ITableStore
             var response = action.ActionType switch
             {
                 TableTransactionActionType.Add => await client.AddEntityAsync(action.Entity, ct),
-                TableTransactionActionType.UpsertReplace => await client.UpsertEntityAsync(action.Entity, TableUpdateMode.Replace, ct),
-                TableTransactionActionType.UpdateReplace =>
-                    await client.UpdateEntityAsync(action.Entity, action.ETag, TableUpdateMode.Replace, ct),
+                TableTransactionActionType.UpsertReplace => await client.UpsertEntityAsync(
+                    action.Entity,
+                    TableUpdateMode.Replace,
+                    ct
+                ),
+                TableTransactionActionType.UpdateReplace => await client.UpdateEntityAsync(
+                    action.Entity,
+                    action.ETag,
+                    TableUpdateMode.Replace,
+                    ct
+                ),
                 _ => await client.DeleteEntityAsync(action.Entity, action.ETag, ct),
             };
             // The client reports a missing row of a delete by the status alone.
             if (response.Status == 404 && write.IfMatch is not null)
+            {
                 throw write.Conflict(table, ConflictReason.Missing);
+            }
             return write.Kind == WriteKind.Delete ? "" : response.Headers.ETag.ToString()!;
         }
         catch (RequestFailedException e) when (AzureFailures.Conflict(e) is { } reason)
@@ -126,7 +149,8 @@ public sealed class AzureTableStore(TableServiceClient service) : ITableStore
                 await client.SubmitTransactionAsync(actions, ct);
                 return;
             }
-            catch (TableTransactionFailedException e) when (AzureFailures.Conflict(e) is not null && e.FailedTransactionActionIndex is not null)
+            catch (TableTransactionFailedException e)
+                when (AzureFailures.Conflict(e) is not null && e.FailedTransactionActionIndex is not null)
             {
                 var index = e.FailedTransactionActionIndex.Value;
                 var reason = AzureFailures.Conflict(e)!.Value;
@@ -139,8 +163,10 @@ public sealed class AzureTableStore(TableServiceClient service) : ITableStore
                 }
 
                 // A group is applied as a whole: one row of ours says that an earlier attempt was.
-                if (actions.Find(action => action.ActionType != TableTransactionActionType.Delete) is { } any
-                    && await FindOwn(client, any, ct) is not null)
+                if (
+                    actions.Find(action => action.ActionType != TableTransactionActionType.Delete) is { } any
+                    && await FindOwn(client, any, ct) is not null
+                )
                 {
                     return;
                 }
@@ -153,7 +179,11 @@ public sealed class AzureTableStore(TableServiceClient service) : ITableStore
     /// <summary>The ETag of a row that is already as this action writes it, by an earlier attempt of the same action.</summary>
     private static async Task<string?> FindOwn(TableClient client, TableTransactionAction action, CancellationToken ct)
     {
-        var found = await client.GetEntityIfExistsAsync<TableEntity>(action.Entity.PartitionKey, action.Entity.RowKey, cancellationToken: ct);
+        var found = await client.GetEntityIfExistsAsync<TableEntity>(
+            action.Entity.PartitionKey,
+            action.Entity.RowKey,
+            cancellationToken: ct
+        );
         return found.HasValue && AzureRow.IsFrom(action, found.Value!) ? found.Value!.ETag.ToString() : null;
     }
 }

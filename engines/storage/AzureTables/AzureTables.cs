@@ -7,7 +7,9 @@ namespace Ham4Db.Storage;
 internal sealed class AzureTables(TableServiceClient service)
 {
     // Names of tables differ by more than case.
-    private readonly ConcurrentDictionary<string, Lazy<Task<TableClient>>> clients = new(StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentDictionary<string, Lazy<Task<TableClient>>> clients = new(
+        StringComparer.OrdinalIgnoreCase
+    );
 
     public async Task<TableClient> Get(string table, CancellationToken ct)
     {

@@ -7,5 +7,6 @@ public static class ChangeFeeds
     /// <param name="store">The store.</param>
     /// <param name="tables">Tables whose changes are wanted; where the store has a feed of its own, it tells those of all.</param>
     /// <param name="time">The clock.</param>
-    public static IChangeFeed Of(ITableStore store, IReadOnlyList<string> tables, TimeProvider time) => store as IChangeFeed ?? new PolledChangeFeed(store, tables, time);
+    public static IChangeFeed Of(ITableStore store, IReadOnlyList<string> tables, TimeProvider time) =>
+        store as IChangeFeed ?? new PolledChangeFeed(store, tables, time);
 }

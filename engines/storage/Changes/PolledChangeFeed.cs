@@ -46,7 +46,10 @@ public sealed class PolledChangeFeed : IChangeFeed, IDisposable
         lock (_changes)
         {
             var first = _changes.Count > 0 ? _changes[0].Position - 1 : _position;
-            if (after < Math.Max(_origin, first) || after > _position) return null;
+            if (after < Math.Max(_origin, first) || after > _position)
+            {
+                return null;
+            }
             return [.. _changes.Skip((int)(after - first)).Take(limit)];
         }
     }
@@ -59,14 +62,26 @@ public sealed class PolledChangeFeed : IChangeFeed, IDisposable
         await _one.WaitAsync(ct);
         try
         {
-            if (_versions is not null && _time.GetElapsedTime(_looked) < Interval) return;
+            if (_versions is not null && _time.GetElapsedTime(_looked) < Interval)
+            {
+                return;
+            }
             var found = new Dictionary<(string, string, string), string>();
             foreach (var table in _tables)
             {
-                await foreach (var row in _store.QueryAsync(table, new RowRange(), ct)) found[(table.ToLowerInvariant(), row.PartitionKey, row.RowKey)] = row.ETag;
+                await foreach (var row in _store.QueryAsync(table, new RowRange(), ct))
+                {
+                    found[(table.ToLowerInvariant(), row.PartitionKey, row.RowKey)] = row.ETag;
+                }
             }
 
-            if (_versions is { } before) Add([.. found.Where(row => before.GetValueOrDefault(row.Key) != row.Value).Select(row => row.Key), .. before.Keys.Where(key => !found.ContainsKey(key))]);
+            if (_versions is { } before)
+            {
+                Add([
+                    .. found.Where(row => before.GetValueOrDefault(row.Key) != row.Value).Select(row => row.Key),
+                    .. before.Keys.Where(key => !found.ContainsKey(key)),
+                ]);
+            }
             (_versions, _looked) = (found, _time.GetTimestamp());
         }
         finally
@@ -79,8 +94,14 @@ public sealed class PolledChangeFeed : IChangeFeed, IDisposable
     {
         lock (_changes)
         {
-            foreach (var (table, partition, row) in changed) _changes.Add(new RowChange(++_position, table, partition, row));
-            if (_changes.Count > Kept) _changes.RemoveRange(0, _changes.Count - Kept);
+            foreach (var (table, partition, row) in changed)
+            {
+                _changes.Add(new RowChange(++_position, table, partition, row));
+            }
+            if (_changes.Count > Kept)
+            {
+                _changes.RemoveRange(0, _changes.Count - Kept);
+            }
         }
     }
 }

@@ -8,7 +8,12 @@ namespace Ham4Db.Storage;
 /// <param name="target">Where it goes.</param>
 /// <param name="name">What the mark says of the source; a copy of another one is not gone on with.</param>
 /// <param name="progress">Told the table and how many of its rows were looked at.</param>
-public sealed class StoreCopy(ITableStore source, ITableStore target, string name, IProgress<(string Table, long Rows)> progress)
+public sealed class StoreCopy(
+    ITableStore source,
+    ITableStore target,
+    string name,
+    IProgress<(string Table, long Rows)> progress
+)
 {
     private const string Mark = "unfinishedcopy";
     private const int BatchRows = 1000;
@@ -30,12 +35,18 @@ public sealed class StoreCopy(ITableStore source, ITableStore target, string nam
         var begun = await target.GetAsync<string>(Mark, Mark, Mark, ct);
         if (begun?.Value != name)
         {
-            if ((await TablesAsync(target, ct)).Count > 0) return new(CopyOutcome.TargetIsNotEmpty, rows);
+            if ((await TablesAsync(target, ct)).Count > 0)
+            {
+                return new(CopyOutcome.TargetIsNotEmpty, rows);
+            }
             await target.WriteAsync(Mark, WriteKind.Upsert, Mark, Mark, name, null, ct);
         }
 
         await PassAsync(isCheck: false, ct);
-        if (!await PassAsync(isCheck: true, ct)) return new(CopyOutcome.ChangedMeanwhile, rows);
+        if (!await PassAsync(isCheck: true, ct))
+        {
+            return new(CopyOutcome.ChangedMeanwhile, rows);
+        }
         await target.WriteAsync(Mark, new(WriteKind.Delete, Mark, Mark), ct);
         return new(CopyOutcome.Done, rows);
     }
@@ -56,10 +67,16 @@ public sealed class StoreCopy(ITableStore source, ITableStore target, string nam
             rows[table] = 0;
             await foreach (var change in DifferencesAsync(table, ct))
             {
-                if (isCheck) return false;
+                if (isCheck)
+                {
+                    return false;
+                }
                 changes.Add(change);
                 length += change.Json?.Length ?? 0;
-                if (changes.Count < BatchRows && length < BatchLength) continue;
+                if (changes.Count < BatchRows && length < BatchLength)
+                {
+                    continue;
+                }
                 await target.WriteBatchAsync(table, changes, ct);
                 (changes, length) = ([], 0);
             }
@@ -72,22 +89,45 @@ public sealed class StoreCopy(ITableStore source, ITableStore target, string nam
     }
 
     /// <summary>What has to be written so that a table of the target is that of the source. Both come in the same order.</summary>
-    private async IAsyncEnumerable<RowWrite> DifferencesAsync(string table, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken ct)
+    private async IAsyncEnumerable<RowWrite> DifferencesAsync(
+        string table,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken ct
+    )
     {
         await using var ours = source.QueryAsync(table, new(), ct).GetAsyncEnumerator(ct);
         await using var theirs = target.QueryAsync(table, new(), ct).GetAsyncEnumerator(ct);
         var (hasOurs, hasTheirs) = (await ours.MoveNextAsync(), await theirs.MoveNextAsync());
         while (hasOurs || hasTheirs)
         {
-            var order = !hasTheirs ? -1 : !hasOurs ? 1 : Compare(ours.Current, theirs.Current);
-            if (order > 0) yield return new(WriteKind.Delete, theirs.Current.PartitionKey, theirs.Current.RowKey);
-            else if (order < 0 || ours.Current.Json != theirs.Current.Json) yield return new(WriteKind.Upsert, ours.Current.PartitionKey, ours.Current.RowKey, ours.Current.Json);
-            if (order <= 0 && ++rows[table] % BatchRows == 0) progress.Report((table, rows[table]));
-            if (order <= 0) hasOurs = await ours.MoveNextAsync();
-            if (order >= 0) hasTheirs = await theirs.MoveNextAsync();
+            var order =
+                !hasTheirs ? -1
+                : !hasOurs ? 1
+                : Compare(ours.Current, theirs.Current);
+            if (order > 0)
+            {
+                yield return new(WriteKind.Delete, theirs.Current.PartitionKey, theirs.Current.RowKey);
+            }
+            else if (order < 0 || ours.Current.Json != theirs.Current.Json)
+            {
+                yield return new(WriteKind.Upsert, ours.Current.PartitionKey, ours.Current.RowKey, ours.Current.Json);
+            }
+            if (order <= 0 && ++rows[table] % BatchRows == 0)
+            {
+                progress.Report((table, rows[table]));
+            }
+            if (order <= 0)
+            {
+                hasOurs = await ours.MoveNextAsync();
+            }
+            if (order >= 0)
+            {
+                hasTheirs = await theirs.MoveNextAsync();
+            }
         }
     }
 
     private static int Compare(StoredRow one, StoredRow other) =>
-        string.CompareOrdinal(one.PartitionKey, other.PartitionKey) is not 0 and var order ? order : string.CompareOrdinal(one.RowKey, other.RowKey);
+        string.CompareOrdinal(one.PartitionKey, other.PartitionKey) is not 0 and var order
+            ? order
+            : string.CompareOrdinal(one.RowKey, other.RowKey);
 }

@@ -5,7 +5,12 @@ namespace Ham4Db.Storage;
 /// <param name="Own">Tables of which only what this process writes is kept.</param>
 /// <param name="Unmerged">Tables that mean nothing to others: what is written there meanwhile is dropped when the store is back.</param>
 /// <param name="Order">A number in rows that only rises: of two rows that were changed in the same place, the one with the greater number wins there.</param>
-public sealed record CopiedTables(IReadOnlyList<string> All, IReadOnlyList<string> Own, IReadOnlyList<string> Unmerged, string Order)
+public sealed record CopiedTables(
+    IReadOnlyList<string> All,
+    IReadOnlyList<string> Own,
+    IReadOnlyList<string> Unmerged,
+    string Order
+)
 {
     /// <summary>Puts in order what no longer fits together in a merged row: gets the table and the row.</summary>
     public Func<string, string, string> Settle { get; init; } = (_, row) => row;

@@ -40,7 +40,14 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     /// <param name="trouble">Is told what should not happen; it is tried again.</param>
     /// <param name="time">The clock.</param>
     /// <exception cref="StoreUnavailableException">The shared store cannot be reached, and there is no copy of it.</exception>
-    public DetachableTableStore(Func<ITableStore> open, string file, CopiedTables tables, Action<StoreNotice> tell, Action<Exception> trouble, TimeProvider time)
+    public DetachableTableStore(
+        Func<ITableStore> open,
+        string file,
+        CopiedTables tables,
+        Action<StoreNotice> tell,
+        Action<Exception> trouble,
+        TimeProvider time
+    )
     {
         (_open, _tell, _trouble, _time, _answeredAt) = (open, tell, trouble, time, time.GetTimestamp());
         _local = new SqliteTableStore(file, time);
@@ -50,7 +57,13 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         {
             _shared = open();
             // A process that died while it was cut off has left what is yet to be merged.
-            if (_changes.AnyAsync().GetAwaiter().GetResult()) _detached = new StoreNotice(time.GetUtcNow(), "Changes that were made while it could not be reached are merged first.");
+            if (_changes.AnyAsync().GetAwaiter().GetResult())
+            {
+                _detached = new StoreNotice(
+                    time.GetUtcNow(),
+                    "Changes that were made while it could not be reached are merged first."
+                );
+            }
         }
         catch (StoreUnavailableException exception) when (_copy.HasRowsAsync().GetAwaiter().GetResult())
         {
@@ -73,10 +86,15 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     public bool IsImmediate => true;
 
     /// <inheritdoc/>
-    public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) => ReadAsync(store => store.GetAsync(table, partitionKey, rowKey, ct));
+    public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) =>
+        ReadAsync(store => store.GetAsync(table, partitionKey, rowKey, ct));
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<StoredRow> QueryAsync(string table, RowRange range, [EnumeratorCancellation] CancellationToken ct)
+    public async IAsyncEnumerable<StoredRow> QueryAsync(
+        string table,
+        RowRange range,
+        [EnumeratorCancellation] CancellationToken ct
+    )
     {
         var rows = await ReadAsync(async store =>
         {
@@ -93,7 +111,10 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         });
         await using (rows.Rows)
         {
-            for (var has = rows.HasFirst; has; has = await rows.Rows.MoveNextAsync()) yield return rows.Rows.Current;
+            for (var has = rows.HasFirst; has; has = await rows.Rows.MoveNextAsync())
+            {
+                yield return rows.Rows.Current;
+            }
         }
     }
 
@@ -106,30 +127,43 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     }
 
     /// <inheritdoc/>
-    public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) => ChangeAsync(table, writes, store => store.WriteBatchAsync(table, writes, ct), ct);
+    public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) =>
+        ChangeAsync(table, writes, store => store.WriteBatchAsync(table, writes, ct), ct);
 
     /// <inheritdoc/>
-    public async ValueTask<long> GetPositionAsync(CancellationToken ct) => await ReadAsync(async store =>
-    {
-        var generation = Interlocked.Read(ref _generation);
-        return (generation << GenerationBits) | await ((IChangeFeed)store).GetPositionAsync(ct);
-    });
+    public async ValueTask<long> GetPositionAsync(CancellationToken ct) =>
+        await ReadAsync(async store =>
+        {
+            var generation = Interlocked.Read(ref _generation);
+            return (generation << GenerationBits) | await ((IChangeFeed)store).GetPositionAsync(ct);
+        });
 
     /// <inheritdoc/>
-    public async ValueTask<IReadOnlyList<RowChange>?> ReadAsync(long after, int limit, CancellationToken ct) => await ReadAsync(async store =>
-    {
-        var generation = Interlocked.Read(ref _generation);
-        if (after >> GenerationBits != generation) return null;
-        var changes = await ((IChangeFeed)store).ReadAsync(after & ((1L << GenerationBits) - 1), limit, ct);
-        return generation == 0 ? changes : changes?.Select(change => change with { Position = (generation << GenerationBits) | change.Position }).ToList();
-    });
+    public async ValueTask<IReadOnlyList<RowChange>?> ReadAsync(long after, int limit, CancellationToken ct) =>
+        await ReadAsync(async store =>
+        {
+            var generation = Interlocked.Read(ref _generation);
+            if (after >> GenerationBits != generation)
+            {
+                return null;
+            }
+            var changes = await ((IChangeFeed)store).ReadAsync(after & ((1L << GenerationBits) - 1), limit, ct);
+            return generation == 0
+                ? changes
+                : changes
+                    ?.Select(change => change with { Position = (generation << GenerationBits) | change.Position })
+                    .ToList();
+        });
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_shared is IAsyncDisposable shared) await shared.DisposeAsync();
+        if (_shared is IAsyncDisposable shared)
+        {
+            await shared.DisposeAsync();
+        }
         await _local.DisposeAsync();
         _copy.Dispose();
         _gate.Dispose();
@@ -148,14 +182,22 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
             }
             catch (StoreUnavailableException exception)
             {
-                if (!await TryDetachAsync(exception)) throw;
+                if (!await TryDetachAsync(exception))
+                {
+                    throw;
+                }
             }
         }
 
         return await read(_local);
     }
 
-    private async Task ChangeAsync(string table, IReadOnlyList<RowWrite> writes, Func<ITableStore, Task> change, CancellationToken ct)
+    private async Task ChangeAsync(
+        string table,
+        IReadOnlyList<RowWrite> writes,
+        Func<ITableStore, Task> change,
+        CancellationToken ct
+    )
     {
         if (_detached is null)
         {
@@ -195,12 +237,21 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     private async Task<bool> TryDetachAsync(StoreUnavailableException exception)
     {
-        if (_detached is not null) return true;
-        if (!_copy.IsWhole || _time.GetElapsedTime(Volatile.Read(ref _answeredAt)) < Patience) return false;
+        if (_detached is not null)
+        {
+            return true;
+        }
+        if (!_copy.IsWhole || _time.GetElapsedTime(Volatile.Read(ref _answeredAt)) < Patience)
+        {
+            return false;
+        }
         await _gate.WaitAsync();
         try
         {
-            if (_detached is not null) return true;
+            if (_detached is not null)
+            {
+                return true;
+            }
             await _copy.WriteNotedAsync();
             Interlocked.Increment(ref _generation);
             _detached = new StoreNotice(_time.GetUtcNow(), exception.Message);
@@ -221,8 +272,14 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
             var pause = Pause;
             try
             {
-                if (_detached is not null) await AttachAsync();
-                else await CopyAsync();
+                if (_detached is not null)
+                {
+                    await AttachAsync();
+                }
+                else
+                {
+                    await CopyAsync();
+                }
             }
             catch (Exception exception) when (exception is StoreUnavailableException or OperationCanceledException)
             {
@@ -253,7 +310,10 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         await _gate.WaitAsync(_stop.Token);
         try
         {
-            if (_detached is not null) throw new OperationCanceledException("The store is not the one that is copied any more.");
+            if (_detached is not null)
+            {
+                throw new OperationCanceledException("The store is not the one that is copied any more.");
+            }
             await _local.WriteBatchAsync(table, writes, _stop.Token);
         }
         finally

@@ -3,7 +3,11 @@ using System.Collections.Concurrent;
 namespace Ham4Db.Storage;
 
 /// <summary>Keeps a copy of a shared store up to date: what this process writes at once, what others write a moment later.</summary>
-internal sealed class LocalCopy(SqliteTableStore local, CopiedTables tables, Func<string, IReadOnlyList<RowWrite>, Task> writeCopied) : IDisposable
+internal sealed class LocalCopy(
+    SqliteTableStore local,
+    CopiedTables tables,
+    Func<string, IReadOnlyList<RowWrite>, Task> writeCopied
+) : IDisposable
 {
     private const int ChangesAtOnce = 5000;
 
@@ -22,7 +26,10 @@ internal sealed class LocalCopy(SqliteTableStore local, CopiedTables tables, Fun
     {
         foreach (var table in tables.All)
         {
-            await foreach (var _ in local.QueryAsync(table, new RowRange { Limit = 1 }, CancellationToken.None)) return true;
+            await foreach (var _ in local.QueryAsync(table, new RowRange { Limit = 1 }, CancellationToken.None))
+            {
+                return true;
+            }
         }
 
         return false;
@@ -31,8 +38,14 @@ internal sealed class LocalCopy(SqliteTableStore local, CopiedTables tables, Fun
     /// <summary>Takes what this process has written to the shared store.</summary>
     public void Note(string table, IReadOnlyList<RowWrite> writes)
     {
-        if (!_kept.Contains(table)) return;
-        foreach (var write in writes) _noted.Enqueue((table, write));
+        if (!_kept.Contains(table))
+        {
+            return;
+        }
+        foreach (var write in writes)
+        {
+            _noted.Enqueue((table, write));
+        }
     }
 
     /// <summary>Writes what was taken.</summary>
@@ -43,8 +56,18 @@ internal sealed class LocalCopy(SqliteTableStore local, CopiedTables tables, Fun
         try
         {
             var last = new Dictionary<(string Table, string Partition, string Row), RowWrite>();
-            while (_noted.TryDequeue(out var noted)) last[(noted.Table, noted.Write.PartitionKey, noted.Write.RowKey)] = Plain(noted.Write.PartitionKey, noted.Write.RowKey, noted.Write.Json);
-            foreach (var table in last.GroupBy(write => write.Key.Table)) await local.WriteBatchAsync(table.Key, [.. table.Select(write => write.Value)], CancellationToken.None);
+            while (_noted.TryDequeue(out var noted))
+            {
+                last[(noted.Table, noted.Write.PartitionKey, noted.Write.RowKey)] = Plain(
+                    noted.Write.PartitionKey,
+                    noted.Write.RowKey,
+                    noted.Write.Json
+                );
+            }
+            foreach (var table in last.GroupBy(write => write.Key.Table))
+            {
+                await local.WriteBatchAsync(table.Key, [.. table.Select(write => write.Value)], CancellationToken.None);
+            }
             return last.Keys;
         }
         finally
@@ -61,26 +84,50 @@ internal sealed class LocalCopy(SqliteTableStore local, CopiedTables tables, Fun
         var own = (await WriteNotedAsync()).Where(row => _all.Contains(row.Table)).ToHashSet();
         while (_position is { } position && await feed.ReadAsync(position, ChangesAtOnce, ct) is { } changes)
         {
-            await CopyAsync(shared, own.Concat(changes.Where(change => _all.Contains(change.Table)).Select(change => (Named(change.Table), change.PartitionKey, change.RowKey))).ToHashSet(), ct);
-            if (changes.Count > 0) _position = changes[^1].Position;
-            if (changes.Count < ChangesAtOnce) return;
+            await CopyAsync(
+                shared,
+                own.Concat(
+                        changes
+                            .Where(change => _all.Contains(change.Table))
+                            .Select(change => (Named(change.Table), change.PartitionKey, change.RowKey))
+                    )
+                    .ToHashSet(),
+                ct
+            );
+            if (changes.Count > 0)
+            {
+                _position = changes[^1].Position;
+            }
+            if (changes.Count < ChangesAtOnce)
+            {
+                return;
+            }
             own = [];
         }
 
         // Its position comes first: what is read after it is at least as new.
         var start = await feed.GetPositionAsync(ct);
-        foreach (var table in tables.All) await CopyAsync(shared, table, ct);
+        foreach (var table in tables.All)
+        {
+            await CopyAsync(shared, table, ct);
+        }
         (_position, IsWhole) = (start, true);
     }
 
     // What an earlier process kept of its own is of no use any more.
     private async Task ClearAsync(CancellationToken ct)
     {
-        if (_isCleared) return;
+        if (_isCleared)
+        {
+            return;
+        }
         foreach (var table in tables.Own)
         {
             List<RowWrite> writes = [];
-            await foreach (var row in local.QueryAsync(table, new RowRange(), ct)) writes.Add(Plain(row.PartitionKey, row.RowKey, json: null));
+            await foreach (var row in local.QueryAsync(table, new RowRange(), ct))
+            {
+                writes.Add(Plain(row.PartitionKey, row.RowKey, json: null));
+            }
             await local.WriteBatchAsync(table, writes, ct);
         }
 
@@ -92,12 +139,19 @@ internal sealed class LocalCopy(SqliteTableStore local, CopiedTables tables, Fun
     /// <summary>Has everything copied again.</summary>
     public void BeginAnew() => _position = null;
 
-    private async Task CopyAsync(ITableStore shared, IReadOnlyCollection<(string Table, string Partition, string Row)> rows, CancellationToken ct)
+    private async Task CopyAsync(
+        ITableStore shared,
+        IReadOnlyCollection<(string Table, string Partition, string Row)> rows,
+        CancellationToken ct
+    )
     {
         foreach (var table in rows.GroupBy(row => row.Table))
         {
             List<RowWrite> writes = [];
-            foreach (var (_, partition, row) in table) writes.Add(Plain(partition, row, (await shared.GetAsync(table.Key, partition, row, ct))?.Json));
+            foreach (var (_, partition, row) in table)
+            {
+                writes.Add(Plain(partition, row, (await shared.GetAsync(table.Key, partition, row, ct))?.Json));
+            }
             await writeCopied(table.Key, writes);
         }
     }
@@ -105,17 +159,25 @@ internal sealed class LocalCopy(SqliteTableStore local, CopiedTables tables, Fun
     private async Task CopyAsync(ITableStore shared, string table, CancellationToken ct)
     {
         var old = new Dictionary<(string, string), string>();
-        await foreach (var row in local.QueryAsync(table, new RowRange(), ct)) old[(row.PartitionKey, row.RowKey)] = row.Json;
+        await foreach (var row in local.QueryAsync(table, new RowRange(), ct))
+        {
+            old[(row.PartitionKey, row.RowKey)] = row.Json;
+        }
         List<RowWrite> writes = [];
         await foreach (var row in shared.QueryAsync(table, new RowRange(), ct))
         {
-            if (!old.Remove((row.PartitionKey, row.RowKey), out var json) || json != row.Json) writes.Add(Plain(row.PartitionKey, row.RowKey, row.Json));
+            if (!old.Remove((row.PartitionKey, row.RowKey), out var json) || json != row.Json)
+            {
+                writes.Add(Plain(row.PartitionKey, row.RowKey, row.Json));
+            }
         }
 
         await writeCopied(table, [.. writes, .. old.Keys.Select(gone => Plain(gone.Item1, gone.Item2, json: null))]);
     }
 
-    private static RowWrite Plain(string partition, string row, string? json) => new(json is null ? WriteKind.Delete : WriteKind.Upsert, partition, row, json);
+    private static RowWrite Plain(string partition, string row, string? json) =>
+        new(json is null ? WriteKind.Delete : WriteKind.Upsert, partition, row, json);
 
-    private string Named(string table) => tables.All.First(name => name.Equals(table, StringComparison.OrdinalIgnoreCase));
+    private string Named(string table) =>
+        tables.All.First(name => name.Equals(table, StringComparison.OrdinalIgnoreCase));
 }

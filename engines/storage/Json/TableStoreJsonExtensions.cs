@@ -13,8 +13,12 @@ public static class TableStoreJsonExtensions
     /// <param name="rowKey">Key of the row in its partition.</param>
     /// <param name="ct">Gives up.</param>
     public static async Task<TypedRow<T>?> GetAsync<T>(
-        this ITableStore store, string table, string partitionKey, string rowKey, CancellationToken ct) =>
-        await store.GetAsync(table, partitionKey, rowKey, ct) is { } row ? Read<T>(table, row) : null;
+        this ITableStore store,
+        string table,
+        string partitionKey,
+        string rowKey,
+        CancellationToken ct
+    ) => await store.GetAsync(table, partitionKey, rowKey, ct) is { } row ? Read<T>(table, row) : null;
 
     /// <summary>Reads rows as values, in the order of <see cref="ITableStore.QueryAsync"/>.</summary>
     /// <param name="store">The store.</param>
@@ -22,10 +26,16 @@ public static class TableStoreJsonExtensions
     /// <param name="range">Which rows.</param>
     /// <param name="ct">Gives up.</param>
     public static async IAsyncEnumerable<TypedRow<T>> QueryAsync<T>(
-        this ITableStore store, string table, RowRange range, [EnumeratorCancellation] CancellationToken ct)
+        this ITableStore store,
+        string table,
+        RowRange range,
+        [EnumeratorCancellation] CancellationToken ct
+    )
     {
         await foreach (var row in store.QueryAsync(table, range, ct))
+        {
             yield return Read<T>(table, row);
+        }
     }
 
     /// <summary>Writes one value and returns the row's new ETag.</summary>
@@ -39,8 +49,15 @@ public static class TableStoreJsonExtensions
     /// <param name="ct">Gives up.</param>
     /// <exception cref="RowConflictException">The row is not as the write needs it; nothing was written.</exception>
     public static Task<string> WriteAsync<T>(
-        this ITableStore store, string table, WriteKind kind, string partitionKey, string rowKey, T value, string? ifMatch, CancellationToken ct) =>
-        store.WriteAsync(table, RowWrite.Of(kind, partitionKey, rowKey, value, ifMatch), ct);
+        this ITableStore store,
+        string table,
+        WriteKind kind,
+        string partitionKey,
+        string rowKey,
+        T value,
+        string? ifMatch,
+        CancellationToken ct
+    ) => store.WriteAsync(table, RowWrite.Of(kind, partitionKey, rowKey, value, ifMatch), ct);
 
     private static TypedRow<T> Read<T>(string table, StoredRow row)
     {
@@ -53,7 +70,9 @@ public static class TableStoreJsonExtensions
         catch (JsonException e)
         {
             throw new InvalidDataException(
-                $"Row '{row.PartitionKey}' / '{row.RowKey}' of table '{table}' does not hold a {typeof(T).Name}: {e.Message}", e);
+                $"Row '{row.PartitionKey}' / '{row.RowKey}' of table '{table}' does not hold a {typeof(T).Name}: {e.Message}",
+                e
+            );
         }
     }
 }

@@ -22,7 +22,9 @@ internal static class KeyCodec
     public static string Encode(string key)
     {
         if (!key.AsSpan().ContainsAnyExcept(Plain))
+        {
             return key;
+        }
         var text = new StringBuilder(key.Length + 16);
         foreach (var c in key)
         {
@@ -30,7 +32,9 @@ internal static class KeyCodec
             {
                 < ' ' => text.Append(' ').Append(((int)c).ToString("X2", CultureInfo.InvariantCulture)),
                 ' ' => text.Append(' ').Append(Successor),
-                > Successor => text.Append(HighLead).Append(Successor, 2).Append(((int)c).ToString("X4", CultureInfo.InvariantCulture)),
+                > Successor => text.Append(HighLead)
+                    .Append(Successor, 2)
+                    .Append(((int)c).ToString("X4", CultureInfo.InvariantCulture)),
                 _ when Plain.Contains(c) => text.Append(c),
                 _ => text.Append((char)(c - 1)).Append(Successor),
             };
@@ -43,12 +47,16 @@ internal static class KeyCodec
     public static string Decode(string stored)
     {
         if (!stored.AsSpan().ContainsAny(' ', Successor))
+        {
             return stored;
+        }
         try
         {
             var text = new StringBuilder(stored.Length);
-            for (var i = 0; i < stored.Length;)
+            for (var i = 0; i < stored.Length; )
+            {
                 text.Append(DecodeOne(stored, ref i));
+            }
             return text.ToString();
         }
         catch (Exception e) when (e is ArgumentOutOfRangeException or FormatException)
@@ -62,12 +70,18 @@ internal static class KeyCodec
         var first = stored[i++];
         var marked = i < stored.Length && stored[i] == Successor;
         if (first == ' ' && !marked)
+        {
             return Hex(stored, ref i, 2);
+        }
         if (!marked)
+        {
             return first;
+        }
         i++;
         if (first != HighLead || i == stored.Length || stored[i] != Successor)
+        {
             return first == ' ' ? ' ' : (char)(first + 1);
+        }
         i++;
         return Hex(stored, ref i, 4);
     }
@@ -79,6 +93,7 @@ internal static class KeyCodec
         return (char)value;
     }
 
-    private static readonly System.Buffers.SearchValues<char> Plain = System.Buffers.SearchValues.Create(
-        [.. Enumerable.Range('!', HighLead - '!' + 1).Select(c => (char)c).Except("#%'/?\\")]);
+    private static readonly System.Buffers.SearchValues<char> Plain = System.Buffers.SearchValues.Create([
+        .. Enumerable.Range('!', HighLead - '!' + 1).Select(c => (char)c).Except("#%'/?\\"),
+    ]);
 }

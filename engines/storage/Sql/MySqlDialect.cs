@@ -35,24 +35,24 @@ internal sealed class MySqlDialect : SqlDialect
     public override string OrLeaveState => "ON DUPLICATE KEY UPDATE id = id";
 
     public override IReadOnlyList<string> Formats =>
-    [
-        """
-        CREATE TABLE IF NOT EXISTS ham4db_row (
-            table_name VARCHAR(63) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
-            partition_key VARCHAR(512) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
-            row_key VARCHAR(512) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
-            etag CHAR(32) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
-            json MEDIUMTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin NOT NULL,
-            PRIMARY KEY (table_name, partition_key, row_key)) ENGINE = InnoDB ROW_FORMAT = DYNAMIC;
-        CREATE TABLE IF NOT EXISTS ham4db_change (
-            position BIGINT NOT NULL PRIMARY KEY,
-            table_name VARCHAR(63) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
-            partition_key VARCHAR(512) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
-            row_key VARCHAR(512) CHARACTER SET ascii COLLATE ascii_bin NOT NULL) ENGINE = InnoDB ROW_FORMAT = DYNAMIC;
-        CREATE TABLE IF NOT EXISTS ham4db_state (
-            id INT NOT NULL PRIMARY KEY, format INT NOT NULL, position BIGINT NOT NULL) ENGINE = InnoDB;
-        """,
-    ];
+        [
+            """
+                CREATE TABLE IF NOT EXISTS ham4db_row (
+                    table_name VARCHAR(63) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                    partition_key VARCHAR(512) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                    row_key VARCHAR(512) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                    etag CHAR(32) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                    json MEDIUMTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin NOT NULL,
+                    PRIMARY KEY (table_name, partition_key, row_key)) ENGINE = InnoDB ROW_FORMAT = DYNAMIC;
+                CREATE TABLE IF NOT EXISTS ham4db_change (
+                    position BIGINT NOT NULL PRIMARY KEY,
+                    table_name VARCHAR(63) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                    partition_key VARCHAR(512) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                    row_key VARCHAR(512) CHARACTER SET ascii COLLATE ascii_bin NOT NULL) ENGINE = InnoDB ROW_FORMAT = DYNAMIC;
+                CREATE TABLE IF NOT EXISTS ham4db_state (
+                    id INT NOT NULL PRIMARY KEY, format INT NOT NULL, position BIGINT NOT NULL) ENGINE = InnoDB;
+                """,
+        ];
 
     public override DbDataSource Connect(StoreAddress address, StoreHost host, int connections)
     {
@@ -67,87 +67,120 @@ internal sealed class MySqlDialect : SqlDialect
         settings.Pooling = false;
         await using var connection = new MySqlConnection(settings.ConnectionString);
         await connection.OpenAsync(ct);
-        await using var command = new MySqlCommand($"CREATE DATABASE IF NOT EXISTS `{address.Schema.Replace("`", "``", StringComparison.Ordinal)}` CHARACTER SET utf8mb4", connection);
+        await using var command = new MySqlCommand(
+            $"CREATE DATABASE IF NOT EXISTS `{address.Schema.Replace("`", "``", StringComparison.Ordinal)}` CHARACTER SET utf8mb4",
+            connection
+        );
         await command.ExecuteNonQueryAsync(ct);
     }
 
     public override async Task<string?> ObjectionAsync(DbConnection connection, CancellationToken ct)
     {
         await using var command = new SqlText("SELECT @@max_allowed_packet").On(connection);
-        var packet = Convert.ToInt64(await command.ExecuteScalarAsync(ct), System.Globalization.CultureInfo.InvariantCulture);
-        return packet >= NeededPacket ? null : $"it has max_allowed_packet = {packet}, and the store needs {NeededPacket} or more: set it in the server's configuration";
+        var packet = Convert.ToInt64(
+            await command.ExecuteScalarAsync(ct),
+            System.Globalization.CultureInfo.InvariantCulture
+        );
+        return packet >= NeededPacket
+            ? null
+            : $"it has max_allowed_packet = {packet}, and the store needs {NeededPacket} or more: set it in the server's configuration";
     }
 
     // MariaDB's Galera tells of a transaction that another node undid by an error, which is lost where it comes between two statements of one packet: the commit seems to succeed.
-    public override async Task<bool> IsOneByOneAsync(DbConnection connection) => await IsGaleraAsync((MySqlConnection)connection, CancellationToken.None);
+    public override async Task<bool> IsOneByOneAsync(DbConnection connection) =>
+        await IsGaleraAsync((MySqlConnection)connection, CancellationToken.None);
 
     public override void After(SqlText sql, string partition, string row) =>
-        sql.Add("((partition_key = ").Value(partition).Add(" AND row_key > ").Value(row).Add(") OR partition_key > ").Value(partition).Add(")");
+        sql.Add("((partition_key = ")
+            .Value(partition)
+            .Add(" AND row_key > ")
+            .Value(row)
+            .Add(") OR partition_key > ")
+            .Value(partition)
+            .Add(")");
 
-    protected override SqlFault FaultOfServer(Exception error) => error is not MySqlException mysql ? SqlFault.Server : mysql.ErrorCode switch
-    {
-        MySqlErrorCode.LockDeadlock or MySqlErrorCode.LockWaitTimeout => SqlFault.Again,
-        // It was silent for too long in a transaction; on another node of Galera somebody was quicker.
-        (MySqlErrorCode)4031 or MySqlErrorCode.DuplicateKeyEntry => SqlFault.Again,
-        MySqlErrorCode.UnknownDatabase => SqlFault.NoSchema,
-        MySqlErrorCode.NoSuchTable => SqlFault.NoTable,
-        MySqlErrorCode.OptionPreventsStatement or (MySqlErrorCode)1792 or (MySqlErrorCode)1836 => SqlFault.ReadOnly,
-        // It shuts down, the session was killed, or the node is not part of its Galera cluster.
-        MySqlErrorCode.ServerShutdown or MySqlErrorCode.QueryInterrupted or (MySqlErrorCode)1927 or (MySqlErrorCode)3032 or MySqlErrorCode.UnknownCommand => SqlFault.Server,
-        // Another member of a replication group was quicker.
-        (MySqlErrorCode)3101 => SqlFault.Again,
-        >= (MySqlErrorCode)1000 and < (MySqlErrorCode)2000 or >= (MySqlErrorCode)3000 => SqlFault.Statement,
-        _ => SqlFault.Server,
-    };
+    protected override SqlFault FaultOfServer(Exception error) =>
+        error is not MySqlException mysql
+            ? SqlFault.Server
+            : mysql.ErrorCode switch
+            {
+                MySqlErrorCode.LockDeadlock or MySqlErrorCode.LockWaitTimeout => SqlFault.Again,
+                // It was silent for too long in a transaction; on another node of Galera somebody was quicker.
+                (MySqlErrorCode)4031 or MySqlErrorCode.DuplicateKeyEntry => SqlFault.Again,
+                MySqlErrorCode.UnknownDatabase => SqlFault.NoSchema,
+                MySqlErrorCode.NoSuchTable => SqlFault.NoTable,
+                MySqlErrorCode.OptionPreventsStatement or (MySqlErrorCode)1792 or (MySqlErrorCode)1836 =>
+                    SqlFault.ReadOnly,
+                // It shuts down, the session was killed, or the node is not part of its Galera cluster.
+                MySqlErrorCode.ServerShutdown
+                or MySqlErrorCode.QueryInterrupted
+                or (MySqlErrorCode)1927
+                or (MySqlErrorCode)3032
+                or MySqlErrorCode.UnknownCommand => SqlFault.Server,
+                // Another member of a replication group was quicker.
+                (MySqlErrorCode)3101 => SqlFault.Again,
+                >= (MySqlErrorCode)1000 and < (MySqlErrorCode)2000 or >= (MySqlErrorCode)3000 => SqlFault.Statement,
+                _ => SqlFault.Server,
+            };
 
-    public override string? Advice(Exception error, StoreAddress address) => (error as MySqlException)?.ErrorCode switch
-    {
-        MySqlErrorCode.AccessDenied => $"it refused the user '{address.User}': check user and password, and that the account may come from this machine",
-        MySqlErrorCode.DatabaseAccessDenied or MySqlErrorCode.TableAccessDenied or MySqlErrorCode.UnknownDatabase =>
-            $"the user '{address.User}' may not use the schema '{address.Schema}', or may not make it: CREATE DATABASE IF NOT EXISTS `{address.Schema}`; GRANT ALL ON `{address.Schema}`.* TO the account",
-        _ when error.Message.Contains("secure connection", StringComparison.Ordinal) => "it takes this account's password over TLS only: see sslmode, or add get-server-public-key=1",
-        MySqlErrorCode.UnableToConnectToHost => $"it cannot be reached: {Reach}",
-        MySqlErrorCode.PacketTooLarge => $"its max_allowed_packet is too small: set it to {NeededPacket} or more",
-        _ => null,
-    };
-
-    private static MySqlConnectionStringBuilder Settings(StoreAddress address, StoreHost host) => new()
-    {
-        Server = host.Name,
-        Port = (uint)host.Port,
-        UserID = address.User,
-        Password = address.Password,
-        SslMode = address.Tls switch
+    public override string? Advice(Exception error, StoreAddress address) =>
+        (error as MySqlException)?.ErrorCode switch
         {
-            StoreTls.Disable => MySqlSslMode.Disabled,
-            StoreTls.Require => MySqlSslMode.Required,
-            StoreTls.VerifyCa => MySqlSslMode.VerifyCA,
-            StoreTls.VerifyFull => MySqlSslMode.VerifyFull,
-            _ => MySqlSslMode.Preferred,
-        },
-        SslCa = address.AuthorityFile,
-        SslCert = address.CertificateFile,
-        SslKey = address.KeyFile,
-        AllowPublicKeyRetrieval = address.AsksForServerKey,
-        ServerRedirectionMode = MySqlServerRedirectionMode.Disabled,
-        ConnectionTimeout = ConnectSeconds,
-        // The store itself says how long it waits.
-        DefaultCommandTimeout = 0,
-        // Sessions keep what Prepare sets.
-        ConnectionReset = false,
-        ConnectionIdleTimeout = 60,
-        Keepalive = 15,
-        AllowLoadLocalInfile = false,
-        AutoEnlist = false,
-        ApplicationName = "ham4db",
-    };
+            MySqlErrorCode.AccessDenied =>
+                $"it refused the user '{address.User}': check user and password, and that the account may come from this machine",
+            MySqlErrorCode.DatabaseAccessDenied or MySqlErrorCode.TableAccessDenied or MySqlErrorCode.UnknownDatabase =>
+                $"the user '{address.User}' may not use the schema '{address.Schema}', or may not make it: CREATE DATABASE IF NOT EXISTS `{address.Schema}`; GRANT ALL ON `{address.Schema}`.* TO the account",
+            _ when error.Message.Contains("secure connection", StringComparison.Ordinal) =>
+                "it takes this account's password over TLS only: see sslmode, or add get-server-public-key=1",
+            MySqlErrorCode.UnableToConnectToHost => $"it cannot be reached: {Reach}",
+            MySqlErrorCode.PacketTooLarge => $"its max_allowed_packet is too small: set it to {NeededPacket} or more",
+            _ => null,
+        };
+
+    private static MySqlConnectionStringBuilder Settings(StoreAddress address, StoreHost host) =>
+        new()
+        {
+            Server = host.Name,
+            Port = (uint)host.Port,
+            UserID = address.User,
+            Password = address.Password,
+            SslMode = address.Tls switch
+            {
+                StoreTls.Disable => MySqlSslMode.Disabled,
+                StoreTls.Require => MySqlSslMode.Required,
+                StoreTls.VerifyCa => MySqlSslMode.VerifyCA,
+                StoreTls.VerifyFull => MySqlSslMode.VerifyFull,
+                _ => MySqlSslMode.Preferred,
+            },
+            SslCa = address.AuthorityFile,
+            SslCert = address.CertificateFile,
+            SslKey = address.KeyFile,
+            AllowPublicKeyRetrieval = address.AsksForServerKey,
+            ServerRedirectionMode = MySqlServerRedirectionMode.Disabled,
+            ConnectionTimeout = ConnectSeconds,
+            // The store itself says how long it waits.
+            DefaultCommandTimeout = 0,
+            // Sessions keep what Prepare sets.
+            ConnectionReset = false,
+            ConnectionIdleTimeout = 60,
+            Keepalive = 15,
+            AllowLoadLocalInfile = false,
+            AutoEnlist = false,
+            ApplicationName = "ham4db",
+        };
 
     private static async ValueTask PrepareAsync(MySqlConnectionOpenedContext context, CancellationToken ct)
     {
-        if (!context.Conditions.HasFlag(MySqlConnectionOpenedConditions.New)) return;
+        if (!context.Conditions.HasFlag(MySqlConnectionOpenedConditions.New))
+        {
+            return;
+        }
         await using var command = new MySqlCommand(Session, context.Connection);
         await command.ExecuteNonQueryAsync(ct);
-        if (!await IsGaleraAsync(context.Connection, ct)) return;
+        if (!await IsGaleraAsync(context.Connection, ct))
+        {
+            return;
+        }
         // What was acknowledged by another node is read here too.
         await using var sync = new MySqlCommand("SET SESSION wsrep_sync_wait = 1", context.Connection);
         await sync.ExecuteNonQueryAsync(ct);

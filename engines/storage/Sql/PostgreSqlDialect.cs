@@ -23,31 +23,34 @@ internal sealed class PostgreSqlDialect : SqlDialect
 
     public override SqlText Rollback => new("ROLLBACK");
 
-    public override string OrReplaceRow => "ON CONFLICT (table_name, partition_key, row_key) DO UPDATE SET etag = excluded.etag, json = excluded.json";
+    public override string OrReplaceRow =>
+        "ON CONFLICT (table_name, partition_key, row_key) DO UPDATE SET etag = excluded.etag, json = excluded.json";
 
     public override string OrLeaveState => "ON CONFLICT (id) DO NOTHING";
 
     // Two that make the same table at the same moment would meet in the catalogue; the number is nobody else's.
     public override IReadOnlyList<string> Formats =>
-    [
-        """
-        BEGIN;
-        SELECT pg_advisory_xact_lock(4821907734550912);
-        CREATE TABLE IF NOT EXISTS ham4db_row (
-            table_name text COLLATE "C" NOT NULL, partition_key text COLLATE "C" NOT NULL, row_key text COLLATE "C" NOT NULL,
-            etag text COLLATE "C" NOT NULL, json text NOT NULL, PRIMARY KEY (table_name, partition_key, row_key));
-        CREATE TABLE IF NOT EXISTS ham4db_change (
-            position bigint PRIMARY KEY, table_name text COLLATE "C" NOT NULL, partition_key text COLLATE "C" NOT NULL, row_key text COLLATE "C" NOT NULL);
-        CREATE TABLE IF NOT EXISTS ham4db_state (id int PRIMARY KEY, format int NOT NULL, position bigint NOT NULL);
-        COMMIT;
-        """,
-    ];
+        [
+            """
+                BEGIN;
+                SELECT pg_advisory_xact_lock(4821907734550912);
+                CREATE TABLE IF NOT EXISTS ham4db_row (
+                    table_name text COLLATE "C" NOT NULL, partition_key text COLLATE "C" NOT NULL, row_key text COLLATE "C" NOT NULL,
+                    etag text COLLATE "C" NOT NULL, json text NOT NULL, PRIMARY KEY (table_name, partition_key, row_key));
+                CREATE TABLE IF NOT EXISTS ham4db_change (
+                    position bigint PRIMARY KEY, table_name text COLLATE "C" NOT NULL, partition_key text COLLATE "C" NOT NULL, row_key text COLLATE "C" NOT NULL);
+                CREATE TABLE IF NOT EXISTS ham4db_state (id int PRIMARY KEY, format int NOT NULL, position bigint NOT NULL);
+                COMMIT;
+                """,
+        ];
 
     public override DbDataSource Connect(StoreAddress address, StoreHost host, int connections)
     {
         var settings = Settings(address, host);
         (settings.Database, settings.MaxPoolSize) = (address.Schema, connections);
-        return new NpgsqlDataSourceBuilder(settings.ConnectionString).UsePhysicalConnectionInitializer(Prepare, PrepareAsync).Build();
+        return new NpgsqlDataSourceBuilder(settings.ConnectionString)
+            .UsePhysicalConnectionInitializer(Prepare, PrepareAsync)
+            .Build();
     }
 
     public override async Task MakeSchemaAsync(StoreAddress address, StoreHost host, CancellationToken ct)
@@ -56,12 +59,16 @@ internal sealed class PostgreSqlDialect : SqlDialect
         (settings.Database, settings.Pooling) = ("postgres", false);
         await using var connection = new NpgsqlConnection(settings.ConnectionString);
         await connection.OpenAsync(ct);
-        await using var command = new NpgsqlCommand($"CREATE DATABASE \"{address.Schema.Replace("\"", "\"\"", StringComparison.Ordinal)}\" TEMPLATE template0 ENCODING 'UTF8'", connection);
+        await using var command = new NpgsqlCommand(
+            $"CREATE DATABASE \"{address.Schema.Replace("\"", "\"\"", StringComparison.Ordinal)}\" TEMPLATE template0 ENCODING 'UTF8'",
+            connection
+        );
         try
         {
             await command.ExecuteNonQueryAsync(ct);
         }
-        catch (PostgresException e) when (e.SqlState is PostgresErrorCodes.DuplicateDatabase or PostgresErrorCodes.UniqueViolation)
+        catch (PostgresException e)
+            when (e.SqlState is PostgresErrorCodes.DuplicateDatabase or PostgresErrorCodes.UniqueViolation)
         {
             // Another manager was quicker.
         }
@@ -70,68 +77,85 @@ internal sealed class PostgreSqlDialect : SqlDialect
     public override async Task<string?> ObjectionAsync(DbConnection connection, CancellationToken ct)
     {
         await using var command = new SqlText("SELECT current_setting('server_encoding')").On(connection);
-        return await command.ExecuteScalarAsync(ct) is "UTF8" ? null : "it holds a database that is not encoded as UTF8, which the store needs";
+        return await command.ExecuteScalarAsync(ct) is "UTF8"
+            ? null
+            : "it holds a database that is not encoded as UTF8, which the store needs";
     }
 
-    public override void After(SqlText sql, string partition, string row) => sql.Add("(partition_key, row_key) > (").Value(partition).Add(", ").Value(row).Add(")");
+    public override void After(SqlText sql, string partition, string row) =>
+        sql.Add("(partition_key, row_key) > (").Value(partition).Add(", ").Value(row).Add(")");
 
     // Hundreds of conditions take it longer to plan than to answer.
-    public override SqlText Any(SqlText sql, IReadOnlyCollection<SqlKey> keys) => keys.Count == 1 ? base.Any(sql, keys) : sql
-        .Add("(table_name, partition_key, row_key) IN (SELECT * FROM unnest(").Value(keys.Select(key => key.Table).ToArray())
-        .Add(", ").Value(keys.Select(key => key.PartitionKey).ToArray()).Add(", ").Value(keys.Select(key => key.RowKey).ToArray()).Add("))");
+    public override SqlText Any(SqlText sql, IReadOnlyCollection<SqlKey> keys) =>
+        keys.Count == 1
+            ? base.Any(sql, keys)
+            : sql.Add("(table_name, partition_key, row_key) IN (SELECT * FROM unnest(")
+                .Value(keys.Select(key => key.Table).ToArray())
+                .Add(", ")
+                .Value(keys.Select(key => key.PartitionKey).ToArray())
+                .Add(", ")
+                .Value(keys.Select(key => key.RowKey).ToArray())
+                .Add("))");
 
-    protected override SqlFault FaultOfServer(Exception error) => error is not PostgresException postgres ? SqlFault.Server : postgres.SqlState switch
-    {
-        // The last one: it was silent for too long in a transaction.
-        PostgresErrorCodes.DeadlockDetected or PostgresErrorCodes.SerializationFailure or PostgresErrorCodes.LockNotAvailable
-            or "25P03" => SqlFault.Again,
-        PostgresErrorCodes.InvalidCatalogName => SqlFault.NoSchema,
-        PostgresErrorCodes.UndefinedTable => SqlFault.NoTable,
-        PostgresErrorCodes.ReadOnlySqlTransaction => SqlFault.ReadOnly,
-        // Connections, and a server that starts, stops or ends a session.
-        ['0', '8', ..] or ['5', '7', ..] => SqlFault.Server,
-        _ => SqlFault.Statement,
-    };
+    protected override SqlFault FaultOfServer(Exception error) =>
+        error is not PostgresException postgres
+            ? SqlFault.Server
+            : postgres.SqlState switch
+            {
+                // The last one: it was silent for too long in a transaction.
+                PostgresErrorCodes.DeadlockDetected
+                or PostgresErrorCodes.SerializationFailure
+                or PostgresErrorCodes.LockNotAvailable
+                or "25P03" => SqlFault.Again,
+                PostgresErrorCodes.InvalidCatalogName => SqlFault.NoSchema,
+                PostgresErrorCodes.UndefinedTable => SqlFault.NoTable,
+                PostgresErrorCodes.ReadOnlySqlTransaction => SqlFault.ReadOnly,
+                // Connections, and a server that starts, stops or ends a session.
+                ['0', '8', ..] or ['5', '7', ..] => SqlFault.Server,
+                _ => SqlFault.Statement,
+            };
 
-    public override string? Advice(Exception error, StoreAddress address) => (error as PostgresException)?.SqlState switch
-    {
-        PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
-            $"it refused the user '{address.User}' ({FirstLine(error)}): check user and password, and that pg_hba.conf lets the account in from this machine",
-        PostgresErrorCodes.InsufficientPrivilege or PostgresErrorCodes.InvalidCatalogName =>
-            $"the user '{address.User}' may not use the database '{address.Schema}', or may not make it: CREATE DATABASE \"{address.Schema}\" OWNER \"{address.User}\"",
-        _ => null,
-    };
+    public override string? Advice(Exception error, StoreAddress address) =>
+        (error as PostgresException)?.SqlState switch
+        {
+            PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
+                $"it refused the user '{address.User}' ({FirstLine(error)}): check user and password, and that pg_hba.conf lets the account in from this machine",
+            PostgresErrorCodes.InsufficientPrivilege or PostgresErrorCodes.InvalidCatalogName =>
+                $"the user '{address.User}' may not use the database '{address.Schema}', or may not make it: CREATE DATABASE \"{address.Schema}\" OWNER \"{address.User}\"",
+            _ => null,
+        };
 
     private static string FirstLine(Exception error) => ((PostgresException)error).MessageText;
 
-    private static NpgsqlConnectionStringBuilder Settings(StoreAddress address, StoreHost host) => new()
-    {
-        Host = host.Name,
-        Port = host.Port,
-        Username = address.User,
-        Password = address.Password,
-        SslMode = address.Tls switch
+    private static NpgsqlConnectionStringBuilder Settings(StoreAddress address, StoreHost host) =>
+        new()
         {
-            StoreTls.Disable => SslMode.Disable,
-            StoreTls.Require => SslMode.Require,
-            StoreTls.VerifyCa => SslMode.VerifyCA,
-            StoreTls.VerifyFull => SslMode.VerifyFull,
-            _ => SslMode.Prefer,
-        },
-        RootCertificate = address.AuthorityFile,
-        SslCertificate = address.CertificateFile,
-        SslKey = address.KeyFile,
-        Timeout = ConnectSeconds,
-        // The store itself says how long it waits.
-        CommandTimeout = 0,
-        CancellationTimeout = -1,
-        // Sessions keep what Prepare sets.
-        NoResetOnClose = true,
-        ConnectionIdleLifetime = 60,
-        TcpKeepAlive = true,
-        Enlist = false,
-        ApplicationName = "ham4db",
-    };
+            Host = host.Name,
+            Port = host.Port,
+            Username = address.User,
+            Password = address.Password,
+            SslMode = address.Tls switch
+            {
+                StoreTls.Disable => SslMode.Disable,
+                StoreTls.Require => SslMode.Require,
+                StoreTls.VerifyCa => SslMode.VerifyCA,
+                StoreTls.VerifyFull => SslMode.VerifyFull,
+                _ => SslMode.Prefer,
+            },
+            RootCertificate = address.AuthorityFile,
+            SslCertificate = address.CertificateFile,
+            SslKey = address.KeyFile,
+            Timeout = ConnectSeconds,
+            // The store itself says how long it waits.
+            CommandTimeout = 0,
+            CancellationTimeout = -1,
+            // Sessions keep what Prepare sets.
+            NoResetOnClose = true,
+            ConnectionIdleLifetime = 60,
+            TcpKeepAlive = true,
+            Enlist = false,
+            ApplicationName = "ham4db",
+        };
 
     private static void Prepare(NpgsqlConnection connection)
     {

@@ -11,14 +11,22 @@ internal sealed class SharedAnswer<T>(Func<Task<T>> ask)
     {
         lock (gate)
         {
-            if (current is null or { IsCompleted: true }) return current = next is { IsCompleted: false } ? next : ask();
+            if (current is null or { IsCompleted: true })
+            {
+                return current = next is { IsCompleted: false } ? next : ask();
+            }
             return next ??= AfterAsync(current);
         }
     }
 
     private async Task<T> AfterAsync(Task<T> before)
     {
-        await before.ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        await before.ContinueWith(
+            _ => { },
+            CancellationToken.None,
+            TaskContinuationOptions.None,
+            TaskScheduler.Default
+        );
         Task<T> mine;
         lock (gate)
         {

@@ -18,8 +18,13 @@ internal sealed class SqlCommit(SqlDialect dialect, TimeProvider time, Dictionar
     /// <summary>Adds one group, as a whole or not at all; nothing after a group of the same call that was refused.</summary>
     public void Add(PendingWrite call, IReadOnlyList<EncodedWrite> group)
     {
-        if (call.IsRefused || refused.Contains(call)) return;
-        var conflict = group.Select(write => ConflictOf(call.Table, write)).FirstOrDefault(reason => reason is not null);
+        if (call.IsRefused || refused.Contains(call))
+        {
+            return;
+        }
+        var conflict = group
+            .Select(write => ConflictOf(call.Table, write))
+            .FirstOrDefault(reason => reason is not null);
         if (conflict is not null)
         {
             refused.Add(call);
@@ -28,7 +33,10 @@ internal sealed class SqlCommit(SqlDialect dialect, TimeProvider time, Dictionar
         }
 
         // No row comes twice in a call, so that none of a group depends on another.
-        foreach (var write in group) outcomes.Add((call, Apply(call.Table, write), null));
+        foreach (var write in group)
+        {
+            outcomes.Add((call, Apply(call.Table, write), null));
+        }
     }
 
     /// <summary>The statements that do it and commit; null where nothing changes.</summary>
@@ -36,24 +44,41 @@ internal sealed class SqlCommit(SqlDialect dialect, TimeProvider time, Dictionar
     /// <param name="oldest">The position of the oldest change that is kept.</param>
     public SqlText? Sql(long position, long oldest)
     {
-        if (changes.Count == 0) return null;
+        if (changes.Count == 0)
+        {
+            return null;
+        }
         var sql = new SqlText();
         var written = rows.Where(row => row.Value is not null).ToList();
         if (written.Count > 0)
         {
             sql.Add("INSERT INTO ham4db_row (table_name, partition_key, row_key, etag, json) VALUES ")
-                .Join(written, ", ", row => row.Key.AddTo(sql.Add("(")).Add(", ").Value(row.Value!.Value.ETag).Add(", ").Value(row.Value.Value.Json).Add(")"))
-                .Add($" {dialect.OrReplaceRow}").Then();
+                .Join(written, ", ", row =>
+                    row.Key.AddTo(sql.Add("("))
+                        .Add(", ")
+                        .Value(row.Value!.Value.ETag)
+                        .Add(", ")
+                        .Value(row.Value.Value.Json)
+                        .Add(")")
+                )
+                .Add($" {dialect.OrReplaceRow}")
+                .Then();
         }
 
         var deleted = rows.Where(row => row.Value is null).Select(row => row.Key).ToList();
-        if (deleted.Count > 0) dialect.Any(sql.Add("DELETE FROM ham4db_row WHERE "), deleted).Then();
+        if (deleted.Count > 0)
+        {
+            dialect.Any(sql.Add("DELETE FROM ham4db_row WHERE "), deleted).Then();
+        }
 
         var next = position;
         sql.Add("INSERT INTO ham4db_change (position, table_name, partition_key, row_key) VALUES ")
             .Join(changes, ", ", key => key.AddTo(sql.Add("(").Value(++next).Add(", ")).Add(")"));
         if (next / TrimEvery != position / TrimEvery)
-            sql.Then("DELETE FROM ham4db_change WHERE position <= ").Value(Math.Min(next - Kept, oldest + (4 * TrimEvery)));
+        {
+            sql.Then("DELETE FROM ham4db_change WHERE position <= ")
+                .Value(Math.Min(next - Kept, oldest + (4 * TrimEvery)));
+        }
         return dialect.AddCommit(sql.Then("UPDATE ham4db_state SET position = ").Value(next).Add(" WHERE id = 1"));
     }
 
@@ -62,8 +87,14 @@ internal sealed class SqlCommit(SqlDialect dialect, TimeProvider time, Dictionar
     {
         foreach (var (call, etag, conflict) in outcomes)
         {
-            if (conflict is not null) call.Refused(conflict);
-            else call.Applied(etag!);
+            if (conflict is not null)
+            {
+                call.Refused(conflict);
+            }
+            else
+            {
+                call.Applied(etag!);
+            }
         }
     }
 
@@ -73,8 +104,14 @@ internal sealed class SqlCommit(SqlDialect dialect, TimeProvider time, Dictionar
         return (write.Kind, write.IfMatch, etag) switch
         {
             (WriteKind.Insert, _, not null) => write.Conflict(table, ConflictReason.AlreadyExists),
-            (WriteKind.Replace, _, null) or (WriteKind.Delete, not null, null) => write.Conflict(table, ConflictReason.Missing),
-            (WriteKind.Replace or WriteKind.Delete, { } match, _) when match != etag => write.Conflict(table, ConflictReason.Changed),
+            (WriteKind.Replace, _, null) or (WriteKind.Delete, not null, null) => write.Conflict(
+                table,
+                ConflictReason.Missing
+            ),
+            (WriteKind.Replace or WriteKind.Delete, { } match, _) when match != etag => write.Conflict(
+                table,
+                ConflictReason.Changed
+            ),
             _ => null,
         };
     }
@@ -85,7 +122,10 @@ internal sealed class SqlCommit(SqlDialect dialect, TimeProvider time, Dictionar
         if (write.Kind == WriteKind.Delete)
         {
             // Of a row that is not there, nothing changes.
-            if (!etags.Remove(key)) return "";
+            if (!etags.Remove(key))
+            {
+                return "";
+            }
             Change(key, null);
             return "";
         }

@@ -45,7 +45,8 @@ internal abstract class SqlDialect
     public abstract Task MakeSchemaAsync(StoreAddress address, StoreHost host, CancellationToken ct);
 
     /// <summary>Why a server that answers cannot be used; null if it can.</summary>
-    public virtual Task<string?> ObjectionAsync(DbConnection connection, CancellationToken ct) => Task.FromResult<string?>(null);
+    public virtual Task<string?> ObjectionAsync(DbConnection connection, CancellationToken ct) =>
+        Task.FromResult<string?>(null);
 
     /// <summary>Whether the statements of a transaction have to go to a server one by one.</summary>
     public virtual Task<bool> IsOneByOneAsync(DbConnection connection) => Task.FromResult(false);
@@ -54,17 +55,26 @@ internal abstract class SqlDialect
     public abstract void After(SqlText sql, string partition, string row);
 
     /// <summary>The condition for any of several rows, in the form that every version finds by the primary key.</summary>
-    public virtual SqlText Any(SqlText sql, IReadOnlyCollection<SqlKey> keys) => sql.Join(keys, " OR ", key => sql
-        .Add("(table_name = ").Value(key.Table).Add(" AND partition_key = ").Value(key.PartitionKey).Add(" AND row_key = ").Value(key.RowKey).Add(")"));
+    public virtual SqlText Any(SqlText sql, IReadOnlyCollection<SqlKey> keys) =>
+        sql.Join(keys, " OR ", key =>
+            sql.Add("(table_name = ")
+                .Value(key.Table)
+                .Add(" AND partition_key = ")
+                .Value(key.PartitionKey)
+                .Add(" AND row_key = ")
+                .Value(key.RowKey)
+                .Add(")")
+        );
 
     /// <summary>What an error means.</summary>
-    public SqlFault FaultOf(Exception error) => error switch
-    {
-        ReadOnlyServerException => SqlFault.ReadOnly,
-        // A driver refuses a value, such as text that cannot be encoded.
-        ArgumentException or InvalidDataException or InvalidCastException => SqlFault.Statement,
-        _ => FaultOfServer(error),
-    };
+    public SqlFault FaultOf(Exception error) =>
+        error switch
+        {
+            ReadOnlyServerException => SqlFault.ReadOnly,
+            // A driver refuses a value, such as text that cannot be encoded.
+            ArgumentException or InvalidDataException or InvalidCastException => SqlFault.Statement,
+            _ => FaultOfServer(error),
+        };
 
     /// <summary>What to do about an error; null where its own message must do.</summary>
     /// <param name="error">The error.</param>

@@ -6,7 +6,8 @@ internal readonly record struct SqlKey(string Table, string PartitionKey, string
     /// <summary>Names of tables differ by more than case, as in Azure Tables.</summary>
     public static string TableName(string table) => table.ToLowerInvariant();
 
-    public static SqlKey Of(string table, EncodedWrite write) => new(TableName(table), write.PartitionKey, write.RowKey);
+    public static SqlKey Of(string table, EncodedWrite write) =>
+        new(TableName(table), write.PartitionKey, write.RowKey);
 
     public SqlText AddTo(SqlText sql) => sql.Value(Table).Add(", ").Value(PartitionKey).Add(", ").Value(RowKey);
 }

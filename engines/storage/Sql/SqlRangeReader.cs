@@ -14,28 +14,45 @@ internal sealed class SqlRangeReader(SqlReader reader, SqlDialect dialect, strin
     /// <summary>The next rows in order; empty at the end.</summary>
     public async Task<List<StoredRow>> NextPageAsync(CancellationToken ct)
     {
-        if (left == 0) return [];
+        if (left == 0)
+        {
+            return [];
+        }
         var asked = Math.Min(left, rows);
         var found = await reader.ReadAsync(
             Describe(asked),
             async (_, data, go) =>
             {
                 var page = new List<(string PartitionKey, string RowKey, string ETag, string Json)>();
-                for (; await data.ReadAsync(); go()) page.Add((data.GetString(0), data.GetString(1), data.GetString(2), data.GetString(3)));
+                for (; await data.ReadAsync(); go())
+                {
+                    page.Add((data.GetString(0), data.GetString(1), data.GetString(2), data.GetString(3)));
+                }
                 return page;
             },
-            ct);
+            ct
+        );
         // A short page is the last one.
         left = found.Count < asked ? 0 : left - found.Count;
-        if (found.Count == 0) return [];
+        if (found.Count == 0)
+        {
+            return [];
+        }
         last = (found[^1].PartitionKey, found[^1].RowKey);
         rows = Math.Clamp(PageLength / ((found.Sum(row => row.Json.Length) / found.Count) + 1), 1, MostRows);
-        return found.ConvertAll(row => new StoredRow(KeyCodec.Decode(row.PartitionKey), KeyCodec.Decode(row.RowKey), row.Json, row.ETag));
+        return found.ConvertAll(row => new StoredRow(
+            KeyCodec.Decode(row.PartitionKey),
+            KeyCodec.Decode(row.RowKey),
+            row.Json,
+            row.ETag
+        ));
     }
 
     private SqlText Describe(int limit)
     {
-        var sql = new SqlText("SELECT partition_key, row_key, etag, json FROM ham4db_row WHERE table_name = ").Value(table);
+        var sql = new SqlText("SELECT partition_key, row_key, etag, json FROM ham4db_row WHERE table_name = ").Value(
+            table
+        );
         Add("partition_key = ", range.PartitionKey);
         Add("partition_key < ", range.ToPartitionKey);
         Add("row_key < ", range.ToRowKey);
@@ -57,7 +74,10 @@ internal sealed class SqlRangeReader(SqlReader reader, SqlDialect dialect, strin
 
         void Add(string condition, string? value)
         {
-            if (value is not null) sql.Add(" AND " + condition).Value(value);
+            if (value is not null)
+            {
+                sql.Add(" AND " + condition).Value(value);
+            }
         }
     }
 }

@@ -13,7 +13,11 @@ internal sealed class SqlReader(SqlServers servers, SqlDialect dialect)
     /// <param name="read">Takes the answer, and calls its last argument for each row: it gives the server more time.</param>
     /// <param name="ct">Gives up.</param>
     /// <exception cref="StoreUnavailableException">They could not be run.</exception>
-    public async Task<T> ReadAsync<T>(SqlText sql, Func<SqlServer, DbDataReader, Action, Task<T>> read, CancellationToken ct)
+    public async Task<T> ReadAsync<T>(
+        SqlText sql,
+        Func<SqlServer, DbDataReader, Action, Task<T>> read,
+        CancellationToken ct
+    )
     {
         ct.ThrowIfCancellationRequested();
         for (var isSecond = false; ; isSecond = true)
@@ -23,13 +27,23 @@ internal sealed class SqlReader(SqlServers servers, SqlDialect dialect)
             limit.CancelAfter(Silence);
             try
             {
-                return await server.ReadAsync(connection => RunAsync(connection, sql, reader => read(server, reader, () => limit.CancelAfter(Silence))), limit.Token);
+                return await server.ReadAsync(
+                    connection =>
+                        RunAsync(connection, sql, reader => read(server, reader, () => limit.CancelAfter(Silence))),
+                    limit.Token
+                );
             }
             catch (Exception e) when (!ct.IsCancellationRequested && e is not InvalidDataException)
             {
                 var isLost = dialect.FaultOf(e) is SqlFault.Server or SqlFault.ReadOnly;
-                if (isLost) servers.Leave(server);
-                if (!isLost || isSecond) throw servers.Unavailable(server.Host, e);
+                if (isLost)
+                {
+                    servers.Leave(server);
+                }
+                if (!isLost || isSecond)
+                {
+                    throw servers.Unavailable(server.Host, e);
+                }
             }
         }
     }
@@ -39,7 +53,10 @@ internal sealed class SqlReader(SqlServers servers, SqlDialect dialect)
         // Whoever was the primary and follows another now would answer with what is old.
         await using var command = sql.On(connection, $"SELECT {dialect.ReadOnly}; ");
         await using var reader = await command.ExecuteReaderAsync();
-        if (!await reader.ReadAsync() || !SqlDialect.IsOff(reader.GetValue(0))) throw new ReadOnlyServerException();
+        if (!await reader.ReadAsync() || !SqlDialect.IsOff(reader.GetValue(0)))
+        {
+            throw new ReadOnlyServerException();
+        }
         await reader.NextResultAsync();
         return await read(reader);
     }

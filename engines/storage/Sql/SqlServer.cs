@@ -35,18 +35,21 @@ internal sealed class SqlServer(StoreHost host, DbDataSource source, int readers
     public async ValueTask DisposeAsync() => await source.DisposeAsync();
 
     // Drivers wait for a server that hangs, even to tell it that nobody waits any more.
-    private Task<T> RunAsync<T>(Func<DbConnection, Task<T>> use, Action done, CancellationToken ct) => Task.Run(
-        async () =>
-        {
-            try
-            {
-                await using var connection = await source.OpenConnectionAsync(CancellationToken.None);
-                return await use(connection);
-            }
-            finally
-            {
-                done();
-            }
-        },
-        CancellationToken.None).WaitAsync(ct);
+    private Task<T> RunAsync<T>(Func<DbConnection, Task<T>> use, Action done, CancellationToken ct) =>
+        Task.Run(
+                async () =>
+                {
+                    try
+                    {
+                        await using var connection = await source.OpenConnectionAsync(CancellationToken.None);
+                        return await use(connection);
+                    }
+                    finally
+                    {
+                        done();
+                    }
+                },
+                CancellationToken.None
+            )
+            .WaitAsync(ct);
 }

@@ -37,7 +37,10 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     public async Task OpenAsync()
     {
         var server = await FindAsync(isFirst: true);
-        lock (gate) current = Task.FromResult(server);
+        lock (gate)
+        {
+            current = Task.FromResult(server);
+        }
     }
 
     /// <summary>The server to use now.</summary>
@@ -51,7 +54,10 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
             found = current;
         }
 
-        if (found.IsCompletedSuccessfully) return found.Result;
+        if (found.IsCompletedSuccessfully)
+        {
+            return found.Result;
+        }
         try
         {
             var left = Patience - time.GetElapsedTime(lost!.Value);
@@ -68,7 +74,14 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     {
         lock (gate)
         {
-            if (closing.IsCancellationRequested || current is not { IsCompletedSuccessfully: true } || current.Result != server) return;
+            if (
+                closing.IsCancellationRequested
+                || current is not { IsCompletedSuccessfully: true }
+                || current.Result != server
+            )
+            {
+                return;
+            }
             lost = time.GetTimestamp();
             current = Task.Run(() => FindAsync(isFirst: false));
         }
@@ -77,14 +90,21 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     }
 
     /// <summary>What went wrong, in words for the person who runs the service.</summary>
-    public StoreUnavailableException Unavailable(StoreHost host, Exception error) => new($"The store on {address.Product} at {host} cannot be used: {Explain(error)}.", error);
+    public StoreUnavailableException Unavailable(StoreHost host, Exception error) =>
+        new($"The store on {address.Product} at {host} cannot be used: {Explain(error)}.", error);
 
     public async ValueTask DisposeAsync()
     {
         await closing.CancelAsync();
         Task<SqlServer>? last;
-        lock (gate) last = current;
-        if (last is not null) await DropAsync(last!);
+        lock (gate)
+        {
+            last = current;
+        }
+        if (last is not null)
+        {
+            await DropAsync(last!);
+        }
     }
 
     private async Task<SqlServer> FindAsync(bool isFirst)
@@ -93,13 +113,25 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
         {
             using var found = CancellationTokenSource.CreateLinkedTokenSource(closing.Token);
             var asked = address.Hosts.Select(host => Task.Run(() => AskAsync(host, isFirst, found.Token))).ToList();
-            for (var left = asked.ToList(); left.Count > 0 && !asked.Exists(TakesWrites);) left.Remove(await Task.WhenAny(left));
-            if (asked.FindIndex(TakesWrites) > 0) await Task.WhenAny(Task.WhenAll(asked), Task.Delay(Precedence, time));
+            for (var left = asked.ToList(); left.Count > 0 && !asked.Exists(TakesWrites); )
+            {
+                left.Remove(await Task.WhenAny(left));
+            }
+            if (asked.FindIndex(TakesWrites) > 0)
+            {
+                await Task.WhenAny(Task.WhenAll(asked), Task.Delay(Precedence, time));
+            }
             var chosen = asked.Find(TakesWrites);
             await found.CancelAsync();
-            foreach (var other in asked.Where(answer => answer != chosen)) _ = DropAsync(other);
+            foreach (var other in asked.Where(answer => answer != chosen))
+            {
+                _ = DropAsync(other);
+            }
             closing.Token.ThrowIfCancellationRequested();
-            if (chosen is null) throw Unavailable();
+            if (chosen is null)
+            {
+                throw Unavailable();
+            }
             var server = (await chosen)!;
             try
             {
@@ -110,19 +142,26 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
             {
                 await server.DisposeAsync();
                 refusals[server.Host] = new(Explain(e), e);
-                if (isFirst) throw e as StoreUnavailableException ?? Unavailable(server.Host, e);
+                if (isFirst)
+                {
+                    throw e as StoreUnavailableException ?? Unavailable(server.Host, e);
+                }
                 await Task.Delay(Pause, time, closing.Token);
             }
         }
     }
 
-    private static bool TakesWrites(Task<SqlServer?> answer) => answer is { IsCompletedSuccessfully: true, Result: not null };
+    private static bool TakesWrites(Task<SqlServer?> answer) =>
+        answer is { IsCompletedSuccessfully: true, Result: not null };
 
     private static async Task DropAsync(Task<SqlServer?> answer)
     {
         try
         {
-            if (await answer is { } unused) await unused.DisposeAsync();
+            if (await answer is { } unused)
+            {
+                await unused.DisposeAsync();
+            }
         }
         catch (OperationCanceledException)
         {
@@ -134,7 +173,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     /// <returns>Null if it does not, and is asked only once.</returns>
     private async Task<SqlServer?> AskAsync(StoreHost host, bool isFirst, CancellationToken ct)
     {
-        for (var way = address; ;)
+        for (var way = address; ; )
         {
             SqlServer? server = null;
             var isPlainNext = false;
@@ -142,7 +181,10 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
             {
                 server = new(host, dialect.Connect(way, host, Readers + 2), Readers);
                 var objection = await ObjectionAsync(server, way, isFirst);
-                if (objection is null) return server;
+                if (objection is null)
+                {
+                    return server;
+                }
                 refusals[host] = new(objection, null);
             }
             catch (Exception e)
@@ -153,10 +195,22 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
                 isPlainNext = way.Tls == StoreTls.Prefer && IsOfTls(e);
             }
 
-            if (server is not null) await server.DisposeAsync();
-            if (isPlainNext) way = address with { Tls = StoreTls.Disable };
-            else if (isFirst) return null;
-            else await Task.Delay(Pause, time, ct);
+            if (server is not null)
+            {
+                await server.DisposeAsync();
+            }
+            if (isPlainNext)
+            {
+                way = address with { Tls = StoreTls.Disable };
+            }
+            else if (isFirst)
+            {
+                return null;
+            }
+            else
+            {
+                await Task.Delay(Pause, time, ct);
+            }
         }
     }
 
@@ -177,7 +231,9 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     {
         server.IsOneByOne = await dialect.IsOneByOneAsync(connection);
         await using var command = new SqlText($"SELECT {dialect.ReadOnly}").On(connection);
-        return SqlDialect.IsOff(await command.ExecuteScalarAsync()) ? await dialect.ObjectionAsync(connection, CancellationToken.None) : "it takes no writes (it is read-only)";
+        return SqlDialect.IsOff(await command.ExecuteScalarAsync())
+            ? await dialect.ObjectionAsync(connection, CancellationToken.None)
+            : "it takes no writes (it is read-only)";
     }
 
     /// <summary>Makes the tables, or sees that they are of a format that is known; after another server a new count of changes begins.</summary>
@@ -186,15 +242,36 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
         var known = dialect.Formats.Count;
         var format = await FormatAsync(connection);
         if (format > known)
-            throw new StoreUnavailableException($"The store on {address.Product} at {server.Host} has format {format} and was written by a newer version; this one knows format {known}.");
+        {
+            throw new StoreUnavailableException(
+                $"The store on {address.Product} at {server.Host} has format {format} and was written by a newer version; this one knows format {known}."
+            );
+        }
         if (format < known)
         {
-            foreach (var step in dialect.Formats.Skip(format)) await RunAsync(connection, new(step));
-            await RunAsync(connection, new SqlText("INSERT INTO ham4db_state (id, format, position) VALUES (1, ").Value(known).Add($", 0) {dialect.OrLeaveState}"));
-            await RunAsync(connection, new SqlText("UPDATE ham4db_state SET format = ").Value(known).Add(" WHERE id = 1 AND format < ").Value(known));
+            foreach (var step in dialect.Formats.Skip(format))
+            {
+                await RunAsync(connection, new(step));
+            }
+            await RunAsync(
+                connection,
+                new SqlText("INSERT INTO ham4db_state (id, format, position) VALUES (1, ")
+                    .Value(known)
+                    .Add($", 0) {dialect.OrLeaveState}")
+            );
+            await RunAsync(
+                connection,
+                new SqlText("UPDATE ham4db_state SET format = ")
+                    .Value(known)
+                    .Add(" WHERE id = 1 AND format < ")
+                    .Value(known)
+            );
         }
 
-        if (lost is null) return true;
+        if (lost is null)
+        {
+            return true;
+        }
         await RunAsync(connection, new($"UPDATE ham4db_state SET position = position + {Leap} WHERE id = 1"));
         await using var command = new SqlText("SELECT position FROM ham4db_state WHERE id = 1").On(connection);
         server.Origin = Convert.ToInt64(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture);
@@ -222,24 +299,42 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
 
     private StoreUnavailableException Unavailable()
     {
-        var known = address.Hosts.Select(host => (Host: host, Refusal: refusals.GetValueOrDefault(host) ?? new("it has not answered yet", null))).ToList();
+        var known = address
+            .Hosts.Select(host =>
+                (Host: host, Refusal: refusals.GetValueOrDefault(host) ?? new("it has not answered yet", null))
+            )
+            .ToList();
         return new(
             known is [var only]
                 ? $"The store on {address.Product} at {only.Host} cannot be used: {only.Refusal.Why}."
                 : $"None of the servers of the store on {address.Product} takes writes. {string.Join(" ", known.Select(answer => $"{answer.Host}: {answer.Refusal.Why}."))}",
-            known.Select(answer => answer.Refusal.Error).FirstOrDefault(error => error is not null));
+            known.Select(answer => answer.Refusal.Error).FirstOrDefault(error => error is not null)
+        );
     }
 
-    private static bool IsOfTls(Exception? error) => error is not null && (error is AuthenticationException || IsOfTls(error.InnerException));
+    private static bool IsOfTls(Exception? error) =>
+        error is not null && (error is AuthenticationException || IsOfTls(error.InnerException));
 
     private string Explain(Exception error)
     {
-        if (IsOfTls(error)) return "no encrypted connection to it can be made: check sslmode, sslrootcert, and that its certificate is made out to this host";
-        if (dialect.Advice(error, address) is { } advice) return advice;
-        if (error is OperationCanceledException) return "it does not answer";
+        if (IsOfTls(error))
+        {
+            return "no encrypted connection to it can be made: check sslmode, sslrootcert, and that its certificate is made out to this host";
+        }
+        if (dialect.Advice(error, address) is { } advice)
+        {
+            return advice;
+        }
+        if (error is OperationCanceledException)
+        {
+            return "it does not answer";
+        }
         // The drivers' own sentences say that something failed, the innermost one says what.
         var cause = error;
-        while (cause.InnerException is { } inner) cause = inner;
+        while (cause.InnerException is { } inner)
+        {
+            cause = inner;
+        }
         return cause switch
         {
             TimeoutException or OperationCanceledException => "it does not answer",

@@ -39,11 +39,19 @@ public sealed class SqlTableStore : ITableStore, IChangeFeed, ITableCatalogue, I
     {
         ObjectDisposedException.ThrowIf(closed, this);
         StoreRules.CheckTable(table);
-        var key = new SqlKey(SqlKey.TableName(table), StoreRules.EncodeKey(partitionKey, nameof(partitionKey)), StoreRules.EncodeKey(rowKey, nameof(rowKey)));
+        var key = new SqlKey(
+            SqlKey.TableName(table),
+            StoreRules.EncodeKey(partitionKey, nameof(partitionKey)),
+            StoreRules.EncodeKey(rowKey, nameof(rowKey))
+        );
         return await reader.ReadAsync(
             dialect.Any(new("SELECT json, etag FROM ham4db_row WHERE "), [key]),
-            async (_, data, _) => await data.ReadAsync() ? new StoredRow(partitionKey, rowKey, data.GetString(0), data.GetString(1)) : null,
-            ct);
+            async (_, data, _) =>
+                await data.ReadAsync()
+                    ? new StoredRow(partitionKey, rowKey, data.GetString(0), data.GetString(1))
+                    : null,
+            ct
+        );
     }
 
     /// <inheritdoc/>
@@ -58,7 +66,13 @@ public sealed class SqlTableStore : ITableStore, IChangeFeed, ITableCatalogue, I
     public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct)
     {
         StoreRules.CheckTable(table);
-        return writer.WriteAsync(table, [[StoreRules.Encode(write)]], ct);
+        return writer.WriteAsync(
+            table,
+            [
+                [StoreRules.Encode(write)],
+            ],
+            ct
+        );
     }
 
     /// <inheritdoc/>
@@ -92,10 +106,14 @@ public sealed class SqlTableStore : ITableStore, IChangeFeed, ITableCatalogue, I
             async (_, data, go) =>
             {
                 var tables = new List<string>();
-                for (; await data.ReadAsync(); go()) tables.Add(data.GetString(0));
+                for (; await data.ReadAsync(); go())
+                {
+                    tables.Add(data.GetString(0));
+                }
                 return tables;
             },
-            ct);
+            ct
+        );
     }
 
     /// <summary>Finishes the writes that wait, then closes the connections.</summary>
@@ -106,14 +124,19 @@ public sealed class SqlTableStore : ITableStore, IChangeFeed, ITableCatalogue, I
         await servers.DisposeAsync();
     }
 
-    private static async IAsyncEnumerable<StoredRow> ReadAsync(SqlRangeReader rows, [EnumeratorCancellation] CancellationToken ct)
+    private static async IAsyncEnumerable<StoredRow> ReadAsync(
+        SqlRangeReader rows,
+        [EnumeratorCancellation] CancellationToken ct
+    )
     {
         List<StoredRow> page;
         do
         {
             page = await rows.NextPageAsync(ct);
-            foreach (var row in page) yield return row;
-        }
-        while (page.Count > 0);
+            foreach (var row in page)
+            {
+                yield return row;
+            }
+        } while (page.Count > 0);
     }
 }

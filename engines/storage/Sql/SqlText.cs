@@ -36,7 +36,10 @@ internal sealed class SqlText
         var isFirst = true;
         foreach (var item in items)
         {
-            if (!isFirst) text.Append(separator);
+            if (!isFirst)
+            {
+                text.Append(separator);
+            }
             isFirst = false;
             add(item);
         }
@@ -55,7 +58,8 @@ internal sealed class SqlText
     /// <summary>The command that runs all statements in one packet.</summary>
     /// <param name="connection">Where.</param>
     /// <param name="before">SQL that goes before it.</param>
-    public DbCommand On(DbConnection connection, string before = "") => Command(connection, before + text, 0, values.Count);
+    public DbCommand On(DbConnection connection, string before = "") =>
+        Command(connection, before + text, 0, values.Count);
 
     /// <summary>Runs all statements; each answer that has columns goes to the next reader.</summary>
     /// <param name="connection">Where.</param>
@@ -70,9 +74,11 @@ internal sealed class SqlText
             await using var reader = await command.ExecuteReaderAsync();
             do
             {
-                if (reader.FieldCount > 0) await readers[taken++](reader);
-            }
-            while (await reader.NextResultAsync());
+                if (reader.FieldCount > 0)
+                {
+                    await readers[taken++](reader);
+                }
+            } while (await reader.NextResultAsync());
         }
     }
 

@@ -28,7 +28,11 @@ internal sealed class SqlWriter : IDisposable
     }
 
     /// <summary>Queues writes; the task ends once they are durable or refused, or nothing came of them for too long.</summary>
-    public async Task<string> WriteAsync(string table, IReadOnlyList<IReadOnlyList<EncodedWrite>> groups, CancellationToken ct)
+    public async Task<string> WriteAsync(
+        string table,
+        IReadOnlyList<IReadOnlyList<EncodedWrite>> groups,
+        CancellationToken ct
+    )
     {
         var call = queue.Add(table, groups, ct);
         while (true)
@@ -39,7 +43,15 @@ internal sealed class SqlWriter : IDisposable
             }
             catch (TimeoutException e)
             {
-                if (!call.HasMoved()) call.Failed(new StoreUnavailableException($"The store {store} did not answer a write within {CallLimit.TotalSeconds} s.", e));
+                if (!call.HasMoved())
+                {
+                    call.Failed(
+                        new StoreUnavailableException(
+                            $"The store {store} did not answer a write within {CallLimit.TotalSeconds} s.",
+                            e
+                        )
+                    );
+                }
             }
         }
     }
@@ -51,7 +63,10 @@ internal sealed class SqlWriter : IDisposable
     {
         try
         {
-            foreach (var part in Parts(calls)) await ApplyAsync(part);
+            foreach (var part in Parts(calls))
+            {
+                await ApplyAsync(part);
+            }
         }
         catch (Exception e)
         {
@@ -60,7 +75,9 @@ internal sealed class SqlWriter : IDisposable
         }
     }
 
-    private static IEnumerable<List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)>> Parts(List<PendingWrite> calls)
+    private static IEnumerable<List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)>> Parts(
+        List<PendingWrite> calls
+    )
     {
         var part = new List<(PendingWrite, IReadOnlyList<EncodedWrite>)>();
         var (rows, length) = (0, 0);
@@ -86,20 +103,34 @@ internal sealed class SqlWriter : IDisposable
         {
             // What the server refuses to one must not fail the others.
             var calls = part.GroupBy(item => item.Call).Select(own => own.ToList()).ToList();
-            if (calls.Count == 1) part[0].Call.Failed(refusal);
-            else foreach (var own in calls) await ApplyAsync(own);
+            if (calls.Count == 1)
+            {
+                part[0].Call.Failed(refusal);
+            }
+            else
+            {
+                foreach (var own in calls)
+                {
+                    await ApplyAsync(own);
+                }
+            }
             return;
         }
 
         foreach (var (call, group) in part)
         {
-            if (group == call.Groups[^1]) call.Committed();
+            if (group == call.Groups[^1])
+            {
+                call.Committed();
+            }
         }
     }
 
     /// <returns>Why the server does not do it, here or elsewhere; null if it is done.</returns>
     /// <exception cref="StoreUnavailableException">There is no server to do it, or nobody knows whether one did.</exception>
-    private async Task<StoreUnavailableException?> CommitAsync(List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)> part)
+    private async Task<StoreUnavailableException?> CommitAsync(
+        List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)> part
+    )
     {
         var started = time.GetTimestamp();
         while (true)
@@ -109,28 +140,48 @@ internal sealed class SqlWriter : IDisposable
             using var limit = new CancellationTokenSource(Silence, time);
             try
             {
-                var commit = await server.UseAsync(connection => CommitAsync(connection, server.IsOneByOne, part, fence), limit.Token);
+                var commit = await server.UseAsync(
+                    connection => CommitAsync(connection, server.IsOneByOne, part, fence),
+                    limit.Token
+                );
                 commit.Tell();
                 return null;
             }
             catch (Exception e)
             {
                 var fault = dialect.FaultOf(e);
-                if (fault is SqlFault.Server or SqlFault.ReadOnly) servers.Leave(server);
+                if (fault is SqlFault.Server or SqlFault.ReadOnly)
+                {
+                    servers.Leave(server);
+                }
                 var isUndone = fence.Close() || fault != SqlFault.Server;
-                if (fault == SqlFault.Statement) return servers.Unavailable(server.Host, e);
-                if (!isUndone || time.GetElapsedTime(started) > Silence) throw servers.Unavailable(server.Host, e);
+                if (fault == SqlFault.Statement)
+                {
+                    return servers.Unavailable(server.Host, e);
+                }
+                if (!isUndone || time.GetElapsedTime(started) > Silence)
+                {
+                    throw servers.Unavailable(server.Host, e);
+                }
             }
         }
     }
 
-    private async Task<SqlCommit> CommitAsync(DbConnection connection, bool isOneByOne, List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)> part, CommitFence fence)
+    private async Task<SqlCommit> CommitAsync(
+        DbConnection connection,
+        bool isOneByOne,
+        List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)> part,
+        CommitFence fence
+    )
     {
         try
         {
             var (position, oldest, etags) = await LockAsync(connection, isOneByOne, part);
             var commit = new SqlCommit(dialect, time, etags);
-            foreach (var (call, group) in part) commit.Add(call, group);
+            foreach (var (call, group) in part)
+            {
+                commit.Add(call, group);
+            }
             var sql = commit.Sql(position, oldest) is { } changes && fence.Pass() ? changes : dialect.Rollback;
             await sql.RunAsync(connection, isOneByOne);
             return commit;
@@ -144,12 +195,19 @@ internal sealed class SqlWriter : IDisposable
     }
 
     private async Task<(long Position, long Oldest, Dictionary<SqlKey, string> ETags)> LockAsync(
-        DbConnection connection, bool isOneByOne, List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)> part)
+        DbConnection connection,
+        bool isOneByOne,
+        List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)> part
+    )
     {
-        var sql = dialect.Begin.Then($"SELECT position, {dialect.ReadOnly} FROM ham4db_state WHERE id = 1 FOR UPDATE")
+        var sql = dialect
+            .Begin.Then($"SELECT position, {dialect.ReadOnly} FROM ham4db_state WHERE id = 1 FOR UPDATE")
             .Then("SELECT coalesce(min(position), 0) FROM ham4db_change")
             .Then("SELECT table_name, partition_key, row_key, etag FROM ham4db_row WHERE ");
-        dialect.Any(sql, [.. part.SelectMany(item => item.Group.Select(write => SqlKey.Of(item.Call.Table, write))).Distinct()]);
+        dialect.Any(
+            sql,
+            [.. part.SelectMany(item => item.Group.Select(write => SqlKey.Of(item.Call.Table, write))).Distinct()]
+        );
         var (position, oldest) = (0L, 0L);
         var etags = new Dictionary<SqlKey, string>();
         await sql.RunAsync(
@@ -157,15 +215,27 @@ internal sealed class SqlWriter : IDisposable
             isOneByOne,
             async state =>
             {
-                if (!await state.ReadAsync()) throw new InvalidDataException("The store's table ham4db_state has no row: something else removed it.");
-                if (!SqlDialect.IsOff(state.GetValue(1))) throw new ReadOnlyServerException();
+                if (!await state.ReadAsync())
+                {
+                    throw new InvalidDataException(
+                        "The store's table ham4db_state has no row: something else removed it."
+                    );
+                }
+                if (!SqlDialect.IsOff(state.GetValue(1)))
+                {
+                    throw new ReadOnlyServerException();
+                }
                 position = state.GetInt64(0);
             },
             async first => oldest = await first.ReadAsync() ? first.GetInt64(0) : 0,
             async rows =>
             {
-                while (await rows.ReadAsync()) etags[new(rows.GetString(0), rows.GetString(1), rows.GetString(2))] = rows.GetString(3);
-            });
+                while (await rows.ReadAsync())
+                {
+                    etags[new(rows.GetString(0), rows.GetString(1), rows.GetString(2))] = rows.GetString(3);
+                }
+            }
+        );
         return (position, oldest, etags);
     }
 }

@@ -72,7 +72,10 @@ public sealed record StoreAddress
     public static StoreAddress Parse(string connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
-        if (!IsOne(connection)) throw new FormatException($"The address of a store on a database server looks like {Form}.");
+        if (!IsOne(connection))
+        {
+            throw new FormatException($"The address of a store on a database server looks like {Form}.");
+        }
         var start = connection.IndexOf("://", StringComparison.Ordinal);
         var product = Schemes[connection[..start]];
         var rest = connection[(start + 3)..];
@@ -85,9 +88,16 @@ public sealed record StoreAddress
         var slash = path.IndexOf('/', StringComparison.Ordinal);
         var schema = slash < 0 ? "" : Uri.UnescapeDataString(path[(slash + 1)..].TrimEnd('/'));
         var user = Uri.UnescapeDataString(colon < 0 ? account : account[..colon]);
-        if (user.Length == 0) throw new FormatException($"The store's address names no user. It looks like {Form}.");
+        if (user.Length == 0)
+        {
+            throw new FormatException($"The store's address names no user. It looks like {Form}.");
+        }
         if (schema.Contains('/', StringComparison.Ordinal) || schema.Contains('\0', StringComparison.Ordinal))
-            throw new FormatException($"The store's address has more than one part after the host. It looks like {Form}.");
+        {
+            throw new FormatException(
+                $"The store's address has more than one part after the host. It looks like {Form}."
+            );
+        }
         var address = new StoreAddress
         {
             Product = product,
@@ -96,37 +106,69 @@ public sealed record StoreAddress
             Hosts = ReadHosts(slash < 0 ? path : path[..slash], product == PostgreSql ? 5432 : 3306),
             Schema = schema.Length == 0 ? DefaultSchema : schema,
         };
-        return question < 0 ? address : place[(question + 1)..].Split('&', StringSplitOptions.RemoveEmptyEntries).Aggregate(address, (a, option) => a.With(option));
+        return question < 0
+            ? address
+            : place[(question + 1)..]
+                .Split('&', StringSplitOptions.RemoveEmptyEntries)
+                .Aggregate(address, (a, option) => a.With(option));
     }
 
     /// <summary>The text that <see cref="Parse"/> reads, with the password.</summary>
     public string ToConnection()
     {
-        var mode = Tls switch { StoreTls.VerifyCa => "verify-ca", StoreTls.VerifyFull => "verify-full", _ => Tls.ToString().ToLowerInvariant() };
+        var mode = Tls switch
+        {
+            StoreTls.VerifyCa => "verify-ca",
+            StoreTls.VerifyFull => "verify-full",
+            _ => Tls.ToString().ToLowerInvariant(),
+        };
         (string Name, string? Value)[] options =
-            [("sslmode", mode), ("sslrootcert", AuthorityFile), ("sslcert", CertificateFile), ("sslkey", KeyFile), ("get-server-public-key", AsksForServerKey ? "1" : null)];
+        [
+            ("sslmode", mode),
+            ("sslrootcert", AuthorityFile),
+            ("sslcert", CertificateFile),
+            ("sslkey", KeyFile),
+            ("get-server-public-key", AsksForServerKey ? "1" : null),
+        ];
         return $"{Product.ToLowerInvariant()}://{Uri.EscapeDataString(User)}:{Uri.EscapeDataString(Password)}@{string.Join(',', Hosts)}/{Uri.EscapeDataString(Schema)}?"
-            + string.Join('&', options.Where(option => option.Value is not null).Select(option => $"{option.Name}={Uri.EscapeDataString(option.Value!)}"));
+            + string.Join(
+                '&',
+                options
+                    .Where(option => option.Value is not null)
+                    .Select(option => $"{option.Name}={Uri.EscapeDataString(option.Value!)}")
+            );
     }
 
     /// <summary>The address without the password, for people.</summary>
-    public override string ToString() => $"{(IsPostgreSql ? "postgresql" : "mysql")}://{User}@{string.Join(',', Hosts)}/{Schema}";
+    public override string ToString() =>
+        $"{(IsPostgreSql ? "postgresql" : "mysql")}://{User}@{string.Join(',', Hosts)}/{Schema}";
 
     private static List<StoreHost> ReadHosts(string text, int defaultPort)
     {
         var hosts = text.Split(',').Select(part => ReadHost(part.Trim(), defaultPort)).ToList();
-        return hosts.Distinct().Count() == hosts.Count ? hosts : throw new FormatException("The store's address names a host twice.");
+        return hosts.Distinct().Count() == hosts.Count
+            ? hosts
+            : throw new FormatException("The store's address names a host twice.");
     }
 
     private static StoreHost ReadHost(string text, int defaultPort)
     {
-        var end = text.StartsWith('[') ? text.IndexOf(']', StringComparison.Ordinal) + 1 : text.IndexOf(':', StringComparison.Ordinal);
-        if (end < 0 || (end == 0 && text.Length > 0 && text[0] != ':')) end = text.Length;
+        var end = text.StartsWith('[')
+            ? text.IndexOf(']', StringComparison.Ordinal) + 1
+            : text.IndexOf(':', StringComparison.Ordinal);
+        if (end < 0 || (end == 0 && text.Length > 0 && text[0] != ':'))
+        {
+            end = text.Length;
+        }
         var name = text[..end].Trim('[', ']');
         var port = text[end..].TrimStart(':');
-        if (name.Length == 0 || name.AsSpan().IndexOfAny(" =;[]") >= 0) throw new FormatException($"The store's address has no host where one is expected. It looks like {Form}.");
+        if (name.Length == 0 || name.AsSpan().IndexOfAny(" =;[]") >= 0)
+        {
+            throw new FormatException($"The store's address has no host where one is expected. It looks like {Form}.");
+        }
         return port.Length == 0 ? new(name, defaultPort)
-            : ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0 ? new(name, number)
+            : ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0
+                ? new(name, number)
             : throw new FormatException($"The store's address has no valid port after the host '{name}'.");
     }
 
@@ -143,17 +185,21 @@ public sealed record StoreAddress
             "sslkey" or "ssl-key" => this with { KeyFile = value },
             "get-server-public-key" when !IsPostgreSql => this with { AsksForServerKey = value is "" or "1" or "true" },
             _ => throw new FormatException(
-                $"The store's address has the option '{name}', which is not known. There are sslmode, sslrootcert (ssl-ca), sslcert (ssl-cert), sslkey (ssl-key) and, on MySQL, get-server-public-key."),
+                $"The store's address has the option '{name}', which is not known. There are sslmode, sslrootcert (ssl-ca), sslcert (ssl-cert), sslkey (ssl-key) and, on MySQL, get-server-public-key."
+            ),
         };
     }
 
-    private static StoreTls Mode(string value) => value.ToLowerInvariant().Replace('_', '-') switch
-    {
-        "disable" or "disabled" => StoreTls.Disable,
-        "allow" or "prefer" or "preferred" => StoreTls.Prefer,
-        "require" or "required" => StoreTls.Require,
-        "verify-ca" => StoreTls.VerifyCa,
-        "verify-full" or "verify-identity" => StoreTls.VerifyFull,
-        _ => throw new FormatException("The store's address has an sslmode that is not known. There are disable, prefer, require, verify-ca and verify-full."),
-    };
+    private static StoreTls Mode(string value) =>
+        value.ToLowerInvariant().Replace('_', '-') switch
+        {
+            "disable" or "disabled" => StoreTls.Disable,
+            "allow" or "prefer" or "preferred" => StoreTls.Prefer,
+            "require" or "required" => StoreTls.Require,
+            "verify-ca" => StoreTls.VerifyCa,
+            "verify-full" or "verify-identity" => StoreTls.VerifyFull,
+            _ => throw new FormatException(
+                "The store's address has an sslmode that is not known. There are disable, prefer, require, verify-ca and verify-full."
+            ),
+        };
 }

@@ -6,5 +6,6 @@ namespace Ham4Db.Storage;
 public sealed record StoreHost(string Name, int Port)
 {
     /// <summary>As people write it.</summary>
-    public override string ToString() => Name.Contains(':', StringComparison.Ordinal) ? $"[{Name}]:{Port}" : $"{Name}:{Port}";
+    public override string ToString() =>
+        Name.Contains(':', StringComparison.Ordinal) ? $"[{Name}]:{Port}" : $"{Name}:{Port}";
 }

@@ -57,11 +57,23 @@ internal sealed class SqliteChangeReader(SqliteFile file) : IDisposable
                 using (var reader = _read.ExecuteReader())
                 {
                     while (reader.Read())
-                        changes.Add(new(reader.GetInt64(0), reader.GetString(1), KeyCodec.Decode(reader.GetString(2)), KeyCodec.Decode(reader.GetString(3))));
+                    {
+                        changes.Add(
+                            new(
+                                reader.GetInt64(0),
+                                reader.GetString(1),
+                                KeyCodec.Decode(reader.GetString(2)),
+                                KeyCodec.Decode(reader.GetString(3))
+                            )
+                        );
+                    }
                 }
 
                 // Positions have no gaps: where the next one is missing, it was removed, or the position is of another file.
-                if (changes.Count > 0) return changes[0].Position == after + 1 ? changes : null;
+                if (changes.Count > 0)
+                {
+                    return changes[0].Position == after + 1 ? changes : null;
+                }
                 return latest == after ? changes : null;
             }
             catch (SqliteException e)
@@ -84,12 +96,16 @@ internal sealed class SqliteChangeReader(SqliteFile file) : IDisposable
 
     private void Open()
     {
-        if (_connection is not null) return;
+        if (_connection is not null)
+        {
+            return;
+        }
         _connection = file.OpenForReading();
         _last = _connection.CreateCommand();
         _last.CommandText = "SELECT coalesce(max(position), 0) FROM store_change";
         _read = _connection.CreateCommand();
-        _read.CommandText = "SELECT position, table_name, partition_key, row_key FROM store_change WHERE position > $after ORDER BY position LIMIT $limit";
+        _read.CommandText =
+            "SELECT position, table_name, partition_key, row_key FROM store_change WHERE position > $after ORDER BY position LIMIT $limit";
         _read.Parameters.Add("$after", SqliteType.Integer);
         _read.Parameters.Add("$limit", SqliteType.Integer);
     }

@@ -18,7 +18,12 @@ internal sealed class SqliteFile
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
         Path = System.IO.Path.GetFullPath(path);
-        settings = new() { DataSource = Path, Mode = SqliteOpenMode.ReadWriteCreate, DefaultTimeout = BusySeconds };
+        settings = new()
+        {
+            DataSource = Path,
+            Mode = SqliteOpenMode.ReadWriteCreate,
+            DefaultTimeout = BusySeconds,
+        };
     }
 
     public string Path { get; }
@@ -33,11 +38,16 @@ internal sealed class SqliteFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StoreUnavailableException($"The folder of the store file '{Path}' cannot be made: {e.Message}", e);
+            throw new StoreUnavailableException(
+                $"The folder of the store file '{Path}' cannot be made: {e.Message}",
+                e
+            );
         }
 
         // Not pooled: a connection with settings, and perhaps a transaction, of its own must not come back as a reader.
-        var connection = new SqliteConnection(new SqliteConnectionStringBuilder(settings.ToString()) { Pooling = false }.ToString());
+        var connection = new SqliteConnection(
+            new SqliteConnectionStringBuilder(settings.ToString()) { Pooling = false }.ToString()
+        );
         try
         {
             connection.Open();
@@ -48,7 +58,9 @@ internal sealed class SqliteFile
         {
             connection.Dispose();
             if (e is SqliteException error)
+            {
                 throw Unavailable(error);
+            }
             throw;
         }
     }
@@ -82,7 +94,10 @@ internal sealed class SqliteFile
         lock (gate)
         {
             closing = true;
-            if (readers.Count == 0) noReaders.TrySetResult();
+            if (readers.Count == 0)
+            {
+                noReaders.TrySetResult();
+            }
         }
 
         await noReaders.Task;
@@ -90,35 +105,53 @@ internal sealed class SqliteFile
         SqliteConnection.ClearPool(connection);
     }
 
-    public StoreUnavailableException Unavailable(SqliteException e) => new(e.SqliteErrorCode switch
-    {
-        SQLitePCL.raw.SQLITE_NOTADB or SQLitePCL.raw.SQLITE_CORRUPT =>
-            $"The store file '{Path}' is damaged or is not a store file ({e.Message}). Restore it from a backup, or move it away: "
-            + "a new and empty one is then made.",
-        SQLitePCL.raw.SQLITE_CANTOPEN or SQLitePCL.raw.SQLITE_READONLY or SQLitePCL.raw.SQLITE_PERM =>
-            $"The store file '{Path}' cannot be opened for writing ({e.Message}). The account that the service runs under needs to "
-            + "write to the file and to its folder.",
-        SQLitePCL.raw.SQLITE_BUSY or SQLitePCL.raw.SQLITE_LOCKED =>
-            $"The store file '{Path}' was locked by another process for more than {BusySeconds} seconds.",
-        SQLitePCL.raw.SQLITE_FULL => $"The disk of the store file '{Path}' is full.",
-        _ => $"The store file '{Path}' cannot be read or written: {e.Message}",
-    }, e);
+    public StoreUnavailableException Unavailable(SqliteException e) =>
+        new(
+            e.SqliteErrorCode switch
+            {
+                SQLitePCL.raw.SQLITE_NOTADB or SQLitePCL.raw.SQLITE_CORRUPT =>
+                    $"The store file '{Path}' is damaged or is not a store file ({e.Message}). Restore it from a backup, or move it away: "
+                        + "a new and empty one is then made.",
+                SQLitePCL.raw.SQLITE_CANTOPEN or SQLitePCL.raw.SQLITE_READONLY or SQLitePCL.raw.SQLITE_PERM =>
+                    $"The store file '{Path}' cannot be opened for writing ({e.Message}). The account that the service runs under needs to "
+                        + "write to the file and to its folder.",
+                SQLitePCL.raw.SQLITE_BUSY or SQLitePCL.raw.SQLITE_LOCKED =>
+                    $"The store file '{Path}' was locked by another process for more than {BusySeconds} seconds.",
+                SQLitePCL.raw.SQLITE_FULL => $"The disk of the store file '{Path}' is full.",
+                _ => $"The store file '{Path}' cannot be read or written: {e.Message}",
+            },
+            e
+        );
 
     private void Leave(SqliteConnection reader)
     {
         lock (gate)
         {
             readers.Remove(reader);
-            if (closing && readers.Count == 0) noReaders.TrySetResult();
+            if (closing && readers.Count == 0)
+            {
+                noReaders.TrySetResult();
+            }
         }
     }
 
     // For this account alone; SQLite gives the files beside it the same permissions. One that is there keeps its own, and is not even opened: to close it would end the locks that SQLite has on it.
     private void MakeOwn()
     {
-        if (File.Exists(Path)) return;
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, Share = FileShare.ReadWrite };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        if (File.Exists(Path))
+        {
+            return;
+        }
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            Share = FileShare.ReadWrite,
+        };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
         try
         {
             using var made = new FileStream(Path, options);
@@ -132,24 +165,31 @@ internal sealed class SqliteFile
     private void Prepare(SqliteConnection connection)
     {
         // FULL: a write is on disk before it is acknowledged. SQLite's own busy handler waits in short steps, the driver's in long ones.
-        Execute(connection, $"PRAGMA busy_timeout = {BusySeconds * 1000}; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;");
+        Execute(
+            connection,
+            $"PRAGMA busy_timeout = {BusySeconds * 1000}; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;"
+        );
         Execute(connection, "BEGIN IMMEDIATE");
         var version = ReadVersion(connection);
         if (version > FormatVersion)
         {
             throw new StoreUnavailableException(
-                $"The store file '{Path}' has format {version} and was written by a newer version; this one knows format {FormatVersion}.");
+                $"The store file '{Path}' has format {version} and was written by a newer version; this one knows format {FormatVersion}."
+            );
         }
 
         // With row ids: without them a row of a kilobyte, which most are, would take an overflow page of its own.
-        Execute(connection, $"""
+        Execute(
+            connection,
+            $"""
             CREATE TABLE IF NOT EXISTS store_row (
                 table_name TEXT NOT NULL, partition_key TEXT NOT NULL, row_key TEXT NOT NULL, etag TEXT NOT NULL, json TEXT NOT NULL,
                 PRIMARY KEY (table_name, partition_key, row_key));
             {SqliteChangeReader.Schema}
             PRAGMA user_version = {FormatVersion};
             COMMIT;
-            """);
+            """
+        );
     }
 
     private static long ReadVersion(SqliteConnection connection)

@@ -34,11 +34,18 @@ internal sealed class SqliteRangeReader(SqliteFile file, string table, EncodedRa
         using var command = connection.CreateCommand();
         Describe(command);
         using var reader = command.ExecuteReader();
-        for (var length = 0; length < PageLength && reader.Read();)
+        for (var length = 0; length < PageLength && reader.Read(); )
         {
             last = (reader.GetString(0), reader.GetString(1));
             var json = reader.GetString(3);
-            page.Add(new(KeyCodec.Decode(last.Value.PartitionKey), KeyCodec.Decode(last.Value.RowKey), json, reader.GetString(2)));
+            page.Add(
+                new(
+                    KeyCodec.Decode(last.Value.PartitionKey),
+                    KeyCodec.Decode(last.Value.RowKey),
+                    json,
+                    reader.GetString(2)
+                )
+            );
             length += json.Length;
         }
 
@@ -76,7 +83,9 @@ internal sealed class SqliteRangeReader(SqliteFile file, string table, EncodedRa
         void Add(string condition, string parameter, string? value)
         {
             if (value is null)
+            {
                 return;
+            }
             conditions.Add(condition);
             command.Parameters.AddWithValue(parameter, value);
         }

@@ -12,7 +12,9 @@ internal sealed class SqliteStatement : IDisposable
         command = connection.CreateCommand();
         command.CommandText = sql;
         foreach (var name in parameters)
+        {
             command.Parameters.Add(name, SqliteType.Text);
+        }
     }
 
     /// <summary>Runs it with values in the order of the parameters' names; returns the number of rows changed.</summary>
@@ -33,6 +35,8 @@ internal sealed class SqliteStatement : IDisposable
     private void Bind(ReadOnlySpan<string> values)
     {
         for (var i = 0; i < values.Length; i++)
+        {
             command.Parameters[i].Value = values[i];
+        }
     }
 }

@@ -43,7 +43,9 @@ public sealed class SqliteTableStore : ITableStore, IChangeFeed, ITableCatalogue
             command.Parameters.AddWithValue("$partition", partition);
             command.Parameters.AddWithValue("$row", row);
             using var reader = command.ExecuteReader();
-            var found = reader.Read() ? new StoredRow(partitionKey, rowKey, reader.GetString(0), reader.GetString(1)) : null;
+            var found = reader.Read()
+                ? new StoredRow(partitionKey, rowKey, reader.GetString(0), reader.GetString(1))
+                : null;
             return Task.FromResult(found);
         }
         catch (SqliteException e)
@@ -64,7 +66,13 @@ public sealed class SqliteTableStore : ITableStore, IChangeFeed, ITableCatalogue
     public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct)
     {
         StoreRules.CheckTable(table);
-        return writer.Write(table, [[StoreRules.Encode(write)]], ct);
+        return writer.Write(
+            table,
+            [
+                [StoreRules.Encode(write)],
+            ],
+            ct
+        );
     }
 
     /// <inheritdoc/>
@@ -104,7 +112,9 @@ public sealed class SqliteTableStore : ITableStore, IChangeFeed, ITableCatalogue
             using var reader = command.ExecuteReader();
             var tables = new List<string>();
             while (reader.Read())
+            {
                 tables.Add(reader.GetString(0));
+            }
             return Task.FromResult<IReadOnlyList<string>>(tables);
         }
         catch (SqliteException e)
@@ -124,7 +134,10 @@ public sealed class SqliteTableStore : ITableStore, IChangeFeed, ITableCatalogue
         await closing;
     }
 
-    private static async IAsyncEnumerable<StoredRow> ReadAsync(SqliteRangeReader reader, [EnumeratorCancellation] CancellationToken ct)
+    private static async IAsyncEnumerable<StoredRow> ReadAsync(
+        SqliteRangeReader reader,
+        [EnumeratorCancellation] CancellationToken ct
+    )
     {
         List<StoredRow> page;
         do
@@ -132,8 +145,9 @@ public sealed class SqliteTableStore : ITableStore, IChangeFeed, ITableCatalogue
             // Elsewhere: a page may be megabytes from a slow disk, and the caller's thread may serve others.
             page = await Task.Run(reader.NextPage, ct);
             foreach (var row in page)
+            {
                 yield return row;
-        }
-        while (page.Count > 0);
+            }
+        } while (page.Count > 0);
     }
 }

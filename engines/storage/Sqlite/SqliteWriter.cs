@@ -31,15 +31,20 @@ internal sealed class SqliteWriter : IDisposable
     }
 
     /// <summary>Queues writes; the task ends once they are on disk or refused.</summary>
-    public Task<string> Write(string table, IReadOnlyList<IReadOnlyList<EncodedWrite>> groups, CancellationToken ct) => queue.Add(table, groups, ct).Completion;
+    public Task<string> Write(string table, IReadOnlyList<IReadOnlyList<EncodedWrite>> groups, CancellationToken ct) =>
+        queue.Add(table, groups, ct).Completion;
 
     /// <summary>Finishes what is queued, then closes the connection.</summary>
     public void Dispose()
     {
         queue.Dispose();
         rows.Dispose();
-        foreach (var statement in (ReadOnlySpan<SqliteStatement>)[begin, commit, rollback, groupBegin, groupEnd, groupUndo])
+        foreach (
+            var statement in (ReadOnlySpan<SqliteStatement>)[begin, commit, rollback, groupBegin, groupEnd, groupUndo]
+        )
+        {
             statement.Dispose();
+        }
         connection.Dispose();
     }
 
@@ -71,7 +76,9 @@ internal sealed class SqliteWriter : IDisposable
             try
             {
                 foreach (var write in group)
+                {
                     call.Applied(rows.Apply(call.Table, write));
+                }
             }
             catch (RowConflictException e)
             {

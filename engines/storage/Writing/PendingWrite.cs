@@ -1,7 +1,11 @@
 namespace Ham4Db.Storage;
 
 /// <summary>One call's writes on their way through a writer's queue.</summary>
-internal sealed class PendingWrite(string table, IReadOnlyList<IReadOnlyList<EncodedWrite>> groups, CancellationToken ct)
+internal sealed class PendingWrite(
+    string table,
+    IReadOnlyList<IReadOnlyList<EncodedWrite>> groups,
+    CancellationToken ct
+)
 {
     // Callers go on elsewhere: the writer's thread has the next commit to make.
     private readonly TaskCompletionSource<string> completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -20,7 +24,8 @@ internal sealed class PendingWrite(string table, IReadOnlyList<IReadOnlyList<Enc
     public bool IsRefused => conflict is not null || completion.Task.IsCompleted;
 
     /// <summary>True if the caller has his answer already: he gave up before the work was begun.</summary>
-    public bool WasCancelled() => completion.Task.IsCompleted || (ct.IsCancellationRequested && completion.TrySetCanceled(ct));
+    public bool WasCancelled() =>
+        completion.Task.IsCompleted || (ct.IsCancellationRequested && completion.TrySetCanceled(ct));
 
     public void Applied(string newETag) => (etag, moved) = (newETag, true);
 
@@ -38,9 +43,13 @@ internal sealed class PendingWrite(string table, IReadOnlyList<IReadOnlyList<Enc
     public void Committed()
     {
         if (conflict is null)
+        {
             completion.TrySetResult(etag);
+        }
         else
+        {
             completion.TrySetException(conflict);
+        }
     }
 
     /// <summary>Tells the caller that it failed; what was not begun yet never will be.</summary>

@@ -52,14 +52,22 @@ internal sealed class WriteQueue : IDisposable
         var calls = new List<PendingWrite>();
         foreach (var first in queue.GetConsumingEnumerable())
         {
-            for (var next = first; next is not null; next = calls.Count < MaxCallsPerCommit && queue.TryTake(out var more) ? more : null)
+            for (
+                var next = first;
+                next is not null;
+                next = calls.Count < MaxCallsPerCommit && queue.TryTake(out var more) ? more : null
+            )
             {
                 if (!next.WasCancelled())
+                {
                     calls.Add(next);
+                }
             }
 
             if (calls.Count > 0)
+            {
                 commit(calls);
+            }
             calls.Clear();
         }
     }

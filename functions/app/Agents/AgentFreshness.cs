@@ -14,19 +14,25 @@ internal static class AgentFreshness
     /// <summary>Whether an agent is lost.</summary>
     /// <param name="record">The agent.</param>
     /// <param name="now">Present time (UTC).</param>
-    public static AgentState StateOf(AgentRecord record, DateTimeOffset now) => (now - record.SeenAt).Duration() > LostAfter(record.Report) ? AgentState.Lost : AgentState.Live;
+    public static AgentState StateOf(AgentRecord record, DateTimeOffset now) =>
+        (now - record.SeenAt).Duration() > LostAfter(record.Report) ? AgentState.Lost : AgentState.Live;
 
     /// <summary>The silence after which an agent is lost.</summary>
-    public static TimeSpan LostAfter(AgentReport report) => (TimeSpan.FromSeconds(report.IntervalSeconds) * MissedHeartbeats) + WriteEvery;
+    public static TimeSpan LostAfter(AgentReport report) =>
+        (TimeSpan.FromSeconds(report.IntervalSeconds) * MissedHeartbeats) + WriteEvery;
 
     /// <summary>Whether the row must be written now.</summary>
     /// <param name="stored">The row as it is; null for none.</param>
     /// <param name="present">As it would be.</param>
     public static bool IsWriteDue(AgentRecord? stored, AgentRecord present)
     {
-        if (stored is null) return true;
+        if (stored is null)
+        {
+            return true;
+        }
         // Either way: the clock may have been put back.
         var age = (present.SeenAt - stored.SeenAt).Duration();
-        return age >= WriteEvery || (age >= WriteAfter && (stored.Report != present.Report || stored.Host != present.Host));
+        return age >= WriteEvery
+            || (age >= WriteAfter && (stored.Report != present.Report || stored.Host != present.Host));
     }
 }

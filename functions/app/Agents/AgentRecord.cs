@@ -11,7 +11,11 @@ public sealed record AgentRecord(AgentReport Report, string Host, DateTimeOffset
     public InstanceKey? Instance => Report.Port is { } port ? new InstanceKey(Report.Engine, Host, port) : null;
 
     /// <summary>Whether it is the agent beside an instance.</summary>
-    public bool IsBeside(InstanceKey key) => key.Engine == Report.Engine && key.Port == Report.Port && (IsNamed(key.Host, Host) || IsNamed(key.Host, Report.Address));
+    public bool IsBeside(InstanceKey key) =>
+        key.Engine == Report.Engine
+        && key.Port == Report.Port
+        && (IsNamed(key.Host, Host) || IsNamed(key.Host, Report.Address));
 
-    private static bool IsNamed(string host, string name) => string.Equals(host, name, StringComparison.OrdinalIgnoreCase);
+    private static bool IsNamed(string host, string name) =>
+        string.Equals(host, name, StringComparison.OrdinalIgnoreCase);
 }

@@ -4,7 +4,12 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Agents;
 
 /// <summary>Says once of each agent that is not heard any more that it is lost.</summary>
-public sealed class AgentWatch(AgentDirectory directory, FleetStore store, TimeProvider time, ILogger<AgentWatch> logger)
+public sealed class AgentWatch(
+    AgentDirectory directory,
+    FleetStore store,
+    TimeProvider time,
+    ILogger<AgentWatch> logger
+)
 {
     private const string Actor = "ham4db";
 
@@ -18,9 +23,15 @@ public sealed class AgentWatch(AgentDirectory directory, FleetStore store, TimeP
         var now = time.GetUtcNow();
         foreach (var agent in directory.Known)
         {
-            if (AgentFreshness.StateOf(agent, now) == AgentState.Live) _lost.Remove(agent.Report.Id);
+            if (AgentFreshness.StateOf(agent, now) == AgentState.Live)
+            {
+                _lost.Remove(agent.Report.Id);
+            }
             // What was lost before this process began was told by another.
-            else if (_lost.Add(agent.Report.Id) && !_isFirst) await NotifyAsync(agent, now, cancellationToken);
+            else if (_lost.Add(agent.Report.Id) && !_isFirst)
+            {
+                await NotifyAsync(agent, now, cancellationToken);
+            }
         }
 
         _lost.IntersectWith(directory.Known.Select(agent => agent.Report.Id));
@@ -30,6 +41,16 @@ public sealed class AgentWatch(AgentDirectory directory, FleetStore store, TimeP
     private Task NotifyAsync(AgentRecord agent, DateTimeOffset now, CancellationToken cancellationToken)
     {
         AgentLog.Lost(logger, agent.Report.Id, agent.SeenAt);
-        return store.Audit.AddAsync(new AuditRecord(now, "agent-lost", "", agent.Instance, Actor, $"The agent at {agent.Report.Id} has not been heard since {agent.SeenAt:u}."), cancellationToken);
+        return store.Audit.AddAsync(
+            new AuditRecord(
+                now,
+                "agent-lost",
+                "",
+                agent.Instance,
+                Actor,
+                $"The agent at {agent.Report.Id} has not been heard since {agent.SeenAt:u}."
+            ),
+            cancellationToken
+        );
     }
 }

@@ -11,7 +11,10 @@ internal static class AlertmanagerAlerts
     public static IReadOnlyList<IncomingAlert> Read(JsonElement json)
     {
         var alerts = AlertJson.Array(json, "alerts", "");
-        if (AlertJson.Text(json, "version") is var version and not Version) throw new AlertFormatException($"version is '{version}'; allowed: {Version}.");
+        if (AlertJson.Text(json, "version") is var version and not Version)
+        {
+            throw new AlertFormatException($"version is '{version}'; allowed: {Version}.");
+        }
         return [.. alerts.EnumerateArray().Select((alert, index) => Read(alert, $"alerts[{index}]."))];
     }
 

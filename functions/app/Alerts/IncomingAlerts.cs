@@ -9,7 +9,14 @@ namespace Ham4Db.Functions.Alerts;
 
 /// <summary>Has everything probed at once that alerts name: what is known, and of the rest only what the allow-list names.</summary>
 public sealed class IncomingAlerts(
-    FleetStore store, EngineRegistry engines, Discovery discovery, ProbeRequests requests, ProbeLimit limit, AllowList allowed, Ham4DbOptions options)
+    FleetStore store,
+    EngineRegistry engines,
+    Discovery discovery,
+    ProbeRequests requests,
+    ProbeLimit limit,
+    AllowList allowed,
+    Ham4DbOptions options
+)
 {
     private const int MaxInstances = 200;
     private const int MaxUnknown = 5;
@@ -25,37 +32,83 @@ public sealed class IncomingAlerts(
     {
         List<DirectoryEntry> directory = [.. await store.Directory.GetAsync(cancellationToken)];
         var clusters = await store.Clusters.ListAsync(cancellationToken);
-        var (known, unknown, ignored) = (new HashSet<InstanceKey>(), new HashSet<InstanceKey>(), new List<IgnoredAlert>());
+        var (known, unknown, ignored) = (
+            new HashSet<InstanceKey>(),
+            new HashSet<InstanceKey>(),
+            new List<IgnoredAlert>()
+        );
         var lookups = 0;
         foreach (var alert in alerts.Take(MaxAlerts))
         {
             var named = AlertTargets.Known(alert, directory, clusters, options);
             known.UnionWith(named);
-            if (named.Count > 0) continue;
+            if (named.Count > 0)
+            {
+                continue;
+            }
             if (unknown.Count >= MaxUnknown || ++lookups > MaxLookups)
             {
-                ignored.Add(new IgnoredAlert(alert.Name, $"{MaxUnknown} unknown addresses are tried for one message, {MaxLookups} alerts looked up for them, and no more."));
+                ignored.Add(
+                    new IgnoredAlert(
+                        alert.Name,
+                        $"{MaxUnknown} unknown addresses are tried for one message, {MaxLookups} alerts looked up for them, and no more."
+                    )
+                );
                 continue;
             }
 
             var (address, reason) = await FindAllowedAsync(alert, cancellationToken);
-            if (address is { } key) unknown.Add(key);
-            else ignored.Add(new IgnoredAlert(alert.Name, reason));
+            if (address is { } key)
+            {
+                unknown.Add(key);
+            }
+            else
+            {
+                ignored.Add(new IgnoredAlert(alert.Name, reason));
+            }
         }
 
-        if (alerts.Count > MaxAlerts) ignored.Add(new IgnoredAlert("", $"{alerts.Count - MaxAlerts} further alerts were not read: a message may have {MaxAlerts}."));
+        if (alerts.Count > MaxAlerts)
+        {
+            ignored.Add(
+                new IgnoredAlert(
+                    "",
+                    $"{alerts.Count - MaxAlerts} further alerts were not read: a message may have {MaxAlerts}."
+                )
+            );
+        }
 
-        foreach (var key in known) requests.Want(key);
-        var probed = await Task.WhenAll([.. known.Order().Take(MaxInstances).Select(key => ProbeAsync(key, cancellationToken)), .. unknown.Select(key => DiscoverAsync(key, cancellationToken))]);
+        foreach (var key in known)
+        {
+            requests.Want(key);
+        }
+        var probed = await Task.WhenAll([
+            .. known.Order().Take(MaxInstances).Select(key => ProbeAsync(key, cancellationToken)),
+            .. unknown.Select(key => DiscoverAsync(key, cancellationToken)),
+        ]);
         return new AlertAnswer(probed, ignored);
     }
 
-    private async Task<(InstanceKey? Address, string Reason)> FindAllowedAsync(IncomingAlert alert, CancellationToken cancellationToken)
+    private async Task<(InstanceKey? Address, string Reason)> FindAllowedAsync(
+        IncomingAlert alert,
+        CancellationToken cancellationToken
+    )
     {
         var addresses = AlertTargets.Addresses(alert, options);
         if (addresses.Count == 0)
-            return (null, $"None of its labels {string.Join(", ", options.AlertInstanceLabels.Concat(options.AlertClusterLabels))} names an instance or a cluster that is known.");
-        if (options.DiscoveryAllowedHosts.Count == 0) return (null, $"{addresses[0]} is not known, and DiscoveryAllowedHosts names no host that may be discovered.");
+        {
+            return (
+                null,
+                $"None of its labels {string.Join(", ", options.AlertInstanceLabels.Concat(options.AlertClusterLabels))} names an instance or a cluster that is known."
+            );
+        }
+        if (options.DiscoveryAllowedHosts.Count == 0)
+        {
+            return (
+                null,
+                $"{addresses[0]} is not known, and DiscoveryAllowedHosts names no host that may be discovered."
+            );
+        }
         foreach (var address in addresses)
         {
             try
@@ -74,7 +127,10 @@ public sealed class IncomingAlerts(
 
     private async Task<ProbedInstance> ProbeAsync(InstanceKey key, CancellationToken cancellationToken)
     {
-        var outcome = await limit.RunAsync(() => engines.For(key).ProbeAsync(key, ProbeTimeout, cancellationToken), cancellationToken);
+        var outcome = await limit.RunAsync(
+            () => engines.For(key).ProbeAsync(key, ProbeTimeout, cancellationToken),
+            cancellationToken
+        );
         return new ProbedInstance(key, outcome.Succeeded, outcome.Failure?.Message ?? "");
     }
 

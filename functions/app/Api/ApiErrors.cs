@@ -18,7 +18,14 @@ internal sealed class ApiErrors(ILogger<ApiErrors> logger)
         try
         {
             await next(context);
-            if (IsRefusedMethod(context)) await V2Problem.WriteAsync(context, context.Response.StatusCode, $"{context.Request.Method} is not possible here.");
+            if (IsRefusedMethod(context))
+            {
+                await V2Problem.WriteAsync(
+                    context,
+                    context.Response.StatusCode,
+                    $"{context.Request.Method} is not possible here."
+                );
+            }
         }
         catch (OperationException exception)
         {
@@ -34,8 +41,14 @@ internal sealed class ApiErrors(ILogger<ApiErrors> logger)
         }
         catch (BadHttpRequestException exception)
         {
-            if (context.Request.Path.StartsWithSegments(V2)) await AnswerAsync(context, exception.StatusCode, exception.Message, details: null);
-            else if (!context.Response.HasStarted) await LegacyAnswer.Refused(exception.StatusCode, exception.Message).WriteAsync(context);
+            if (context.Request.Path.StartsWithSegments(V2))
+            {
+                await AnswerAsync(context, exception.StatusCode, exception.Message, details: null);
+            }
+            else if (!context.Response.HasStarted)
+            {
+                await LegacyAnswer.Refused(exception.StatusCode, exception.Message).WriteAsync(context);
+            }
         }
         catch (OidcUnavailableException exception)
         {
@@ -44,7 +57,12 @@ internal sealed class ApiErrors(ILogger<ApiErrors> logger)
         catch (StoreUnavailableException exception)
         {
             ApiLog.StoreUnavailable(logger, exception);
-            await AnswerAsync(context, StatusCodes.Status503ServiceUnavailable, $"The store cannot be used: {exception.Message}", details: null);
+            await AnswerAsync(
+                context,
+                StatusCodes.Status503ServiceUnavailable,
+                $"The store cannot be used: {exception.Message}",
+                details: null
+            );
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
@@ -54,7 +72,11 @@ internal sealed class ApiErrors(ILogger<ApiErrors> logger)
         {
             ApiLog.Failed(logger, exception, context.TraceIdentifier);
             await AnswerAsync(
-                context, StatusCodes.Status500InternalServerError, $"Internal error; the log tells more under the id {context.TraceIdentifier}.", details: null);
+                context,
+                StatusCodes.Status500InternalServerError,
+                $"Internal error; the log tells more under the id {context.TraceIdentifier}.",
+                details: null
+            );
         }
     }
 
@@ -62,20 +84,31 @@ internal sealed class ApiErrors(ILogger<ApiErrors> logger)
     public static Task NotFoundAsync(HttpContext context)
     {
         if (context.Request.Path.StartsWithSegments(V2))
-            return V2Problem.WriteAsync(context, StatusCodes.Status404NotFound, $"There is nothing at {context.Request.Path}.");
+        {
+            return V2Problem.WriteAsync(
+                context,
+                StatusCodes.Status404NotFound,
+                $"There is nothing at {context.Request.Path}."
+            );
+        }
         context.Response.StatusCode = StatusCodes.Status404NotFound;
         context.Response.ContentType = "text/plain; charset=utf-8";
         return context.Response.WriteAsync("404 page not found\n", context.RequestAborted);
     }
 
     private static bool IsRefusedMethod(HttpContext context) =>
-        context.Response is { StatusCode: StatusCodes.Status405MethodNotAllowed, HasStarted: false } && context.Request.Path.StartsWithSegments(V2);
+        context.Response is { StatusCode: StatusCodes.Status405MethodNotAllowed, HasStarted: false }
+        && context.Request.Path.StartsWithSegments(V2);
 
-    private static Task AnswerAsync(HttpContext context, int status, string message, object? details) => AnswerAsync(context, ProblemKinds.Of(status), message, details);
+    private static Task AnswerAsync(HttpContext context, int status, string message, object? details) =>
+        AnswerAsync(context, ProblemKinds.Of(status), message, details);
 
     private static Task AnswerAsync(HttpContext context, ProblemKind kind, string message, object? details)
     {
-        if (context.Response.HasStarted) return Task.CompletedTask;
+        if (context.Response.HasStarted)
+        {
+            return Task.CompletedTask;
+        }
         return context.Request.Path.StartsWithSegments(V2)
             ? V2Problem.WriteAsync(context, kind, message)
             : LegacyAnswer.Error(message, details).WriteAsync(context);

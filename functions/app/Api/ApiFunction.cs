@@ -8,7 +8,19 @@ public sealed class ApiFunction(ApiPipeline pipeline)
     /// <summary>Answers a request.</summary>
     [Function("Api")]
     public Task RunAsync(
-        [HttpTrigger(AuthorizationLevel.Anonymous, "get", "post", "put", "delete", "patch", "head", "options", "trace", Route = "{*path}")] HttpRequest request,
-        [DurableClient] DurableTaskClient client) =>
-        pipeline.InvokeAsync(request.HttpContext, client);
+        [HttpTrigger(
+            AuthorizationLevel.Anonymous,
+            "get",
+            "post",
+            "put",
+            "delete",
+            "patch",
+            "head",
+            "options",
+            "trace",
+            Route = "{*path}"
+        )]
+            HttpRequest request,
+        [DurableClient] DurableTaskClient client
+    ) => pipeline.InvokeAsync(request.HttpContext, client);
 }

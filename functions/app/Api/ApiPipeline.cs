@@ -16,7 +16,16 @@ public sealed class ApiPipeline
     private readonly RequestDelegate _run;
     private readonly IEndpointRouteBuilder _routes;
 
-    internal ApiPipeline(LegacyEndpoints legacy, V2Endpoints v2, HealthEndpoints health, MetricsEndpoint metrics, WebEndpoints web, ApiErrors errors, AccessControl access, Ham4DbOptions options)
+    internal ApiPipeline(
+        LegacyEndpoints legacy,
+        V2Endpoints v2,
+        HealthEndpoints health,
+        MetricsEndpoint metrics,
+        WebEndpoints web,
+        ApiErrors errors,
+        AccessControl access,
+        Ham4DbOptions options
+    )
     {
         // This application is never started: it only routes. What is worth a log entry goes to the host's log.
         // It would watch the working folder, and every folder below it, for a file of settings.
@@ -24,7 +33,10 @@ public sealed class ApiPipeline
         builder.Logging.ClearProviders();
         builder.Services.AddRateLimiter(limiter => RateLimits.Configure(limiter, options));
         var app = builder.Build();
-        if (options.URLPrefix.Trim('/') is { Length: > 0 } path) app.UsePathBase("/" + path);
+        if (options.URLPrefix.Trim('/') is { Length: > 0 } path)
+        {
+            app.UsePathBase("/" + path);
+        }
         app.Use(metrics.MeasureAsync);
         app.Use(errors.InvokeAsync);
         app.Use(RequestGuard.InvokeAsync);
@@ -46,7 +58,8 @@ public sealed class ApiPipeline
     }
 
     /// <summary>Every endpoint.</summary>
-    internal IEnumerable<RouteEndpoint> Endpoints => _routes.DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>();
+    internal IEnumerable<RouteEndpoint> Endpoints =>
+        _routes.DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>();
 
     /// <summary>Answers a request.</summary>
     /// <param name="context">The request.</param>

@@ -18,15 +18,27 @@ internal static class CallerExtensions
     public static Caller Caller(this HttpContext context)
     {
         var identity = context.Features.Get<Authentication>()?.Identity;
-        return new(identity is { IsAuthenticated: true } ? identity.Name : Claimed(context), context.Features.GetRequiredFeature<DurableTaskClient>()) { IsLimited = identity?.RoleEverywhere < AccessRole.Operator };
+        return new(
+            identity is { IsAuthenticated: true } ? identity.Name : Claimed(context),
+            context.Features.GetRequiredFeature<DurableTaskClient>()
+        )
+        {
+            IsLimited = identity?.RoleEverywhere < AccessRole.Operator,
+        };
     }
 
     private static string Claimed(HttpContext context) =>
-        IsLocal(context) && context.Request.Headers[ActorHeader].ToString() is { Length: > 0 and <= MaxLength } name && name.All(IsPlain) ? name : Unnamed;
+        IsLocal(context)
+        && context.Request.Headers[ActorHeader].ToString() is { Length: > 0 and <= MaxLength } name
+        && name.All(IsPlain)
+            ? name
+            : Unnamed;
 
     // Behind a proxy, which the Functions host is too, every connection comes from this machine.
     private static bool IsLocal(HttpContext context) =>
-        context.Connection.RemoteIpAddress is { } address && IPAddress.IsLoopback(address) && !context.Request.Headers.ContainsKey("X-Forwarded-For");
+        context.Connection.RemoteIpAddress is { } address
+        && IPAddress.IsLoopback(address)
+        && !context.Request.Headers.ContainsKey("X-Forwarded-For");
 
     private static bool IsPlain(char c) => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' or '@' or '+' or '\\';
 }

@@ -13,7 +13,17 @@ internal static class OwnNames
     private const string Any = "*";
 
     // Nobody can have a name in these on the internet (RFC 6762, appendix G; .internal is reserved too).
-    private static readonly string[] Private = ["localhost", "local", "internal", "intranet", "private", "corp", "home", "lan"];
+    private static readonly string[] Private =
+    [
+        "localhost",
+        "local",
+        "internal",
+        "intranet",
+        "private",
+        "corp",
+        "home",
+        "lan",
+    ];
 
     // Whoever gives names there gives this machine its own.
     private static readonly Lazy<IReadOnlyList<string>> Domains = new(FindDomains);
@@ -25,7 +35,9 @@ internal static class OwnNames
         return IPAddress.TryParse(name.Trim('[', ']'), out _)
             || !name.Contains('.')
             || Private.Contains(name[(name.LastIndexOf('.') + 1)..], StringComparer.OrdinalIgnoreCase)
-            || options.HTTPHostNames.Any(own => own == Any || string.Equals(own, name, StringComparison.OrdinalIgnoreCase))
+            || options.HTTPHostNames.Any(own =>
+                own == Any || string.Equals(own, name, StringComparison.OrdinalIgnoreCase)
+            )
             || Domains.Value.Any(domain => name.EndsWith("." + domain, StringComparison.OrdinalIgnoreCase));
     }
 
@@ -33,12 +45,28 @@ internal static class OwnNames
     {
         try
         {
-            var suffixes = NetworkInterface.GetAllNetworkInterfaces().SelectMany(one => one.GetIPProperties().DnsSuffix.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+            var suffixes = NetworkInterface
+                .GetAllNetworkInterfaces()
+                .SelectMany(one =>
+                    one.GetIPProperties().DnsSuffix.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
+                );
             var machine = Dns.GetHostName();
             // A domain of one word, such as com, is nobody's own.
-            return [.. suffixes.Append(machine[(machine.IndexOf('.', StringComparison.Ordinal) + 1)..]).Select(domain => domain.Trim('.')).Where(domain => domain.Contains('.')).Distinct()];
+            return
+            [
+                .. suffixes
+                    .Append(machine[(machine.IndexOf('.', StringComparison.Ordinal) + 1)..])
+                    .Select(domain => domain.Trim('.'))
+                    .Where(domain => domain.Contains('.'))
+                    .Distinct(),
+            ];
         }
-        catch (Exception exception) when (exception is NetworkInformationException or PlatformNotSupportedException or System.Net.Sockets.SocketException)
+        catch (Exception exception)
+            when (exception
+                    is NetworkInformationException
+                        or PlatformNotSupportedException
+                        or System.Net.Sockets.SocketException
+            )
         {
             return [];
         }

@@ -10,7 +10,14 @@ namespace Ham4Db.Functions.Clusters;
 /// <param name="BlockingUid">The recovery that blocks it; empty when something else does.</param>
 /// <param name="At">When it was last refused (UTC).</param>
 /// <param name="Until">When the block ends by itself (UTC); null when only a person can end it.</param>
-public sealed record BlockedRecovery(InstanceKey Instance, AnalysisCode Code, string Reason, string BlockingUid, DateTimeOffset At, DateTimeOffset? Until)
+public sealed record BlockedRecovery(
+    InstanceKey Instance,
+    AnalysisCode Code,
+    string Reason,
+    string BlockingUid,
+    DateTimeOffset At,
+    DateTimeOffset? Until
+)
 {
     /// <summary>The reason as one word; null where only the sentence tells.</summary>
     public HoldCause? Cause { get; init; }

@@ -19,7 +19,10 @@ public static class CallClusterEntity
     {
         var call = context.GetInput<EntityCall>()!;
         return context.Entities.CallEntityAsync<JsonElement?>(
-            new EntityInstanceId(DurableNames.ClusterEntity, call.ClusterId), call.Operation, call.Input);
+            new EntityInstanceId(DurableNames.ClusterEntity, call.ClusterId),
+            call.Operation,
+            call.Input
+        );
     }
 
     /// <summary>Has a cluster's entity run an operation and waits until it has.</summary>
@@ -32,25 +35,48 @@ public static class CallClusterEntity
     /// <exception cref="InvalidOperationException">The operation failed; the message says why.</exception>
     /// <exception cref="StoreUnavailableException">Nobody can say yet whether it was done.</exception>
     public static async Task<T?> CallAsync<T>(
-        DurableTaskClient client, string clusterId, string operation, object input, CancellationToken cancellationToken)
+        DurableTaskClient client,
+        string clusterId,
+        string operation,
+        object input,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            return await RunAsync<T>(client, clusterId, operation, input, cancellationToken).WaitAsync(Patience, cancellationToken);
+            return await RunAsync<T>(client, clusterId, operation, input, cancellationToken)
+                .WaitAsync(Patience, cancellationToken);
         }
         catch (TimeoutException exception)
         {
-            throw new StoreUnavailableException($"{operation} of cluster {clusterId} was not saved within {Patience.TotalSeconds:F0} s; the log says why. It may still complete: check before you retry.", exception);
+            throw new StoreUnavailableException(
+                $"{operation} of cluster {clusterId} was not saved within {Patience.TotalSeconds:F0} s; the log says why. It may still complete: check before you retry.",
+                exception
+            );
         }
     }
 
-    private static async Task<T?> RunAsync<T>(DurableTaskClient client, string clusterId, string operation, object input, CancellationToken cancellationToken)
+    private static async Task<T?> RunAsync<T>(
+        DurableTaskClient client,
+        string clusterId,
+        string operation,
+        object input,
+        CancellationToken cancellationToken
+    )
     {
         var call = new EntityCall(clusterId, operation, JsonSerializer.SerializeToElement(input, Json));
-        var id = await client.ScheduleNewOrchestrationInstanceAsync(DurableNames.Decide, call, cancellation: cancellationToken);
+        var id = await client.ScheduleNewOrchestrationInstanceAsync(
+            DurableNames.Decide,
+            call,
+            cancellation: cancellationToken
+        );
         var ended = await DurableWait.ForEndAsync(client, id, TimeProvider.System, cancellationToken);
         if (ended.RuntimeStatus != OrchestrationRuntimeStatus.Completed)
-            throw new InvalidOperationException($"{operation} of cluster {clusterId} failed: {ended.FailureDetails?.ErrorMessage ?? ended.RuntimeStatus.ToString()}");
+        {
+            throw new InvalidOperationException(
+                $"{operation} of cluster {clusterId} failed: {ended.FailureDetails?.ErrorMessage ?? ended.RuntimeStatus.ToString()}"
+            );
+        }
         return ended.ReadOutputAs<JsonElement?>() is { } output ? output.Deserialize<T>(Json) : default;
     }
 }

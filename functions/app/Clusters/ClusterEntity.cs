@@ -15,7 +15,13 @@ namespace Ham4Db.Functions.Clusters;
 /// was made from: of two deployments that share a store and decide at once, one decides and the other decides anew on what the first has written.
 /// Every operation may run twice with the same input and ends in the same state, wherever the process died in the first run.
 /// </summary>
-public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, ManagerHeartbeats managers, Ham4DbOptions options, TimeProvider time) : TaskEntity<ClusterEntityState>
+public sealed class ClusterEntity(
+    FleetStore store,
+    ClusterOutbox outbox,
+    ManagerHeartbeats managers,
+    Ham4DbOptions options,
+    TimeProvider time
+) : TaskEntity<ClusterEntityState>
 {
     private DateTimeOffset Now => time.GetUtcNow();
 
@@ -23,12 +29,16 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
 
     /// <summary>Runs operations.</summary>
     [Function(DurableNames.ClusterEntity)]
-    public static Task DispatchAsync([EntityTrigger] TaskEntityDispatcher dispatcher) => dispatcher.DispatchAsync<ClusterEntity>();
+    public static Task DispatchAsync([EntityTrigger] TaskEntityDispatcher dispatcher) =>
+        dispatcher.DispatchAsync<ClusterEntity>();
 
     /// <summary>Gives the right to recover the cluster, with a new epoch, or says why not.</summary>
     public async Task<OpenRecoveryResult> OpenRecovery(OpenRecovery open)
     {
-        if (await WhyNotOpenAsync(open.Uid, state => state.ActiveRecovery?.Uid) is { } over) return new OpenRecoveryResult(IsAccepted: false, Epoch: 0, over);
+        if (await WhyNotOpenAsync(open.Uid, state => state.ActiveRecovery?.Uid) is { } over)
+        {
+            return new OpenRecoveryResult(IsAccepted: false, Epoch: 0, over);
+        }
         var global = await store.GlobalSwitch.GetAsync(CancellationToken.None);
         OperationRecord? superseded = null;
         var state = await DecideAsync(async state =>
@@ -36,11 +46,17 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
             var opened = RecoveryTransitions.Open(state, open, global, Manager, options, Now);
             superseded = opened.LastOperation?.Uid == state.LastOperation?.Uid ? null : opened.LastOperation;
             return opened.LastRecovery is { IsAbandoned: true } left && left.Uid == state.ActiveRecovery?.Uid
-                ? opened with { Outbox = await outbox.AppendAsync(state, left) }
+                ? opened with
+                {
+                    Outbox = await outbox.AppendAsync(state, left),
+                }
                 : opened;
         });
         await SaveEndedAsync(superseded);
-        if (state.LastRecovery is { IsAbandoned: true } abandoned) await SaveAbandonedAsync(abandoned);
+        if (state.LastRecovery is { IsAbandoned: true } abandoned)
+        {
+            await SaveAbandonedAsync(abandoned);
+        }
 
         var isTaken = open.Request.TakesOverFrom.Length == 0 || state.Work?.Manager == managers.Name;
         if (state.ActiveRecovery is not { } active || active.Uid != open.Uid || !isTaken)
@@ -52,7 +68,11 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         await RecordAsync(active);
         await OpenAcceptedAsync(open.Uid, active.StartedAt);
         State = State with { Uid = open.Uid };
-        return new OpenRecoveryResult(IsAccepted: true, active.Epoch, "") { AsksFirst = outbox.RequiresApproval(active), SoFar = RecoveryTransitions.SoFar(state, active) };
+        return new OpenRecoveryResult(IsAccepted: true, active.Epoch, "")
+        {
+            AsksFirst = outbox.RequiresApproval(active),
+            SoFar = RecoveryTransitions.SoFar(state, active),
+        };
     }
 
     /// <summary>Says why a recovery that is needed is not even asked for.</summary>
@@ -62,25 +82,43 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
     /// <returns>False when the recovery is no longer the active one.</returns>
     public async Task<bool> BeginPromotion(BeginPromotion begin)
     {
-        var decided = await DecideAsync(state => IsOurs(state, begin.Uid) ? RecoveryTransitions.BeginPromotion(state, begin, Now) : state);
+        var decided = await DecideAsync(state =>
+            IsOurs(state, begin.Uid) ? RecoveryTransitions.BeginPromotion(state, begin, Now) : state
+        );
         return IsOurs(decided, begin.Uid);
     }
 
     /// <summary>Marks the recovery as one that is undone: the old primary is not made read-only any more while it is made writable again.</summary>
-    public async Task BeginUndo(string uid) => await DecideAsync(state =>
-        IsOurs(state, uid) ? state with { ActiveRecovery = state.ActiveRecovery! with { IsBeingUndone = true } } : state);
+    public async Task BeginUndo(string uid) =>
+        await DecideAsync(state =>
+            IsOurs(state, uid)
+                ? state with
+                {
+                    ActiveRecovery = state.ActiveRecovery! with { IsBeingUndone = true },
+                }
+                : state
+        );
 
     /// <summary>Ends a recovery that its orchestration left open when it ended. One of another deployment stays as it is: its orchestration is not known here.</summary>
     public async Task AbandonRecovery(string uid)
     {
-        if (uid != State.Uid) return;
+        if (uid != State.Uid)
+        {
+            return;
+        }
         var state = await DecideAsync(async state =>
         {
-            if (state.ActiveRecovery is not { } active || !IsOurs(state, uid)) return state;
+            if (state.ActiveRecovery is not { } active || !IsOurs(state, uid))
+            {
+                return state;
+            }
             var ended = RecoveryGate.EndLeft(state, active, Now);
             return ended with { Outbox = await outbox.AppendAsync(state, ended.LastRecovery!) };
         });
-        if (state.LastRecovery is { IsAbandoned: true } left && left.Uid == uid) await SaveAbandonedAsync(left);
+        if (state.LastRecovery is { IsAbandoned: true } left && left.Uid == uid)
+        {
+            await SaveAbandonedAsync(left);
+        }
     }
 
     /// <summary>Gives a primary its role back that a recovery had taken before it was left open: nobody else has it.</summary>
@@ -93,23 +131,32 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         await DecideAsync(async state =>
         {
             ended = null;
-            if (!IsOurs(state, outcome.Uid)) return state;
+            if (!IsOurs(state, outcome.Uid))
+            {
+                return state;
+            }
             var closed = RecoveryTransitions.Close(state, outcome, options, Now);
             ended = closed.LastRecovery!;
             await store.Steps.EndInterruptedAsync(ended.Uid, ended.EndedAt!.Value, CancellationToken.None);
             await RecordAsync(ended);
             return closed with { Outbox = await outbox.AppendAsync(state, ended) };
         });
-        if (ended is not null && RecoverySpans.AreWanted(ended)) RecoverySpans.Write(ended, await store.Steps.ListAsync(ended.Uid, CancellationToken.None));
+        if (ended is not null && RecoverySpans.AreWanted(ended))
+        {
+            RecoverySpans.Write(ended, await store.Steps.ListAsync(ended.Uid, CancellationToken.None));
+        }
     }
 
     /// <summary>Says how the rejoin of a demoted primary went.</summary>
-    public async Task ReportRejoin(RejoinReport report) => await DecideAsync(async state =>
-    {
-        if (report.Problem.Length == 0 && state.Demoted.FirstOrDefault(d => d.Key == report.Key) is { } back)
-            await store.Steps.EndInterruptedAsync(back.RecoveryUid, Now, CancellationToken.None);
-        return DemotionTransitions.ReportRejoin(state, report);
-    });
+    public async Task ReportRejoin(RejoinReport report) =>
+        await DecideAsync(async state =>
+        {
+            if (report.Problem.Length == 0 && state.Demoted.FirstOrDefault(d => d.Key == report.Key) is { } back)
+            {
+                await store.Steps.EndInterruptedAsync(back.RecoveryUid, Now, CancellationToken.None);
+            }
+            return DemotionTransitions.ReportRejoin(state, report);
+        });
 
     /// <summary>Lets a demoted primary be set back, whatever it alone has.</summary>
     /// <returns>Whether there is one of that address.</returns>
@@ -125,7 +172,12 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         List<Detection> announced = [];
         await DecideAsync(async state =>
         {
-            (var detected, announced) = DetectionTransitions.Detect(state, seen, TimeSpan.FromMinutes(options.FailureDetectionPeriodBlockMinutes), Now);
+            (var detected, announced) = DetectionTransitions.Detect(
+                state,
+                seen,
+                TimeSpan.FromMinutes(options.FailureDetectionPeriodBlockMinutes),
+                Now
+            );
             var (events, detections) = await outbox.AppendAsync(Context.Id.Key, state, detected.Detections, announced);
             return detected with { Outbox = events, Detections = detections };
         });
@@ -133,8 +185,16 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         {
             await store.Detections.SaveAsync(new DetectionRecord(Context.Id.Key, detection), CancellationToken.None);
             await store.Audit.AddAsync(
-                new AuditRecord(detection.At, "failure-detected", Context.Id.Key, detection.Instance, RecoveryRequest.AutomaticActor, $"{detection.Code}: {detection.Description}"),
-                CancellationToken.None);
+                new AuditRecord(
+                    detection.At,
+                    "failure-detected",
+                    Context.Id.Key,
+                    detection.Instance,
+                    RecoveryRequest.AutomaticActor,
+                    $"{detection.Code}: {detection.Description}"
+                ),
+                CancellationToken.None
+            );
         }
     }
 
@@ -146,10 +206,14 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         await DecideAsync(async state =>
         {
             count = 0;
-            var meant = acknowledge.Uid.Length == 0 || acknowledge.Uid == state.LastRecovery?.Uid
-                ? state.LastRecovery
-                : await store.Recoveries.FindAsync(acknowledge.Uid, CancellationToken.None);
-            if (meant is not { Acknowledgement: null, EndedAt: not null } || meant.ClusterId != Context.Id.Key) return state;
+            var meant =
+                acknowledge.Uid.Length == 0 || acknowledge.Uid == state.LastRecovery?.Uid
+                    ? state.LastRecovery
+                    : await store.Recoveries.FindAsync(acknowledge.Uid, CancellationToken.None);
+            if (meant is not { Acknowledgement: null, EndedAt: not null } || meant.ClusterId != Context.Id.Key)
+            {
+                return state;
+            }
             var acknowledged = meant with { Acknowledgement = acknowledge.Acknowledgement };
             await store.Recoveries.SaveAsync(acknowledged, CancellationToken.None);
             count = 1;
@@ -160,34 +224,48 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
 
     /// <summary>Begins or replaces a downtime.</summary>
     /// <returns>False when another runs than the one that it was to replace.</returns>
-    public Task<bool> BeginDowntime(BeginDowntime begin) => ApplyAsync(state => InstanceTransitions.BeginDowntime(state, begin));
+    public Task<bool> BeginDowntime(BeginDowntime begin) =>
+        ApplyAsync(state => InstanceTransitions.BeginDowntime(state, begin));
 
     /// <summary>Ends a downtime.</summary>
-    public Task<EndedDowntime> EndDowntime(EndDowntime end) => ApplyAsync(state => InstanceTransitions.EndDowntime(state, end));
+    public Task<EndedDowntime> EndDowntime(EndDowntime end) =>
+        ApplyAsync(state => InstanceTransitions.EndDowntime(state, end));
 
     /// <summary>Ends the downtimes of instances that were left behind and are well again, and renews those of the others where they last until then.</summary>
-    public async Task SettleLost(IReadOnlyList<InstanceKey> well) => await DecideAsync(state => LostInstances.Settle(state, well, options, Now));
+    public async Task SettleLost(IReadOnlyList<InstanceKey> well) =>
+        await DecideAsync(state => LostInstances.Settle(state, well, options, Now));
 
     /// <summary>Switches automatic recoveries of this cluster off or on.</summary>
-    public async Task SetRecoveriesDisabled(bool disabled) => await DecideAsync(state => state with { AreRecoveriesDisabled = disabled });
+    public async Task SetRecoveriesDisabled(bool disabled) =>
+        await DecideAsync(state => state with { AreRecoveriesDisabled = disabled });
 
     /// <summary>Changes settings of this cluster.</summary>
     /// <returns>False when they are others than those that were to be replaced.</returns>
     public async Task<bool> ChangeSettings(ChangeSettings change)
     {
-        var decided = await DecideAsync(state => ClusterSettings.Of(state) == change.Instead
-            ? state with { AliasOverride = change.Settings.Alias, AreRecoveriesDisabled = change.Settings.AreRecoveriesDisabled }
-            : state);
+        var decided = await DecideAsync(state =>
+            ClusterSettings.Of(state) == change.Instead
+                ? state with
+                {
+                    AliasOverride = change.Settings.Alias,
+                    AreRecoveriesDisabled = change.Settings.AreRecoveriesDisabled,
+                }
+                : state
+        );
         return ClusterSettings.Of(decided) == change.Settings;
     }
 
     /// <summary>Registers a promotion rule.</summary>
-    public async Task RegisterPromotionRule(RegisterPromotionRule register) => await DecideAsync(state => InstanceTransitions.RegisterPromotionRule(state, register));
+    public async Task RegisterPromotionRule(RegisterPromotionRule register) =>
+        await DecideAsync(state => InstanceTransitions.RegisterPromotionRule(state, register));
 
     /// <summary>Gives the right to operate on the cluster, with a new epoch, or says why not.</summary>
     public async Task<OpenOperationResult> OpenOperation(OpenOperation open)
     {
-        if (await WhyNotOpenAsync(open.Order.Uid, state => state.ActiveOperation?.Uid) is { } over) return new OpenOperationResult(IsAccepted: false, Epoch: 0, over);
+        if (await WhyNotOpenAsync(open.Order.Uid, state => state.ActiveOperation?.Uid) is { } over)
+        {
+            return new OpenOperationResult(IsAccepted: false, Epoch: 0, over);
+        }
         var (now, refusal) = (Now, (string?)null);
         OperationRecord? abandoned = null;
         var state = await DecideAsync(state =>
@@ -205,7 +283,10 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         await store.Operations.SaveAsync(state.ActiveOperation!, CancellationToken.None);
         await OpenAcceptedAsync(open.Order.Uid, state.ActiveOperation!.StartedAt);
         State = State with { OperationUid = open.Order.Uid };
-        return new OpenOperationResult(IsAccepted: true, state.Epoch, "") { AsksFirst = await outbox.RequiresApprovalAsync(state.ActiveOperation!) };
+        return new OpenOperationResult(IsAccepted: true, state.Epoch, "")
+        {
+            AsksFirst = await outbox.RequiresApprovalAsync(state.ActiveOperation!),
+        };
     }
 
     /// <summary>Ends an operation. One that a recovery has ended keeps that end, and tells how far it came.</summary>
@@ -215,7 +296,12 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         await DecideAsync(async state =>
         {
             (var closed, ended) = OperationTransitions.Close(state, outcome, Now);
-            return state.ActiveOperation?.Uid == outcome.Uid ? closed with { Outbox = await outbox.AppendAsync(state, ended!) } : closed;
+            return state.ActiveOperation?.Uid == outcome.Uid
+                ? closed with
+                {
+                    Outbox = await outbox.AppendAsync(state, ended!),
+                }
+                : closed;
         });
         await SaveEndedAsync(ended);
     }
@@ -223,8 +309,13 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
     /// <summary>Ends an operation whose manager is gone. Who asked for it can look how far it came, and ask again.</summary>
     public async Task AbandonOperation(string uid)
     {
-        var state = await DecideAsync(state => state.ActiveOperation?.Uid == uid ? OperationGate.Abandon(state, uid, Now) : state);
-        if (state.LastOperation is { } ended && ended.Uid == uid) await SaveEndedAsync(ended);
+        var state = await DecideAsync(state =>
+            state.ActiveOperation?.Uid == uid ? OperationGate.Abandon(state, uid, Now) : state
+        );
+        if (state.LastOperation is { } ended && ended.Uid == uid)
+        {
+            await SaveEndedAsync(ended);
+        }
     }
 
     /// <summary>Has an operation make no further step. One that is only accepted is not begun at all.</summary>
@@ -239,8 +330,16 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         }
 
         if (decided.ActiveRecovery?.Uid == cancel.Uid)
+        {
             return "A running recovery cannot be cancelled: that could leave the cluster without a writable primary. It rolls back by itself if it fails.";
-        if (await store.Accepted.FindAsync(cancel.Uid, CancellationToken.None) is not { OpenedAt: null, RefusedAt: null }) return "It has ended.";
+        }
+        if (
+            await store.Accepted.FindAsync(cancel.Uid, CancellationToken.None)
+            is not { OpenedAt: null, RefusedAt: null }
+        )
+        {
+            return "It has ended.";
+        }
         await RefuseAcceptedAsync(cancel.Uid, $"It was cancelled by {cancel.Cancel.By} before it began.");
         return "";
     }
@@ -252,9 +351,15 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         var row = FleetTables.RowKey(begin.Key);
         var decided = await DecideAsync(async state =>
         {
-            if (state.Maintenance.TryGetValue(row, out var running) && running.IsActive(Now)) return state;
+            if (state.Maintenance.TryGetValue(row, out var running) && running.IsActive(Now))
+            {
+                return state;
+            }
             var numbered = await store.Maintenance.AddAsync(begin, CancellationToken.None);
-            return state with { Maintenance = new Dictionary<string, MaintenanceRecord>(state.Maintenance) { [row] = numbered } };
+            return state with
+            {
+                Maintenance = new Dictionary<string, MaintenanceRecord>(state.Maintenance) { [row] = numbered },
+            };
         });
         return decided.Maintenance[row];
     }
@@ -268,7 +373,10 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         await DecideAsync(async state =>
         {
             ended = state.Maintenance.TryGetValue(row, out var running) && running.IsActive(Now);
-            if (running is null) return state;
+            if (running is null)
+            {
+                return state;
+            }
             await store.Maintenance.RemoveAsync(running.Id, CancellationToken.None);
             return state with { Maintenance = state.Maintenance.Where(m => m.Key != row).ToDictionary() };
         });
@@ -276,21 +384,28 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
     }
 
     /// <summary>Removes downtimes, maintenance and promotion rules that have run out.</summary>
-    public async Task Expire() => await DecideAsync(async state =>
-    {
-        var now = Now;
-        if (!Expiry.IsDue(state, now)) return state;
-        foreach (var over in state.Maintenance.Values.Where(m => !m.IsActive(now)))
-            await store.Maintenance.RemoveAsync(over.Id, CancellationToken.None);
-        return Expiry.Apply(state, now);
-    });
+    public async Task Expire() =>
+        await DecideAsync(async state =>
+        {
+            var now = Now;
+            if (!Expiry.IsDue(state, now))
+            {
+                return state;
+            }
+            foreach (var over in state.Maintenance.Values.Where(m => !m.IsActive(now)))
+            {
+                await store.Maintenance.RemoveAsync(over.Id, CancellationToken.None);
+            }
+            return Expiry.Apply(state, now);
+        });
 
     /// <summary>Gives the cluster an alias that is stronger than any other; an empty one ends that.</summary>
     public async Task SetAlias(string alias) => await DecideAsync(state => state with { AliasOverride = alias });
 
     /// <summary>Says under which host replicas are to find an instance.</summary>
     /// <returns>Whether there was a host before.</returns>
-    public Task<bool> RegisterVirtualName(RegisterVirtualName register) => ApplyAsync(state => InstanceTransitions.RegisterVirtualName(state, register));
+    public Task<bool> RegisterVirtualName(RegisterVirtualName register) =>
+        ApplyAsync(state => InstanceTransitions.RegisterVirtualName(state, register));
 
     /// <summary>Takes the decisions about a server along to its new address. Run twice, there is nothing left to take.</summary>
     /// <returns>False while a recovery or an operation runs, which knows the server by its old address.</returns>
@@ -307,7 +422,9 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
 
     // The self-test is nobody's recovery.
     private Task RecordAsync(RecoveryRecord recovery) =>
-        recovery.ClusterId == StartupSelfTest.ClusterId ? Task.CompletedTask : store.Recoveries.SaveAsync(recovery, CancellationToken.None);
+        recovery.ClusterId == StartupSelfTest.ClusterId
+            ? Task.CompletedTask
+            : store.Recoveries.SaveAsync(recovery, CancellationToken.None);
 
     private bool IsOurs(ClusterState state, string uid) => RecoveryTransitions.IsRunBy(state, uid, managers.Name);
 
@@ -316,19 +433,39 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         await store.Accepted.FindAsync(uid, CancellationToken.None) switch
         {
             { Refusal.Length: > 0 } refused => refused.Refusal,
-            { OpenedAt: not null } when active(await store.States.GetAsync(Context.Id.Key, CancellationToken.None)) != uid => "It was begun before, and has ended.",
+            { OpenedAt: not null }
+                when active(await store.States.GetAsync(Context.Id.Key, CancellationToken.None)) != uid =>
+                "It was begun before, and has ended.",
             _ => null,
         };
 
     private Task OpenAcceptedAsync(string uid, DateTimeOffset at) =>
-        store.Accepted.ChangeAsync(uid, accepted => accepted with { OpenedAt = accepted.OpenedAt ?? at }, CancellationToken.None);
+        store.Accepted.ChangeAsync(
+            uid,
+            accepted => accepted with { OpenedAt = accepted.OpenedAt ?? at },
+            CancellationToken.None
+        );
 
-    private Task RefuseAcceptedAsync(string uid, string reason) => store.Accepted.ChangeAsync(
-        uid, accepted => accepted is { OpenedAt: null, RefusedAt: null } ? accepted with { RefusedAt = Now, Refusal = reason } : accepted, CancellationToken.None);
+    private Task RefuseAcceptedAsync(string uid, string reason) =>
+        store.Accepted.ChangeAsync(
+            uid,
+            accepted =>
+                accepted is { OpenedAt: null, RefusedAt: null }
+                    ? accepted with
+                    {
+                        RefusedAt = Now,
+                        Refusal = reason,
+                    }
+                    : accepted,
+            CancellationToken.None
+        );
 
     private async Task SaveEndedAsync(OperationRecord? ended)
     {
-        if (ended is null) return;
+        if (ended is null)
+        {
+            return;
+        }
         await store.Steps.EndInterruptedAsync(ended.Uid, Now, CancellationToken.None);
         await store.Operations.SaveAsync(ended, CancellationToken.None);
     }
@@ -346,7 +483,8 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         return applied.Result;
     }
 
-    private Task<ClusterState> DecideAsync(Func<ClusterState, ClusterState> decide) => DecideAsync(state => Task.FromResult(decide(state)));
+    private Task<ClusterState> DecideAsync(Func<ClusterState, ClusterState> decide) =>
+        DecideAsync(state => Task.FromResult(decide(state)));
 
     // Loads, applies, saves; again when somebody else saved first. A transition that returns the state it was given writes nothing.
     private async Task<ClusterState> DecideAsync(Func<ClusterState, Task<ClusterState>> decide)
@@ -355,7 +493,13 @@ public sealed class ClusterEntity(FleetStore store, ClusterOutbox outbox, Manage
         {
             var (state, version) = await store.States.GetVersionedAsync(Context.Id.Key, CancellationToken.None);
             var decided = await decide(state);
-            if (!ReferenceEquals(decided, state) && !await store.States.TrySaveAsync(Context.Id.Key, decided, version, CancellationToken.None)) continue;
+            if (
+                !ReferenceEquals(decided, state)
+                && !await store.States.TrySaveAsync(Context.Id.Key, decided, version, CancellationToken.None)
+            )
+            {
+                continue;
+            }
             await outbox.DispatchAsync(Context.Id.Key, decided, state);
             return decided;
         }

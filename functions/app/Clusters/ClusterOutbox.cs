@@ -10,42 +10,93 @@ using Ham4Db.Functions.Webhooks.Events;
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>The transactional outbox of webhook events: an event is saved in one write with the change that it reports, and queued afterwards.</summary>
-public sealed class ClusterOutbox(FleetStore store, HookEvents hooks, WebhookQueue webhooks, ManagerHeartbeats managers, Ham4DbOptions options, TimeProvider time)
+public sealed class ClusterOutbox(
+    FleetStore store,
+    HookEvents hooks,
+    WebhookQueue webhooks,
+    ManagerHeartbeats managers,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan OutboxPatience = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether a webhook must approve a recovery.</summary>
     public bool RequiresApproval(RecoveryRecord recovery) =>
-        recovery.ClusterId != StartupSelfTest.ClusterId && hooks.AreWanted(HookEvents.Before(recovery.Kind), recovery.ClusterName, recovery.ClusterAlias);
+        recovery.ClusterId != StartupSelfTest.ClusterId
+        && hooks.AreWanted(HookEvents.Before(recovery.Kind), recovery.ClusterName, recovery.ClusterAlias);
 
     /// <summary>Whether a webhook must approve an operation.</summary>
-    public async Task<bool> RequiresApprovalAsync(OperationRecord operation) => await IsWantedAsync(HookPoint.PreTakePrimary, operation);
+    public async Task<bool> RequiresApprovalAsync(OperationRecord operation) =>
+        await IsWantedAsync(HookPoint.PreTakePrimary, operation);
 
     /// <summary>The outbox with the end of a recovery.</summary>
     public async Task<IReadOnlyList<HookEvent>> AppendAsync(ClusterState state, RecoveryRecord closed) =>
-        closed.ClusterId != StartupSelfTest.ClusterId && !IsRepeat(state.LastRecovery, closed) && hooks.AreWanted(HookEvents.After(closed), closed.ClusterName, closed.ClusterAlias)
+        closed.ClusterId != StartupSelfTest.ClusterId
+        && !IsRepeat(state.LastRecovery, closed)
+        && hooks.AreWanted(HookEvents.After(closed), closed.ClusterName, closed.ClusterAlias)
             ? [.. state.Outbox, await hooks.AfterAsync(closed, state, CancellationToken.None)]
             : state.Outbox;
 
     /// <summary>The outbox with the end of an operation.</summary>
     public async Task<IReadOnlyList<HookEvent>> AppendAsync(ClusterState state, OperationRecord ended) =>
-        ended.Status is OperationStatus.Succeeded or OperationStatus.PartlySucceeded && await IsWantedAsync(HookPoint.PostTakePrimary, ended)
+        ended.Status is OperationStatus.Succeeded or OperationStatus.PartlySucceeded
+        && await IsWantedAsync(HookPoint.PostTakePrimary, ended)
             ? [.. state.Outbox, await hooks.OfAsync(HookPoint.PostTakePrimary, ended, state, CancellationToken.None)]
             : state.Outbox;
 
     /// <summary>The outbox with failures that began or ended.</summary>
     public async Task<(IReadOnlyList<HookEvent> Outbox, IReadOnlyList<Detection> Kept)> AppendAsync(
-        string clusterId, ClusterState state, IReadOnlyList<Detection> kept, IReadOnlyList<Detection> announced)
+        string clusterId,
+        ClusterState state,
+        IReadOnlyList<Detection> kept,
+        IReadOnlyList<Detection> announced
+    )
     {
-        if (options.Webhooks.Count == 0) return (state.Outbox, kept);
-        List<HookEvent> outbox = [.. state.Outbox];
-        foreach (var detection in announced.Where(d => hooks.AreWanted(HookPoint.Detection, d.ClusterName, d.ClusterAlias)))
-            outbox.Add(await hooks.OfAsync(HookPoint.Detection, clusterId, detection, kept.First(detection.IsOf).At, state, CancellationToken.None));
-        // A worse finding takes the place of a milder one: the instance is well only when there is none.
-        foreach (var over in state.Detections.Where(d => d.WasTold && kept.All(k => k.Instance != d.Instance)).DistinctBy(d => d.Instance))
+        if (options.Webhooks.Count == 0)
         {
-            if (!hooks.AreWanted(HookPoint.DetectionEnded, over.ClusterName, over.ClusterAlias)) continue;
-            outbox.Add(await hooks.OfAsync(HookPoint.DetectionEnded, clusterId, over with { At = time.GetUtcNow() }, over.At, state, CancellationToken.None));
+            return (state.Outbox, kept);
+        }
+        List<HookEvent> outbox = [.. state.Outbox];
+        foreach (
+            var detection in announced.Where(d => hooks.AreWanted(HookPoint.Detection, d.ClusterName, d.ClusterAlias))
+        )
+        {
+            outbox.Add(
+                await hooks.OfAsync(
+                    HookPoint.Detection,
+                    clusterId,
+                    detection,
+                    kept.First(detection.IsOf).At,
+                    state,
+                    CancellationToken.None
+                )
+            );
+        }
+        // A worse finding takes the place of a milder one: the instance is well only when there is none.
+        foreach (
+            var over in state
+                .Detections.Where(d => d.WasTold && kept.All(k => k.Instance != d.Instance))
+                .DistinctBy(d => d.Instance)
+        )
+        {
+            if (!hooks.AreWanted(HookPoint.DetectionEnded, over.ClusterName, over.ClusterAlias))
+            {
+                continue;
+            }
+            outbox.Add(
+                await hooks.OfAsync(
+                    HookPoint.DetectionEnded,
+                    clusterId,
+                    over with
+                    {
+                        At = time.GetUtcNow(),
+                    },
+                    over.At,
+                    state,
+                    CancellationToken.None
+                )
+            );
         }
 
         return (outbox, [.. kept.Select(d => announced.Any(d.IsOf) ? d with { WasTold = true } : d)]);
@@ -54,30 +105,58 @@ public sealed class ClusterOutbox(FleetStore store, HookEvents hooks, WebhookQue
     /// <summary>Queues the events of a saved state, then takes them out of it.</summary>
     public async Task DispatchAsync(string clusterId, ClusterState decided, ClusterState before)
     {
-        if (Pending(decided, before) is not { Count: > 0 } pending) return;
-        foreach (var hook in pending) await webhooks.QueueAsync(hook, CancellationToken.None);
+        if (Pending(decided, before) is not { Count: > 0 } pending)
+        {
+            return;
+        }
+        foreach (var hook in pending)
+        {
+            await webhooks.QueueAsync(hook, CancellationToken.None);
+        }
         while (true)
         {
             var (state, version) = await store.States.GetVersionedAsync(clusterId, CancellationToken.None);
             var emptied = state with { Outbox = [.. state.Outbox.Where(hook => pending.All(t => t.Id != hook.Id))] };
-            if (emptied.Outbox.Count == state.Outbox.Count || await store.States.TrySaveAsync(clusterId, emptied, version, CancellationToken.None)) return;
+            if (
+                emptied.Outbox.Count == state.Outbox.Count
+                || await store.States.TrySaveAsync(clusterId, emptied, version, CancellationToken.None)
+            )
+            {
+                return;
+            }
         }
     }
 
     private async Task<bool> IsWantedAsync(string point, OperationRecord operation) =>
         options.Webhooks.Count > 0
         && operation.Request.Kind == HookEvents.TakePrimary
-        && hooks.AreWanted(point, operation.ClusterName, (await store.Clusters.FindAsync(operation.ClusterId, CancellationToken.None))?.Alias ?? "");
+        && hooks.AreWanted(
+            point,
+            operation.ClusterName,
+            (await store.Clusters.FindAsync(operation.ClusterId, CancellationToken.None))?.Alias ?? ""
+        );
 
     // What cannot go on is tried again every now and then, as long as the trouble lasts: whoever was told why need not be told again.
     private static bool IsRepeat(RecoveryRecord? before, RecoveryRecord closed) =>
-        closed is { Status: RecoveryStatus.Failed, IsForced: false, NoticedAt: not null, Kind: not RecoveryKind.PlannedTakeover }
+        closed
+            is {
+                Status: RecoveryStatus.Failed,
+                IsForced: false,
+                NoticedAt: not null,
+                Kind: not RecoveryKind.PlannedTakeover
+            }
         && before is { Status: RecoveryStatus.Failed, IsForced: false, Acknowledgement: null }
         && (before.Kind, before.Failed, before.NoticedAt) == (closed.Kind, closed.Failed, closed.NoticedAt)
         && before.Errors.SequenceEqual(closed.Errors);
 
     // Another manager puts on its way what it has decided, unless it was lost in between; two at once would tell it twice.
-    private List<HookEvent> Pending(ClusterState decided, ClusterState before) => managers.IsShared
-        ? [.. decided.Outbox.Where(hook => before.Outbox.All(other => other.Id != hook.Id) || time.GetUtcNow() - hook.At > OutboxPatience)]
-        : [.. decided.Outbox];
+    private List<HookEvent> Pending(ClusterState decided, ClusterState before) =>
+        managers.IsShared
+            ?
+            [
+                .. decided.Outbox.Where(hook =>
+                    before.Outbox.All(other => other.Id != hook.Id) || time.GetUtcNow() - hook.At > OutboxPatience
+                ),
+            ]
+            : [.. decided.Outbox];
 }

@@ -38,10 +38,12 @@ public sealed record ClusterState
     public IReadOnlyDictionary<string, Downtime> Downtimes { get; init; } = new Dictionary<string, Downtime>();
 
     /// <summary>Maintenance, by the instance's key as text; see <see cref="MaintenanceRecord.IsActive"/>.</summary>
-    public IReadOnlyDictionary<string, MaintenanceRecord> Maintenance { get; init; } = new Dictionary<string, MaintenanceRecord>();
+    public IReadOnlyDictionary<string, MaintenanceRecord> Maintenance { get; init; } =
+        new Dictionary<string, MaintenanceRecord>();
 
     /// <summary>Registered promotion rules, by the instance's key as text.</summary>
-    public IReadOnlyDictionary<string, RegisteredPromotionRule> PromotionRules { get; init; } = new Dictionary<string, RegisteredPromotionRule>();
+    public IReadOnlyDictionary<string, RegisteredPromotionRule> PromotionRules { get; init; } =
+        new Dictionary<string, RegisteredPromotionRule>();
 
     /// <summary>Hosts under which replicas are to find an instance, by its key as text.</summary>
     public IReadOnlyDictionary<string, string> VirtualNames { get; init; } = new Dictionary<string, string>();

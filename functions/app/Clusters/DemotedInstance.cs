@@ -49,5 +49,8 @@ public sealed record DemotedInstance
 
     /// <summary>Whether <paramref name="snapshot"/> shows this server.</summary>
     public bool Matches(InstanceSnapshot snapshot) =>
-        snapshot.Key == Key || (Key.Engine == DatabaseEngine.MySql && ServerId.Length > 0 && DirectoryEntry.IdentityOf(snapshot) == ServerId);
+        snapshot.Key == Key
+        || (
+            Key.Engine == DatabaseEngine.MySql && ServerId.Length > 0 && DirectoryEntry.IdentityOf(snapshot) == ServerId
+        );
 }

@@ -27,7 +27,10 @@ public sealed record Detection(InstanceKey Instance, AnalysisCode Code, string D
     /// <summary>Whether a detection is announced: it is new, or its latest announcement is as old as the period, which keeps one that comes and goes from being announced each time.</summary>
     public static bool IsToBeAnnounced(ClusterState state, Detection detection, TimeSpan period, DateTimeOffset now)
     {
-        if (period == TimeSpan.Zero) return !state.Detections.Any(detection.IsOf);
+        if (period == TimeSpan.Zero)
+        {
+            return !state.Detections.Any(detection.IsOf);
+        }
         return !state.Announced.Any(a => a.IsOf(detection) && now - a.At < period);
     }
 }

@@ -10,10 +10,11 @@ public static class Expiry
         || state.PromotionRules.Values.Any(r => r.ExpiresAt <= now);
 
     /// <summary>The decisions without what has run out.</summary>
-    public static ClusterState Apply(ClusterState state, DateTimeOffset now) => state with
-    {
-        Downtimes = state.Downtimes.Where(d => d.Value.EndsAt > now).ToDictionary(),
-        Maintenance = state.Maintenance.Where(m => m.Value.IsActive(now)).ToDictionary(),
-        PromotionRules = state.PromotionRules.Where(r => r.Value.ExpiresAt > now).ToDictionary(),
-    };
+    public static ClusterState Apply(ClusterState state, DateTimeOffset now) =>
+        state with
+        {
+            Downtimes = state.Downtimes.Where(d => d.Value.EndsAt > now).ToDictionary(),
+            Maintenance = state.Maintenance.Where(m => m.Value.IsActive(now)).ToDictionary(),
+            PromotionRules = state.PromotionRules.Where(r => r.Value.ExpiresAt > now).ToDictionary(),
+        };
 }

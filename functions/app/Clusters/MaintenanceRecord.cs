@@ -9,7 +9,14 @@ namespace Ham4Db.Functions.Clusters;
 /// <param name="BeginsAt">Start (UTC).</param>
 /// <param name="EndsAt">When it ends by itself (UTC).</param>
 public sealed record MaintenanceRecord(
-    long Id, string ClusterId, InstanceKey Key, string Owner, string Reason, DateTimeOffset BeginsAt, DateTimeOffset EndsAt)
+    long Id,
+    string ClusterId,
+    InstanceKey Key,
+    string Owner,
+    string Reason,
+    DateTimeOffset BeginsAt,
+    DateTimeOffset EndsAt
+)
 {
     /// <summary>Whether it runs at this time.</summary>
     public bool IsActive(DateTimeOffset now) => EndsAt > now;

@@ -10,7 +10,13 @@ namespace Ham4Db.Functions.Clusters;
 /// <param name="Failed">The instance that had failed.</param>
 /// <param name="StartedAt">When it was opened (UTC).</param>
 /// <param name="Status">How it ended.</param>
-public sealed record RecentRecovery(string Uid, RecoveryKind Kind, InstanceKey Failed, DateTimeOffset StartedAt, RecoveryStatus Status)
+public sealed record RecentRecovery(
+    string Uid,
+    RecoveryKind Kind,
+    InstanceKey Failed,
+    DateTimeOffset StartedAt,
+    RecoveryStatus Status
+)
 {
     /// <summary>The finding that it answered.</summary>
     public AnalysisCode Code { get; init; }

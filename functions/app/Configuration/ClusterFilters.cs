@@ -17,21 +17,28 @@ public static class ClusterFilters
         filters.Any(filter => Matches(filter, clusterName, alias ?? ""));
 
     /// <summary>The pattern that a filter holds; null for a filter without one.</summary>
-    internal static string? PatternOf(string filter) => filter switch
-    {
-        "*" or "" => null,
-        _ when filter.StartsWith(AliasPrefix, StringComparison.Ordinal) => null,
-        _ when filter.StartsWith(AliasPatternPrefix, StringComparison.Ordinal) => filter[AliasPatternPrefix.Length..],
-        _ => filter,
-    };
+    internal static string? PatternOf(string filter) =>
+        filter switch
+        {
+            "*" or "" => null,
+            _ when filter.StartsWith(AliasPrefix, StringComparison.Ordinal) => null,
+            _ when filter.StartsWith(AliasPatternPrefix, StringComparison.Ordinal) => filter[
+                AliasPatternPrefix.Length..
+            ],
+            _ => filter,
+        };
 
-    private static bool Matches(string filter, string clusterName, string alias) => filter switch
-    {
-        "" => false,
-        "*" => true,
-        _ when filter == clusterName || filter == alias => true,
-        _ when filter.StartsWith(AliasPrefix, StringComparison.Ordinal) => filter[AliasPrefix.Length..] == alias,
-        _ when filter.StartsWith(AliasPatternPrefix, StringComparison.Ordinal) => Patterns.IsMatch(filter[AliasPatternPrefix.Length..], alias),
-        _ => Patterns.IsMatch(filter, clusterName),
-    };
+    private static bool Matches(string filter, string clusterName, string alias) =>
+        filter switch
+        {
+            "" => false,
+            "*" => true,
+            _ when filter == clusterName || filter == alias => true,
+            _ when filter.StartsWith(AliasPrefix, StringComparison.Ordinal) => filter[AliasPrefix.Length..] == alias,
+            _ when filter.StartsWith(AliasPatternPrefix, StringComparison.Ordinal) => Patterns.IsMatch(
+                filter[AliasPatternPrefix.Length..],
+                alias
+            ),
+            _ => Patterns.IsMatch(filter, clusterName),
+        };
 }

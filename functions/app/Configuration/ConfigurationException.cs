@@ -10,5 +10,6 @@ public sealed class ConfigurationException(IReadOnlyList<ConfigurationNote> erro
     public IReadOnlyList<ConfigurationNote> Notes { get; init; } = errors;
 
     private static string Describe(IReadOnlyList<ConfigurationNote> errors) =>
-        $"The configuration has {errors.Count} {(errors.Count == 1 ? "error" : "errors")}:\n" + string.Join('\n', errors.Select(error => $"  {error}"));
+        $"The configuration has {errors.Count} {(errors.Count == 1 ? "error" : "errors")}:\n"
+        + string.Join('\n', errors.Select(error => $"  {error}"));
 }

@@ -14,13 +14,19 @@ public static class DiscoverySeed
         {
             var prefix = $"{engine}:";
             // "mysql:3306" is a host of that name and a port.
-            if (text.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) && !int.TryParse(text.AsSpan(prefix.Length), out _))
+            if (
+                text.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)
+                && !int.TryParse(text.AsSpan(prefix.Length), out _)
+            )
+            {
                 return IsInstance(text[prefix.Length..], engine, defaultPort, out key);
+            }
         }
 
         return IsInstance(text, DatabaseEngine.MySql, defaultPort, out key);
     }
 
     private static bool IsInstance(string text, DatabaseEngine engine, int defaultPort, out InstanceKey key) =>
-        InstanceKey.TryParse(text, engine, defaultPort, out key) && Uri.CheckHostName(key.Host) is not UriHostNameType.Unknown;
+        InstanceKey.TryParse(text, engine, defaultPort, out key)
+        && Uri.CheckHostName(key.Host) is not UriHostNameType.Unknown;
 }

@@ -10,7 +10,8 @@ public sealed partial record Ham4DbOptions
     public IReadOnlyList<WebhookEndpoint> Webhooks { get; init; } = [];
 
     /// <summary>Labels of an alert that name an instance, as <c>host</c> or <c>host:port</c>. Default <c>instance</c>, <c>host</c>, <c>hostname</c>, <c>server</c>, <c>node</c>, <c>Computer</c>.</summary>
-    public IReadOnlyList<string> AlertInstanceLabels { get; init; } = ["instance", "host", "hostname", "server", "node", "Computer"];
+    public IReadOnlyList<string> AlertInstanceLabels { get; init; } =
+    ["instance", "host", "hostname", "server", "node", "Computer"];
 
     /// <summary>Label of an alert with the port of that instance. Without it, and where that of the instance is not known (it may be an exporter's), every instance on the host is meant. Default <c>port</c>.</summary>
     public string AlertPortLabel { get; init; } = "port";

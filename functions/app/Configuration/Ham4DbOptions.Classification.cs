@@ -53,5 +53,6 @@ public sealed partial record Ham4DbOptions
 
     /// <summary>Aliases of clusters where no instance tells one: pattern matched against the cluster's name, to alias. Default none.</summary>
     [OptionRule(Pattern = true)]
-    public IReadOnlyDictionary<string, string> ClusterNameToAlias { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, string> ClusterNameToAlias { get; init; } =
+        new Dictionary<string, string>(StringComparer.Ordinal);
 }

@@ -55,7 +55,10 @@ public sealed partial record Ham4DbOptions
     /// What a MySQL server says of its own name: <c>none</c> (not asked), <c>@@hostname</c> or <c>@@report_host</c>. It becomes the instance's name where it
     /// leads to the same server; one that is reached over a loopback address keeps that. Default <c>@@hostname</c>.
     /// </summary>
-    [OptionRule(Allowed = ["none", "@@hostname", "@@report_host"], Synonyms = ["=none", "default=@@hostname", "hostname=@@hostname", "report_host=@@report_host"])]
+    [OptionRule(
+        Allowed = ["none", "@@hostname", "@@report_host"],
+        Synonyms = ["=none", "default=@@hostname", "hostname=@@hostname", "report_host=@@report_host"]
+    )]
     public string MySQLHostnameResolveMethod { get; init; } = "@@hostname";
 
     /// <summary>Minutes for which the name of a host is believed. Default 60.</summary>

@@ -14,7 +14,8 @@ public sealed partial record Ham4DbOptions
     public DataLossPolicy DataLossPolicy { get; init; } = DataLossPolicy.Prefer;
 
     /// <summary>The same for single clusters: a filter as in <see cref="RecoverMasterClusterFilters"/>, to <c>none</c>, <c>prefer</c> or <c>require</c>. The first filter that fits counts. Default none.</summary>
-    public IReadOnlyDictionary<string, string> DataLossPolicyByCluster { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, string> DataLossPolicyByCluster { get; init; } =
+        new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>
     /// Seconds for which a failover waits before it promotes, where the old primary could be neither reached nor made read-only and has an agent that fences itself:

@@ -48,5 +48,9 @@ public sealed partial record Ham4DbOptions
 
     /// <summary>All keys and values, one a line, secrets hidden.</summary>
     public override string ToString() =>
-        Redacted().Aggregate(new StringBuilder(), (text, pair) => text.Append(pair.Key).Append(" = ").Append(pair.Value).Append('\n')).ToString();
+        Redacted()
+            .Aggregate(new StringBuilder(), (text, pair) =>
+                text.Append(pair.Key).Append(" = ").Append(pair.Value).Append('\n')
+            )
+            .ToString();
 }

@@ -21,11 +21,20 @@ public readonly record struct ListenEndpoint(string Host, int Port)
     {
         endpoint = default;
         var colon = text.LastIndexOf(':');
-        if (colon < 0 || !ushort.TryParse(text.AsSpan(colon + 1), out var port)) return false;
+        if (colon < 0 || !ushort.TryParse(text.AsSpan(colon + 1), out var port))
+        {
+            return false;
+        }
         var host = text[..colon];
-        var address = host.StartsWith('[') && host.EndsWith(']') ? host[1..^1] : host.Contains(':') ? "" : host;
+        var address =
+            host.StartsWith('[') && host.EndsWith(']') ? host[1..^1]
+            : host.Contains(':') ? ""
+            : host;
         // Kestrel listens on all interfaces for any other name, which is not what a name looks like.
-        if (host.Length > 0 && host != "*" && host != "localhost" && !HostFilters.IsAddress(address)) return false;
+        if (host.Length > 0 && host != "*" && host != "localhost" && !HostFilters.IsAddress(address))
+        {
+            return false;
+        }
         endpoint = new(host.Length == 0 ? "*" : host, port);
         return true;
     }

@@ -34,7 +34,8 @@ public sealed record WebhookEndpoint
     public string RoutingKey { get; init; } = "";
 
     /// <summary>Further headers.</summary>
-    public IReadOnlyDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, string> Headers { get; init; } =
+        new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>What happens when it should be asked and gives no answer: <see cref="Refuse"/> or <see cref="Allow"/>.</summary>
     public string OnError { get; init; } = Refuse;
@@ -49,7 +50,10 @@ public sealed record WebhookEndpoint
     public bool AllowLinkLocal { get; init; }
 
     /// <summary>Its address without what may be a secret.</summary>
-    public string ShownUrl => Uri.TryCreate(Url, UriKind.Absolute, out var url) ? $"{url.Scheme}://{url.Authority[(url.Authority.IndexOf('@') + 1)..]}/…" : "";
+    public string ShownUrl =>
+        Uri.TryCreate(Url, UriKind.Absolute, out var url)
+            ? $"{url.Scheme}://{url.Authority[(url.Authority.IndexOf('@') + 1)..]}/…"
+            : "";
 
     /// <summary>Name and host alone.</summary>
     public override string ToString() => $"{Name} ({ShownUrl})";

@@ -7,4 +7,11 @@ namespace Ham4Db.Functions.History;
 /// <param name="Instance">Which instance; null when none.</param>
 /// <param name="Actor">Who.</param>
 /// <param name="Message">What happened, in words.</param>
-public sealed record AuditRecord(DateTimeOffset At, string Type, string ClusterId, InstanceKey? Instance, string Actor, string Message);
+public sealed record AuditRecord(
+    DateTimeOffset At,
+    string Type,
+    string ClusterId,
+    InstanceKey? Instance,
+    string Actor,
+    string Message
+);

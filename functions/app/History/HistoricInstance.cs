@@ -23,18 +23,21 @@ public sealed record HistoricInstance(
     bool IsDemoted,
     string Alias,
     string Version,
-    string DataCenter)
+    string DataCenter
+)
 {
     /// <summary>The instances of a topology.</summary>
-    public static IEnumerable<HistoricInstance> Of(ClusterTopology topology) => topology.Members.Values.Select(member => new HistoricInstance(
-        member.Key,
-        InstanceRoles.Of(topology, member.Key),
-        member.Snapshot.IsReplica ? member.Snapshot.Replication!.Source : null,
-        member.IsLastCheckValid,
-        member.Snapshot.Replication is { IsRunning: true },
-        member.Snapshot.IsReadOnly,
-        member.IsDemoted,
-        member.Snapshot.InstanceAlias,
-        member.Snapshot.Version,
-        member.Snapshot.DataCenter));
+    public static IEnumerable<HistoricInstance> Of(ClusterTopology topology) =>
+        topology.Members.Values.Select(member => new HistoricInstance(
+            member.Key,
+            InstanceRoles.Of(topology, member.Key),
+            member.Snapshot.IsReplica ? member.Snapshot.Replication!.Source : null,
+            member.IsLastCheckValid,
+            member.Snapshot.Replication is { IsRunning: true },
+            member.Snapshot.IsReadOnly,
+            member.IsDemoted,
+            member.Snapshot.InstanceAlias,
+            member.Snapshot.Version,
+            member.Snapshot.DataCenter
+        ));
 }

@@ -8,7 +8,11 @@ namespace Ham4Db.Functions.History;
 /// <param name="ChangesSince">Changes after that snapshot.</param>
 /// <param name="Instances">Its instances.</param>
 public sealed record HistoricTopology(
-    DateTimeOffset At, DateTimeOffset SnapshotAt, int ChangesSince, IReadOnlyDictionary<InstanceKey, HistoricInstance> Instances)
+    DateTimeOffset At,
+    DateTimeOffset SnapshotAt,
+    int ChangesSince,
+    IReadOnlyDictionary<InstanceKey, HistoricInstance> Instances
+)
 {
     /// <summary>Works out what a cluster looked like.</summary>
     /// <param name="store">The store.</param>
@@ -16,7 +20,12 @@ public sealed record HistoricTopology(
     /// <param name="at">When (UTC).</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>Null where the history does not go back so far.</returns>
-    public static async Task<HistoricTopology?> ReadAsync(FleetStore store, string clusterId, DateTimeOffset at, CancellationToken cancellationToken)
+    public static async Task<HistoricTopology?> ReadAsync(
+        FleetStore store,
+        string clusterId,
+        DateTimeOffset at,
+        CancellationToken cancellationToken
+    )
     {
         var changes = new List<TopologyChange>();
         DateTimeOffset? snapshotAt = null;
@@ -24,8 +33,14 @@ public sealed record HistoricTopology(
         {
             changes.Add(change);
             // Without its first row a snapshot is not whole: it is one change among others.
-            if (change is { IsSnapshot: true, Part: 0 }) snapshotAt = change.At;
-            if (change.At == snapshotAt && change.Part == change.Parts - 1) return Rebuild(changes, change.At);
+            if (change is { IsSnapshot: true, Part: 0 })
+            {
+                snapshotAt = change.At;
+            }
+            if (change.At == snapshotAt && change.Part == change.Parts - 1)
+            {
+                return Rebuild(changes, change.At);
+            }
         }
 
         return null;
@@ -36,10 +51,21 @@ public sealed record HistoricTopology(
         var instances = new Dictionary<InstanceKey, HistoricInstance>();
         foreach (var change in newestFirst.AsEnumerable().Reverse())
         {
-            foreach (var instance in change.Instances) instances[instance.Key] = instance;
-            foreach (var key in change.Removed) instances.Remove(key);
+            foreach (var instance in change.Instances)
+            {
+                instances[instance.Key] = instance;
+            }
+            foreach (var key in change.Removed)
+            {
+                instances.Remove(key);
+            }
         }
 
-        return new HistoricTopology(newestFirst[0].At, snapshotAt, newestFirst.Count(change => !change.IsSnapshot), instances);
+        return new HistoricTopology(
+            newestFirst[0].At,
+            snapshotAt,
+            newestFirst.Count(change => !change.IsSnapshot),
+            instances
+        );
     }
 }

@@ -8,4 +8,10 @@ namespace Ham4Db.Functions.History;
 /// <param name="Instances">Instances as they were from then on.</param>
 /// <param name="Removed">Instances that did not belong to the cluster any more.</param>
 public sealed record TopologyChange(
-    DateTimeOffset At, bool IsSnapshot, int Part, int Parts, IReadOnlyList<HistoricInstance> Instances, IReadOnlyList<InstanceKey> Removed);
+    DateTimeOffset At,
+    bool IsSnapshot,
+    int Part,
+    int Parts,
+    IReadOnlyList<HistoricInstance> Instances,
+    IReadOnlyList<InstanceKey> Removed
+);

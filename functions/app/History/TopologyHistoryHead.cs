@@ -7,4 +7,9 @@ namespace Ham4Db.Functions.History;
 /// <param name="SnapshotAt">Its last snapshot (UTC).</param>
 /// <param name="ChangesSince">Changes after that snapshot.</param>
 public sealed record TopologyHistoryHead(
-    string ClusterId, DateTimeOffset FirstAt, DateTimeOffset LastAt, DateTimeOffset SnapshotAt, int ChangesSince);
+    string ClusterId,
+    DateTimeOffset FirstAt,
+    DateTimeOffset LastAt,
+    DateTimeOffset SnapshotAt,
+    int ChangesSince
+);

@@ -16,11 +16,22 @@ public sealed class TopologyRecorder(FleetStore store, TimeProvider time)
     public async Task RecordAsync(ClusterTopology topology, CancellationToken cancellationToken)
     {
         var now = HistoricInstance.Of(topology).ToList();
-        if (_last is not null && Compare(_last, now) is ([], [])) return;
+        if (_last is not null && Compare(_last, now) is ([], []))
+        {
+            return;
+        }
 
         // Another process may have gone on with the history meanwhile.
         var head = await store.TopologyHistory.FindHeadAsync(topology.ClusterId, cancellationToken);
-        if (_last is null || head?.LastAt != _last.At) _last = await HistoricTopology.ReadAsync(store, topology.ClusterId, DateTimeOffset.MaxValue, cancellationToken);
+        if (_last is null || head?.LastAt != _last.At)
+        {
+            _last = await HistoricTopology.ReadAsync(
+                store,
+                topology.ClusterId,
+                DateTimeOffset.MaxValue,
+                cancellationToken
+            );
+        }
         if (_last is null)
         {
             _last = await SnapshotAsync(topology, cancellationToken);
@@ -28,12 +39,27 @@ public sealed class TopologyRecorder(FleetStore store, TimeProvider time)
         }
 
         var (changed, removed) = Compare(_last, now);
-        if (changed.Count == 0 && removed.Count == 0) return;
+        if (changed.Count == 0 && removed.Count == 0)
+        {
+            return;
+        }
         var at = After(_last.At);
-        await store.TopologyHistory.SaveAsync(topology.ClusterId, Split(at, isSnapshot: false, changed, removed), cancellationToken);
+        await store.TopologyHistory.SaveAsync(
+            topology.ClusterId,
+            Split(at, isSnapshot: false, changed, removed),
+            cancellationToken
+        );
         var next = new HistoricTopology(at, _last.SnapshotAt, _last.ChangesSince + 1, now.ToDictionary(i => i.Key));
         await store.TopologyHistory.SaveHeadAsync(
-            new TopologyHistoryHead(topology.ClusterId, head?.FirstAt ?? next.SnapshotAt, at, next.SnapshotAt, next.ChangesSince), cancellationToken);
+            new TopologyHistoryHead(
+                topology.ClusterId,
+                head?.FirstAt ?? next.SnapshotAt,
+                at,
+                next.SnapshotAt,
+                next.ChangesSince
+            ),
+            cancellationToken
+        );
         _last = next.ChangesSince < ChangesPerSnapshot ? next : await SnapshotAsync(topology, cancellationToken);
     }
 
@@ -43,23 +69,44 @@ public sealed class TopologyRecorder(FleetStore store, TimeProvider time)
         var head = await store.TopologyHistory.FindHeadAsync(topology.ClusterId, cancellationToken);
         var at = After(head?.LastAt ?? DateTimeOffset.MinValue);
         var instances = HistoricInstance.Of(topology).ToList();
-        await store.TopologyHistory.SaveAsync(topology.ClusterId, Split(at, isSnapshot: true, instances, []), cancellationToken);
-        await store.TopologyHistory.SaveHeadAsync(new TopologyHistoryHead(topology.ClusterId, head?.FirstAt ?? at, at, at, ChangesSince: 0), cancellationToken);
+        await store.TopologyHistory.SaveAsync(
+            topology.ClusterId,
+            Split(at, isSnapshot: true, instances, []),
+            cancellationToken
+        );
+        await store.TopologyHistory.SaveHeadAsync(
+            new TopologyHistoryHead(topology.ClusterId, head?.FirstAt ?? at, at, at, ChangesSince: 0),
+            cancellationToken
+        );
         return new HistoricTopology(at, at, ChangesSince: 0, instances.ToDictionary(i => i.Key));
     }
 
-    private static (List<HistoricInstance> Changed, List<InstanceKey> Removed) Compare(HistoricTopology last, List<HistoricInstance> now)
+    private static (List<HistoricInstance> Changed, List<InstanceKey> Removed) Compare(
+        HistoricTopology last,
+        List<HistoricInstance> now
+    )
     {
         var keys = now.Select(i => i.Key).ToHashSet();
-        return ([.. now.Where(i => last.Instances.GetValueOrDefault(i.Key) != i)], [.. last.Instances.Keys.Where(key => !keys.Contains(key))]);
+        return (
+            [.. now.Where(i => last.Instances.GetValueOrDefault(i.Key) != i)],
+            [.. last.Instances.Keys.Where(key => !keys.Contains(key))]
+        );
     }
 
-    private static IEnumerable<TopologyChange> Split(DateTimeOffset at, bool isSnapshot, List<HistoricInstance> instances, List<InstanceKey> removed)
+    private static IEnumerable<TopologyChange> Split(
+        DateTimeOffset at,
+        bool isSnapshot,
+        List<HistoricInstance> instances,
+        List<InstanceKey> removed
+    )
     {
         var chunks = instances.Chunk(InstancesPerRow).DefaultIfEmpty([]).ToList();
-        return chunks.Select((chunk, part) => new TopologyChange(at, isSnapshot, part, chunks.Count, chunk, part == 0 ? removed : []));
+        return chunks.Select(
+            (chunk, part) => new TopologyChange(at, isSnapshot, part, chunks.Count, chunk, part == 0 ? removed : [])
+        );
     }
 
     // Clocks of two processes may differ; the order of what they write may not.
-    private DateTimeOffset After(DateTimeOffset last) => time.GetUtcNow() is var now && now > last ? now : last.AddTicks(1);
+    private DateTimeOffset After(DateTimeOffset last) =>
+        time.GetUtcNow() is var now && now > last ? now : last.AddTicks(1);
 }

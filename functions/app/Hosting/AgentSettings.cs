@@ -8,15 +8,17 @@ namespace Ham4Db.Functions.Hosting;
 public static class AgentSettings
 {
     /// <summary>Options of the client; hosts outside <paramref name="allowed"/> are refused before anything is sent to them.</summary>
-    public static AgentClientOptions From(Ham4DbOptions options, AllowList allowed) => new()
-    {
-        Token = options.AgentToken,
-        AllowPlaintext = options.AgentAllowPlaintext,
-        CertificateFile = options.AgentCertFile,
-        KeyFile = options.AgentKeyFile,
-        AuthorityFile = options.AgentCAFile,
-        RefusalFor = agent => allowed.Refuse(agent.Host, agent.Port),
-        Resolve = async (host, port, cancellationToken) => await allowed.ResolveAllowedAsync(host, port, cancellationToken),
-        ConnectTimeout = TimeSpan.FromSeconds(options.MySQLConnectTimeoutSeconds),
-    };
+    public static AgentClientOptions From(Ham4DbOptions options, AllowList allowed) =>
+        new()
+        {
+            Token = options.AgentToken,
+            AllowPlaintext = options.AgentAllowPlaintext,
+            CertificateFile = options.AgentCertFile,
+            KeyFile = options.AgentKeyFile,
+            AuthorityFile = options.AgentCAFile,
+            RefusalFor = agent => allowed.Refuse(agent.Host, agent.Port),
+            Resolve = async (host, port, cancellationToken) =>
+                await allowed.ResolveAllowedAsync(host, port, cancellationToken),
+            ConnectTimeout = TimeSpan.FromSeconds(options.MySQLConnectTimeoutSeconds),
+        };
 }

@@ -18,7 +18,12 @@ public static class DurableWait
     /// <param name="time">Clock of the pauses between looks.</param>
     /// <param name="cancellationToken">Ends the wait; the orchestration goes on.</param>
     /// <returns>Its last state, with its output.</returns>
-    public static async Task<OrchestrationMetadata> ForEndAsync(DurableTaskClient client, string instanceId, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<OrchestrationMetadata> ForEndAsync(
+        DurableTaskClient client,
+        string instanceId,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
         using var told = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var end = client.WaitForInstanceCompletionAsync(instanceId, getInputsAndOutputs: true, told.Token);
@@ -27,16 +32,27 @@ public static class DurableWait
             for (var pause = FirstPause; ; pause = pause * Growth < LongestPause ? pause * Growth : LongestPause)
             {
                 await Task.WhenAny(end, Task.Delay(pause, time, told.Token));
-                if (end.IsCompleted) return await end;
+                if (end.IsCompleted)
+                {
+                    return await end;
+                }
                 cancellationToken.ThrowIfCancellationRequested();
-                if (await client.GetInstanceAsync(instanceId, getInputsAndOutputs: true, cancellationToken) is { IsCompleted: true } ended) return ended;
+                if (
+                    await client.GetInstanceAsync(instanceId, getInputsAndOutputs: true, cancellationToken) is
+                    { IsCompleted: true } ended
+                )
+                {
+                    return ended;
+                }
             }
         }
         finally
         {
             await told.CancelAsync();
             // Nobody waits for it any more, however it ends.
-            await ((Task)end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await ((Task)end).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
         }
     }
 }

@@ -12,7 +12,9 @@ public sealed class EngineRegistry(IEnumerable<IDatabaseEngine> engines)
     public IDatabaseEngine For(DatabaseEngine engine) =>
         _engines.TryGetValue(engine, out var found)
             ? found
-            : throw new NotSupportedException($"Engine {engine} is not part of this deployment; it has {string.Join(", ", _engines.Keys)}.");
+            : throw new NotSupportedException(
+                $"Engine {engine} is not part of this deployment; it has {string.Join(", ", _engines.Keys)}."
+            );
 
     /// <summary>Whether this deployment has an engine.</summary>
     public bool Has(DatabaseEngine engine) => _engines.ContainsKey(engine);

@@ -8,5 +8,10 @@ internal sealed class ExpectedAgents(IAgentDirectory registered, Ham4DbOptions o
 {
     /// <inheritdoc/>
     public AgentAddress? Find(InstanceKey key) =>
-        registered.Find(key) ?? (options.AgentPort > 0 ? new AgentAddress(key.Host, options.AgentPort, options.AgentCertFile.Length > 0) : null);
+        registered.Find(key)
+        ?? (
+            options.AgentPort > 0
+                ? new AgentAddress(key.Host, options.AgentPort, options.AgentCertFile.Length > 0)
+                : null
+        );
 }

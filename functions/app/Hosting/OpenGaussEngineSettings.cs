@@ -7,12 +7,13 @@ namespace Ham4Db.Functions.Hosting;
 public static class OpenGaussEngineSettings
 {
     /// <summary>Options of the engine.</summary>
-    public static OpenGaussEngineOptions From(Ham4DbOptions options) => new()
-    {
-        AnswerTimeout = TimeSpan.FromSeconds(options.AgentAnswerSeconds),
-        RebuildsOldPrimary = options.OpenGaussRebuildOldPrimary,
-        DataCenterPattern = options.DataCenterPattern,
-        RegionPattern = options.RegionPattern,
-        PhysicalEnvironmentPattern = options.PhysicalEnvironmentPattern,
-    };
+    public static OpenGaussEngineOptions From(Ham4DbOptions options) =>
+        new()
+        {
+            AnswerTimeout = TimeSpan.FromSeconds(options.AgentAnswerSeconds),
+            RebuildsOldPrimary = options.OpenGaussRebuildOldPrimary,
+            DataCenterPattern = options.DataCenterPattern,
+            RegionPattern = options.RegionPattern,
+            PhysicalEnvironmentPattern = options.PhysicalEnvironmentPattern,
+        };
 }

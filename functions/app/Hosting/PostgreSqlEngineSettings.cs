@@ -8,18 +8,19 @@ namespace Ham4Db.Functions.Hosting;
 public static class PostgreSqlEngineSettings
 {
     /// <summary>Options of the engine; addresses outside <paramref name="allowed"/> are refused before anything is sent to them.</summary>
-    public static PostgreSqlEngineOptions From(Ham4DbOptions options, AllowList allowed) => new()
-    {
-        User = options.PostgreSQLTopologyUser,
-        Password = options.PostgreSQLTopologyPassword,
-        Database = options.PostgreSQLTopologyDatabase,
-        SslMode = options.PostgreSQLTopologySSLMode,
-        RootCertificateFile = options.PostgreSQLTopologySSLCAFile,
-        RefusalFor = key => allowed.Refuse(key.Host, key.Port),
-        AddressesOf = allowed.AddressesOfAsync,
-        ConnectTimeout = TimeSpan.FromSeconds(options.MySQLConnectTimeoutSeconds),
-        DataCenterPattern = options.DataCenterPattern,
-        RegionPattern = options.RegionPattern,
-        PhysicalEnvironmentPattern = options.PhysicalEnvironmentPattern,
-    };
+    public static PostgreSqlEngineOptions From(Ham4DbOptions options, AllowList allowed) =>
+        new()
+        {
+            User = options.PostgreSQLTopologyUser,
+            Password = options.PostgreSQLTopologyPassword,
+            Database = options.PostgreSQLTopologyDatabase,
+            SslMode = options.PostgreSQLTopologySSLMode,
+            RootCertificateFile = options.PostgreSQLTopologySSLCAFile,
+            RefusalFor = key => allowed.Refuse(key.Host, key.Port),
+            AddressesOf = allowed.AddressesOfAsync,
+            ConnectTimeout = TimeSpan.FromSeconds(options.MySQLConnectTimeoutSeconds),
+            DataCenterPattern = options.DataCenterPattern,
+            RegionPattern = options.RegionPattern,
+            PhysicalEnvironmentPattern = options.PhysicalEnvironmentPattern,
+        };
 }

@@ -15,17 +15,25 @@ public static class ServerTls
     /// <exception cref="ConfigurationException">A file holds no certificate, or not the key of it.</exception>
     public static Action<HttpsConnectionAdapterOptions> From(Ham4DbOptions options)
     {
-        var certificate = Read(nameof(options.SSLCertFile), options.SSLCertFile, path => X509Certificate2.CreateFromPemFile(path, options.SSLPrivateKeyFile));
+        var certificate = Read(nameof(options.SSLCertFile), options.SSLCertFile, path =>
+            X509Certificate2.CreateFromPemFile(path, options.SSLPrivateKeyFile)
+        );
         var chain = Read(nameof(options.SSLCertFile), options.SSLCertFile, ReadAll);
-        var authorities = options is { UseMutualTLS: true, SSLCAFile.Length: > 0 } ? Read(nameof(options.SSLCAFile), options.SSLCAFile, ReadAll) : [];
+        var authorities = options is { UseMutualTLS: true, SSLCAFile.Length: > 0 }
+            ? Read(nameof(options.SSLCAFile), options.SSLCAFile, ReadAll)
+            : [];
         return https =>
         {
             https.ServerCertificate = certificate;
             https.ServerCertificateChain = [.. chain.Skip(1)];
-            if (!options.UseMutualTLS) return;
+            if (!options.UseMutualTLS)
+            {
+                return;
+            }
             // Who shows none gets no further than the endpoints that need no role.
             https.ClientCertificateMode = ClientCertificateMode.AllowCertificate;
-            https.ClientCertificateValidation = (shown, built, _) => IsOfAuthority(shown, built, authorities) && IsOfUnit(shown, options.SSLValidOUs);
+            https.ClientCertificateValidation = (shown, built, _) =>
+                IsOfAuthority(shown, built, authorities) && IsOfUnit(shown, options.SSLValidOUs);
         };
     }
 
@@ -42,9 +50,18 @@ public static class ServerTls
         {
             return read(path);
         }
-        catch (Exception exception) when (exception is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception exception)
+            when (exception is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException
+            )
         {
-            throw new ConfigurationException([new(ConfigurationNoteLevel.Error, "", key, $"{key} is \"{path}\", which cannot be used: {exception.Message}")]);
+            throw new ConfigurationException([
+                new(
+                    ConfigurationNoteLevel.Error,
+                    "",
+                    key,
+                    $"{key} is \"{path}\", which cannot be used: {exception.Message}"
+                ),
+            ]);
         }
     }
 
@@ -59,11 +76,21 @@ public static class ServerTls
             chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
         }
 
-        foreach (var element in built?.ChainElements ?? Enumerable.Empty<X509ChainElement>()) chain.ChainPolicy.ExtraStore.Add(element.Certificate);
+        foreach (var element in built?.ChainElements ?? Enumerable.Empty<X509ChainElement>())
+        {
+            chain.ChainPolicy.ExtraStore.Add(element.Certificate);
+        }
         return chain.Build(shown);
     }
 
     private static bool IsOfUnit(X509Certificate2 shown, IReadOnlyList<string> units) =>
-        units.Count == 0 || shown.SubjectName.EnumerateRelativeDistinguishedNames().Any(name =>
-            !name.HasMultipleElements && name.GetSingleElementType().Value == OrganizationalUnit && name.GetSingleElementValue() is { } unit && units.Contains(unit));
+        units.Count == 0
+        || shown
+            .SubjectName.EnumerateRelativeDistinguishedNames()
+            .Any(name =>
+                !name.HasMultipleElements
+                && name.GetSingleElementType().Value == OrganizationalUnit
+                && name.GetSingleElementValue() is { } unit
+                && units.Contains(unit)
+            );
 }

@@ -39,7 +39,8 @@ namespace Ham4Db.Functions.Hosting;
 public static class ServiceRegistration
 {
     /// <summary>Registers Ham4Db with options that were made in code.</summary>
-    public static IServiceCollection AddHam4Db(this IServiceCollection services, Ham4DbOptions options) => services.AddHam4Db(new ConfigurationState(options));
+    public static IServiceCollection AddHam4Db(this IServiceCollection services, Ham4DbOptions options) =>
+        services.AddHam4Db(new ConfigurationState(options));
 
     /// <summary>Registers Ham4Db with the given configuration.</summary>
     public static IServiceCollection AddHam4Db(this IServiceCollection services, ConfigurationState configuration)
@@ -50,26 +51,39 @@ public static class ServiceRegistration
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(provider => OpenStore(options, provider));
         services.TryAddSingleton(_ => new AllowList(options.DiscoveryAllowedHosts));
-        services.AddSingleton(provider => MySqlEngineSettings.From(options, provider.GetRequiredService<AllowList>()) with
-        {
-            ReplicationAddress = (source, cancellationToken) => provider.GetRequiredService<ReplicationNames>().ForReplicasAsync(source, cancellationToken),
-        });
+        services.AddSingleton(provider =>
+            MySqlEngineSettings.From(options, provider.GetRequiredService<AllowList>()) with
+            {
+                ReplicationAddress = (source, cancellationToken) =>
+                    provider.GetRequiredService<ReplicationNames>().ForReplicasAsync(source, cancellationToken),
+            }
+        );
         services.AddSingleton<IDatabaseEngine, MySqlEngine>();
-        services.AddSingleton(provider => PostgreSqlEngineSettings.From(options, provider.GetRequiredService<AllowList>()));
+        services.AddSingleton(provider =>
+            PostgreSqlEngineSettings.From(options, provider.GetRequiredService<AllowList>())
+        );
         services.AddSingleton<PostgreSqlSetBack>();
         services.AddSingleton<IDatabaseEngine>(provider => new PostgreSqlEngine(
             provider.GetRequiredService<PostgreSqlEngineOptions>(),
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<PostgreSqlEngine>>(),
             provider.GetRequiredService<PostgreSqlSetBack>(),
-            new AgentControl(OpenGaussAgent.Protocol.Engine.Postgresql, provider.GetRequiredService<AgentClient>(), provider.GetRequiredService<IAgentDirectory>())));
-        services.AddSingleton(provider => new AgentClient(AgentSettings.From(options, provider.GetRequiredService<AllowList>())));
+            new AgentControl(
+                OpenGaussAgent.Protocol.Engine.Postgresql,
+                provider.GetRequiredService<AgentClient>(),
+                provider.GetRequiredService<IAgentDirectory>()
+            )
+        ));
+        services.AddSingleton(provider => new AgentClient(
+            AgentSettings.From(options, provider.GetRequiredService<AllowList>())
+        ));
         services.AddSingleton<IDatabaseEngine>(provider => new OpenGaussEngine(
             provider.GetRequiredService<AgentClient>(),
             new ExpectedAgents(provider.GetRequiredService<IAgentDirectory>(), options),
             OpenGaussEngineSettings.From(options),
             provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<ILogger<OpenGaussEngine>>()));
+            provider.GetRequiredService<ILogger<OpenGaussEngine>>()
+        ));
         services.AddSingleton<EngineRegistry>();
         services.AddSingleton<FleetStore>();
         services.AddSingleton<DataDiskCheck>();
@@ -99,7 +113,9 @@ public static class ServiceRegistration
         services.AddSingleton<Prober>();
         services.TryAddSingleton<IShardQueue, NoShardQueue>();
         services.AddSingleton<ShardLeaseMonitor>();
-        services.AddSingleton<Func<Shard, Prober>>(provider => shard => ActivatorUtilities.CreateInstance<Prober>(provider, shard));
+        services.AddSingleton<Func<Shard, Prober>>(provider =>
+            shard => ActivatorUtilities.CreateInstance<Prober>(provider, shard)
+        );
         services.AddSingleton<ShardCoordinator>();
         services.AddSingleton<OutboundDelivery>();
         services.TryAddSingleton(new ThisManager(isOneOfSeveral: false));
@@ -136,7 +152,12 @@ public static class ServiceRegistration
     {
         var connection = StoreConnection(options);
         return provider.GetRequiredService<ThisManager>().IsOneOfSeveral && StoreAddress.IsOne(connection)
-            ? SharedStorage.Open(() => TableStoreFactory.Open(connection), options.DataFolder, provider.GetRequiredService<ILogger<ManagerHeartbeats>>(), provider.GetRequiredService<TimeProvider>())
+            ? SharedStorage.Open(
+                () => TableStoreFactory.Open(connection),
+                options.DataFolder,
+                provider.GetRequiredService<ILogger<ManagerHeartbeats>>(),
+                provider.GetRequiredService<TimeProvider>()
+            )
             : TableStoreFactory.Open(connection);
     }
 

@@ -18,7 +18,20 @@ public static class StartupSelfTest
     /// <summary>Starts the rehearsal.</summary>
     public static Task StartAsync(DurableTaskClient client, CancellationToken cancellationToken)
     {
-        var request = new RecoveryRequest { ClusterId = ClusterId, Kind = RecoveryKind.DeadPrimary, Primary = Nobody, IsForced = true, Actor = ClusterId };
-        return DurableStart.TryAsync(client, DurableNames.RecoverCluster, request, RecoverCluster.InstanceId(ClusterId), cancellationToken);
+        var request = new RecoveryRequest
+        {
+            ClusterId = ClusterId,
+            Kind = RecoveryKind.DeadPrimary,
+            Primary = Nobody,
+            IsForced = true,
+            Actor = ClusterId,
+        };
+        return DurableStart.TryAsync(
+            client,
+            DurableNames.RecoverCluster,
+            request,
+            RecoverCluster.InstanceId(ClusterId),
+            cancellationToken
+        );
     }
 }

@@ -11,10 +11,11 @@ public sealed record DirectoryEntry(InstanceKey Key, string ClusterId, string Se
     /// What tells a server from others, wherever it answers: its identity; of one that tells none (MariaDB), its server_id and the name that it gives itself. That is a hint only,
     /// since containers share names: whoever follows it has to make sure (<see cref="ServerComparison"/>).
     /// </summary>
-    public static string IdentityOf(InstanceSnapshot snapshot) => snapshot switch
-    {
-        { ServerId.Length: > 0 } => snapshot.ServerId,
-        { ServerNumber: not 0, ReportedHost.Length: > 0 } => $"{snapshot.ServerNumber}@{snapshot.ReportedHost}",
-        _ => "",
-    };
+    public static string IdentityOf(InstanceSnapshot snapshot) =>
+        snapshot switch
+        {
+            { ServerId.Length: > 0 } => snapshot.ServerId,
+            { ServerNumber: not 0, ReportedHost.Length: > 0 } => $"{snapshot.ServerNumber}@{snapshot.ReportedHost}",
+            _ => "",
+        };
 }

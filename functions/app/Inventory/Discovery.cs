@@ -9,9 +9,18 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Inventory;
 
 /// <summary>Makes instances known by address, each once: under the name that it is to have, and not again under another address of the same server.</summary>
-public sealed class Discovery(EngineRegistry engines, FleetStore store, HostNames names, ServerComparison servers, Ham4DbOptions options, TimeProvider time, ILogger<Discovery> logger)
+public sealed class Discovery(
+    EngineRegistry engines,
+    FleetStore store,
+    HostNames names,
+    ServerComparison servers,
+    Ham4DbOptions options,
+    TimeProvider time,
+    ILogger<Discovery> logger
+)
 {
-    private TimeSpan Timeout => TimeSpan.FromSeconds(options.MySQLConnectTimeoutSeconds + options.MySQLDiscoveryReadTimeoutSeconds);
+    private TimeSpan Timeout =>
+        TimeSpan.FromSeconds(options.MySQLConnectTimeoutSeconds + options.MySQLDiscoveryReadTimeoutSeconds);
 
     /// <summary>
     /// Probes an address and makes it known, in the cluster of its source or its replicas, else in one of its own. The snapshot may have another
@@ -19,39 +28,87 @@ public sealed class Discovery(EngineRegistry engines, FleetStore store, HostName
     /// </summary>
     public async Task<ProbeOutcome> DiscoverAsync(InstanceKey key, CancellationToken cancellationToken)
     {
-        if (IsIgnored(key)) return Ignored(key);
+        if (IsIgnored(key))
+        {
+            return Ignored(key);
+        }
         await store.Forgotten.RemoveAsync(key, cancellationToken);
         var outcome = await FindAsync(key, cancellationToken);
-        if (outcome.Snapshot is not { } snapshot) return outcome;
+        if (outcome.Snapshot is not { } snapshot)
+        {
+            return outcome;
+        }
         var directory = await store.Directory.GetAsync(cancellationToken);
         var (known, isCopy) = await FindElsewhereAsync(snapshot, directory, cancellationToken);
-        if (known is not null) return known;
-        await AddAsync(snapshot, ClusterOf(snapshot, directory, isCopy) ?? NewClusterId(snapshot, isCopy), directory, cancellationToken);
+        if (known is not null)
+        {
+            return known;
+        }
+        await AddAsync(
+            snapshot,
+            ClusterOf(snapshot, directory, isCopy) ?? NewClusterId(snapshot, isCopy),
+            directory,
+            cancellationToken
+        );
         return outcome;
     }
 
     /// <summary>Probes an address and keeps nothing of it.</summary>
     public async Task<ProbeOutcome> CheckAsync(InstanceKey key, CancellationToken cancellationToken) =>
-        IsIgnored(key) ? Ignored(key) : await ProbeAsync(await names.ResolveAsync(key, cancellationToken), cancellationToken);
+        IsIgnored(key)
+            ? Ignored(key)
+            : await ProbeAsync(await names.ResolveAsync(key, cancellationToken), cancellationToken);
 
     /// <summary>Makes the neighbour of a cluster's member known there.</summary>
     /// <returns>The new member; null for one that does not answer, for another address of a known server, and for a stranger.</returns>
-    public async Task<ClusterMember?> DiscoverNeighbourAsync(string clusterId, Neighbour neighbour, FleetDirectory directory, CancellationToken cancellationToken)
+    public async Task<ClusterMember?> DiscoverNeighbourAsync(
+        string clusterId,
+        Neighbour neighbour,
+        FleetDirectory directory,
+        CancellationToken cancellationToken
+    )
     {
         var outcome = await FindAsync(neighbour.Key, cancellationToken);
         if (outcome.Snapshot is not { } snapshot)
         {
-            if (!neighbour.IsLostSource || outcome.Failure is not { Kind: ProbeFailureKind.Refused or ProbeFailureKind.Timeout or ProbeFailureKind.Disconnected or ProbeFailureKind.UnknownHost }) return null;
-            return await AddAsync(UnseenSource.Of(neighbour, options, time.GetUtcNow()), clusterId, directory, cancellationToken);
+            if (
+                !neighbour.IsLostSource
+                || outcome.Failure
+                    is not {
+                        Kind: ProbeFailureKind.Refused
+                            or ProbeFailureKind.Timeout
+                            or ProbeFailureKind.Disconnected
+                            or ProbeFailureKind.UnknownHost
+                    }
+            )
+            {
+                return null;
+            }
+            return await AddAsync(
+                UnseenSource.Of(neighbour, options, time.GetUtcNow()),
+                clusterId,
+                directory,
+                cancellationToken
+            );
         }
 
-        if (directory.Contains(snapshot.Key) || (neighbour.IsListedAsReplica && !ReplicaIdentity.MayReplicateFrom(snapshot, neighbour.NamedBy))) return null;
-        if ((await FindElsewhereAsync(snapshot, directory, cancellationToken)).There is not null) return null;
+        if (
+            directory.Contains(snapshot.Key)
+            || (neighbour.IsListedAsReplica && !ReplicaIdentity.MayReplicateFrom(snapshot, neighbour.NamedBy))
+        )
+        {
+            return null;
+        }
+        if ((await FindElsewhereAsync(snapshot, directory, cancellationToken)).There is not null)
+        {
+            return null;
+        }
         return await AddAsync(snapshot, clusterId, directory, cancellationToken);
     }
 
     /// <summary>Whether an instance is never to be probed.</summary>
-    public bool IsIgnored(InstanceKey key) => HostFilters.Matches(options.DiscoveryIgnoreHostnameFilters, key.Host, key.Port);
+    public bool IsIgnored(InstanceKey key) =>
+        HostFilters.Matches(options.DiscoveryIgnoreHostnameFilters, key.Host, key.Port);
 
     // What a server calls itself becomes its name only where that name leads to the same server.
     private async Task<ProbeOutcome> FindAsync(InstanceKey given, CancellationToken cancellationToken)
@@ -59,27 +116,53 @@ public sealed class Discovery(EngineRegistry engines, FleetStore store, HostName
         var key = await names.ResolveAsync(given, cancellationToken);
         var outcome = key == given || IsIgnored(key) ? null : await ProbeAsync(key, cancellationToken);
         outcome = outcome is { Succeeded: true } ? outcome : await ProbeAsync(given, cancellationToken);
-        if (outcome.Snapshot is not { } snapshot || names.OwnAddress(snapshot) is not { } own || IsIgnored(own)) return outcome;
+        if (outcome.Snapshot is not { } snapshot || names.OwnAddress(snapshot) is not { } own || IsIgnored(own))
+        {
+            return outcome;
+        }
         var again = await ProbeAsync(own, cancellationToken);
-        if (again.Snapshot is not { } named || named.ServerId.Length == 0 || !SameServer.Is(named, snapshot)) return outcome;
+        if (again.Snapshot is not { } named || named.ServerId.Length == 0 || !SameServer.Is(named, snapshot))
+        {
+            return outcome;
+        }
         await names.RememberAsync(snapshot.Key.Host, own.Host, cancellationToken);
         return again;
     }
 
     // The same server at an address that still answers: the new address is another name of it. Where the old one does not, the server has moved.
     // Another server that says the same of itself is a copy, such as a restored backup, and no member for that.
-    private async Task<(ProbeOutcome? There, bool IsCopy)> FindElsewhereAsync(InstanceSnapshot snapshot, FleetDirectory directory, CancellationToken cancellationToken)
+    private async Task<(ProbeOutcome? There, bool IsCopy)> FindElsewhereAsync(
+        InstanceSnapshot snapshot,
+        FleetDirectory directory,
+        CancellationToken cancellationToken
+    )
     {
-        if (directory.Contains(snapshot.Key)) return (null, false);
+        if (directory.Contains(snapshot.Key))
+        {
+            return (null, false);
+        }
         var (answering, silent) = (new List<InstanceSnapshot>(), false);
-        foreach (var entry in directory.At(DirectoryEntry.IdentityOf(snapshot)).Where(d => d.Key.Engine == snapshot.Key.Engine))
+        foreach (
+            var entry in directory
+                .At(DirectoryEntry.IdentityOf(snapshot))
+                .Where(d => d.Key.Engine == snapshot.Key.Engine)
+        )
         {
             var there = await ProbeAsync(entry.Key, cancellationToken);
             silent |= there.Snapshot is null;
-            if (there.Snapshot is not { } known) continue;
+            if (there.Snapshot is not { } known)
+            {
+                continue;
+            }
             answering.Add(known);
-            if (!await servers.IsSameAsync(known, snapshot, cancellationToken)) continue;
-            if (entry.Key.Port == snapshot.Key.Port) await names.RememberAsync(snapshot.Key.Host, entry.Key.Host, cancellationToken);
+            if (!await servers.IsSameAsync(known, snapshot, cancellationToken))
+            {
+                continue;
+            }
+            if (entry.Key.Port == snapshot.Key.Port)
+            {
+                await names.RememberAsync(snapshot.Key.Host, entry.Key.Host, cancellationToken);
+            }
             return (there, false);
         }
 
@@ -87,27 +170,53 @@ public sealed class Discovery(EngineRegistry engines, FleetStore store, HostName
         var isCopy = snapshot.Key.Engine switch
         {
             DatabaseEngine.MySql => answering.Count > 0,
-            DatabaseEngine.PostgreSql => snapshot.Replication is null && !silent && answering.Any(known => known.Replication is null),
+            DatabaseEngine.PostgreSql => snapshot.Replication is null
+                && !silent
+                && answering.Any(known => known.Replication is null),
             _ => false,
         };
         return (null, isCopy);
     }
 
-    private static ProbeOutcome Ignored(InstanceKey key) => new(null, new ProbeFailure(ProbeFailureKind.NotAllowed, $"{key} matches DiscoveryIgnoreHostnameFilters."));
+    private static ProbeOutcome Ignored(InstanceKey key) =>
+        new(null, new ProbeFailure(ProbeFailureKind.NotAllowed, $"{key} matches DiscoveryIgnoreHostnameFilters."));
 
     private Task<ProbeOutcome> ProbeAsync(InstanceKey key, CancellationToken cancellationToken) =>
         engines.For(key).ProbeAsync(key, Timeout, cancellationToken);
 
-    private Task<ClusterMember> AddAsync(InstanceSnapshot snapshot, string clusterId, FleetDirectory directory, CancellationToken cancellationToken) =>
-        AddAsync(new ClusterMember { Snapshot = snapshot, LastChecked = time.GetUtcNow(), LastReplicationTls = snapshot.Replication?.Tls }, clusterId, directory, cancellationToken);
+    private Task<ClusterMember> AddAsync(
+        InstanceSnapshot snapshot,
+        string clusterId,
+        FleetDirectory directory,
+        CancellationToken cancellationToken
+    ) =>
+        AddAsync(
+            new ClusterMember
+            {
+                Snapshot = snapshot,
+                LastChecked = time.GetUtcNow(),
+                LastReplicationTls = snapshot.Replication?.Tls,
+            },
+            clusterId,
+            directory,
+            cancellationToken
+        );
 
-    private async Task<ClusterMember> AddAsync(ClusterMember member, string clusterId, FleetDirectory directory, CancellationToken cancellationToken)
+    private async Task<ClusterMember> AddAsync(
+        ClusterMember member,
+        string clusterId,
+        FleetDirectory directory,
+        CancellationToken cancellationToken
+    )
     {
         var snapshot = member.Snapshot;
         await store.Members.SaveAsync(clusterId, [member], cancellationToken);
         if (directory.Find(snapshot.Key)?.ClusterId != clusterId)
         {
-            await store.Directory.SaveAsync(new DirectoryEntry(snapshot.Key, clusterId, DirectoryEntry.IdentityOf(snapshot), time.GetUtcNow()), cancellationToken);
+            await store.Directory.SaveAsync(
+                new DirectoryEntry(snapshot.Key, clusterId, DirectoryEntry.IdentityOf(snapshot), time.GetUtcNow()),
+                cancellationToken
+            );
             Log.Joined(logger, snapshot.Key, clusterId);
         }
 
@@ -118,14 +227,17 @@ public sealed class Discovery(EngineRegistry engines, FleetStore store, HostName
     private static string? ClusterOf(InstanceSnapshot snapshot, FleetDirectory directory, bool isCopy)
     {
         var engine = snapshot.Key.Engine;
-        return (directory.Find(snapshot.Key)
+        return (
+            directory.Find(snapshot.Key)
             ?? (isCopy ? null : Identified(snapshot.ServerId))
             ?? (snapshot.Replication is { } channel ? At(channel.Source) ?? Identified(channel.SourceServerId) : null)
-            ?? snapshot.Replicas.Select(At).FirstOrDefault(entry => entry is not null))?.ClusterId;
+            ?? snapshot.Replicas.Select(At).FirstOrDefault(entry => entry is not null)
+        )?.ClusterId;
 
         DirectoryEntry? At(InstanceKey key) => key.Engine == engine ? directory.Find(key) : null;
 
-        DirectoryEntry? Identified(string serverId) => directory.At(serverId).FirstOrDefault(entry => entry.Key.Engine == engine);
+        DirectoryEntry? Identified(string serverId) =>
+            directory.At(serverId).FirstOrDefault(entry => entry.Key.Engine == engine);
     }
 
     // The same server always gives the same id, so that two processes that discover it at once agree.

@@ -21,7 +21,9 @@ public sealed class DiscoveryLimit(TimeProvider time) : IDisposable
         try
         {
             running = search(hasWaited);
-            await running.WaitAsync(Turn, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await running
+                .WaitAsync(Turn, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         finally
         {

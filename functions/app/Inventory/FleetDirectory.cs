@@ -14,14 +14,17 @@ public sealed class FleetDirectory : IEnumerable<DirectoryEntry>
         ImmutableSortedDictionary<string, DirectoryEntry> rows,
         ImmutableDictionary<InstanceKey, DirectoryEntry> byKey,
         ImmutableDictionary<string, ImmutableList<DirectoryEntry>> byServer,
-        ImmutableDictionary<string, ImmutableList<DirectoryEntry>> byCluster) => (_rows, _byKey, _byServer, ByCluster) = (rows, byKey, byServer, byCluster);
+        ImmutableDictionary<string, ImmutableList<DirectoryEntry>> byCluster
+    ) => (_rows, _byKey, _byServer, ByCluster) = (rows, byKey, byServer, byCluster);
 
     /// <summary>No address.</summary>
-    public static FleetDirectory Empty { get; } = new(
-        ImmutableSortedDictionary.Create<string, DirectoryEntry>(StringComparer.Ordinal),
-        ImmutableDictionary<InstanceKey, DirectoryEntry>.Empty,
-        ImmutableDictionary.Create<string, ImmutableList<DirectoryEntry>>(StringComparer.OrdinalIgnoreCase),
-        ImmutableDictionary.Create<string, ImmutableList<DirectoryEntry>>(StringComparer.Ordinal));
+    public static FleetDirectory Empty { get; } =
+        new(
+            ImmutableSortedDictionary.Create<string, DirectoryEntry>(StringComparer.Ordinal),
+            ImmutableDictionary<InstanceKey, DirectoryEntry>.Empty,
+            ImmutableDictionary.Create<string, ImmutableList<DirectoryEntry>>(StringComparer.OrdinalIgnoreCase),
+            ImmutableDictionary.Create<string, ImmutableList<DirectoryEntry>>(StringComparer.Ordinal)
+        );
 
     /// <summary>The addresses by cluster; those of a cluster that did not change are the same list as before.</summary>
     public ImmutableDictionary<string, ImmutableList<DirectoryEntry>> ByCluster { get; }
@@ -48,10 +51,29 @@ public sealed class FleetDirectory : IEnumerable<DirectoryEntry>
     public FleetDirectory With(string row, DirectoryEntry? entry)
     {
         var before = _rows.GetValueOrDefault(row);
-        if (before == entry) return this;
+        if (before == entry)
+        {
+            return this;
+        }
         var (rows, keys, servers, clusters) = (_rows, _byKey, _byServer, ByCluster);
-        if (before is not null) (rows, keys, servers, clusters) = (rows.Remove(row), keys.Remove(before.Key), Less(servers, before.ServerId, before), Less(clusters, before.ClusterId, before));
-        if (entry is not null) (rows, keys, servers, clusters) = (rows.SetItem(row, entry), keys.SetItem(entry.Key, entry), More(servers, entry.ServerId, entry), More(clusters, entry.ClusterId, entry));
+        if (before is not null)
+        {
+            (rows, keys, servers, clusters) = (
+                rows.Remove(row),
+                keys.Remove(before.Key),
+                Less(servers, before.ServerId, before),
+                Less(clusters, before.ClusterId, before)
+            );
+        }
+        if (entry is not null)
+        {
+            (rows, keys, servers, clusters) = (
+                rows.SetItem(row, entry),
+                keys.SetItem(entry.Key, entry),
+                More(servers, entry.ServerId, entry),
+                More(clusters, entry.ClusterId, entry)
+            );
+        }
         return new FleetDirectory(rows, keys, servers, clusters);
     }
 
@@ -61,12 +83,22 @@ public sealed class FleetDirectory : IEnumerable<DirectoryEntry>
     /// <inheritdoc/>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private static ImmutableDictionary<string, ImmutableList<DirectoryEntry>> More(ImmutableDictionary<string, ImmutableList<DirectoryEntry>> lists, string name, DirectoryEntry entry) =>
-        name.Length == 0 ? lists : lists.SetItem(name, lists.GetValueOrDefault(name, []).Add(entry));
+    private static ImmutableDictionary<string, ImmutableList<DirectoryEntry>> More(
+        ImmutableDictionary<string, ImmutableList<DirectoryEntry>> lists,
+        string name,
+        DirectoryEntry entry
+    ) => name.Length == 0 ? lists : lists.SetItem(name, lists.GetValueOrDefault(name, []).Add(entry));
 
-    private static ImmutableDictionary<string, ImmutableList<DirectoryEntry>> Less(ImmutableDictionary<string, ImmutableList<DirectoryEntry>> lists, string name, DirectoryEntry entry)
+    private static ImmutableDictionary<string, ImmutableList<DirectoryEntry>> Less(
+        ImmutableDictionary<string, ImmutableList<DirectoryEntry>> lists,
+        string name,
+        DirectoryEntry entry
+    )
     {
-        if (!lists.TryGetValue(name, out var list)) return lists;
+        if (!lists.TryGetValue(name, out var list))
+        {
+            return lists;
+        }
         var left = list.Remove(entry);
         return left.IsEmpty ? lists.Remove(name) : lists.SetItem(name, left);
     }

@@ -10,7 +10,14 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Inventory;
 
 /// <summary>Keeps what is known of a cluster's instances right between probes: who belongs to it, who is new, who has moved, who is gone for good.</summary>
-public sealed class MembershipReconciler(Discovery discovery, DiscoveryLimit limit, FleetStore store, Ham4DbOptions options, TimeProvider time, ILogger<MembershipReconciler> logger)
+public sealed class MembershipReconciler(
+    Discovery discovery,
+    DiscoveryLimit limit,
+    FleetStore store,
+    Ham4DbOptions options,
+    TimeProvider time,
+    ILogger<MembershipReconciler> logger
+)
 {
     private static readonly TimeSpan LongestRetryAfter = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan FirstRetryAfter = TimeSpan.FromSeconds(5);
@@ -20,9 +27,17 @@ public sealed class MembershipReconciler(Discovery discovery, DiscoveryLimit lim
     private readonly ConcurrentDictionary<InstanceKey, (int Failures, DateTimeOffset At)> _retries = new();
 
     /// <summary>Does what there is to do.</summary>
-    public async Task RunAsync(string clusterId, IReadOnlyCollection<ClusterMember> members, DurableTaskClient client, CancellationToken cancellationToken)
+    public async Task RunAsync(
+        string clusterId,
+        IReadOnlyCollection<ClusterMember> members,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
-        if (!IsAnythingToDo(clusterId, members, await store.Directory.GetRecentAsync(cancellationToken))) return;
+        if (!IsAnythingToDo(clusterId, members, await store.Directory.GetRecentAsync(cancellationToken)))
+        {
+            return;
+        }
         var directory = await store.Directory.GetAsync(cancellationToken);
         var own = members.Where(m => directory.Find(m.Key)?.ClusterId == clusterId).ToList();
         var known = own.ToDictionary(m => m.Key, m => directory.Find(m.Key)!);
@@ -30,31 +45,75 @@ public sealed class MembershipReconciler(Discovery discovery, DiscoveryLimit lim
         await FollowMovedServersAsync(clusterId, own, known, client, cancellationToken);
         await ForgetAsync(clusterId, own, known, cancellationToken);
         await JoinSourcesAsync(clusterId, own, directory, cancellationToken);
-        if (DueNeighbours(clusterId, own, directory).Count == 0) return;
+        if (DueNeighbours(clusterId, own, directory).Count == 0)
+        {
+            return;
+        }
         // While it waits for its turn, instances may be found or forgotten.
         await limit.RunAsync(
-            async hasWaited => await DiscoverNeighboursAsync(clusterId, own, hasWaited ? await store.Directory.GetAsync(cancellationToken) : directory, cancellationToken), cancellationToken);
+            async hasWaited =>
+                await DiscoverNeighboursAsync(
+                    clusterId,
+                    own,
+                    hasWaited ? await store.Directory.GetAsync(cancellationToken) : directory,
+                    cancellationToken
+                ),
+            cancellationToken
+        );
     }
 
     // Next to always there is nothing, and to know that must cost next to nothing.
-    private bool IsAnythingToDo(string clusterId, IReadOnlyCollection<ClusterMember> members, FleetDirectory directory) => members.Any(member =>
-        !member.IsLastCheckValid
-        || discovery.IsIgnored(member.Key)
-        || directory.Find(member.Key) is not { } entry || entry.ClusterId != clusterId || entry.ServerId != DirectoryEntry.IdentityOf(member.Snapshot)
-        || (member.Snapshot.Replication is not null && SourceOf(member.Snapshot, directory, NoNames) is { } source && source.ClusterId != clusterId)
-        || Neighbours(member.Snapshot).Any(key => !directory.Contains(key)));
+    private bool IsAnythingToDo(
+        string clusterId,
+        IReadOnlyCollection<ClusterMember> members,
+        FleetDirectory directory
+    ) =>
+        members.Any(member =>
+            !member.IsLastCheckValid
+            || discovery.IsIgnored(member.Key)
+            || directory.Find(member.Key) is not { } entry
+            || entry.ClusterId != clusterId
+            || entry.ServerId != DirectoryEntry.IdentityOf(member.Snapshot)
+            || (
+                member.Snapshot.Replication is not null
+                && SourceOf(member.Snapshot, directory, NoNames) is { } source
+                && source.ClusterId != clusterId
+            )
+            || Neighbours(member.Snapshot).Any(key => !directory.Contains(key))
+        );
 
     // Another server at a known address: identity is what the server says, not where it is.
-    private async Task RenewIdentitiesAsync(IReadOnlyList<ClusterMember> members, Dictionary<InstanceKey, DirectoryEntry> known, CancellationToken cancellationToken)
+    private async Task RenewIdentitiesAsync(
+        IReadOnlyList<ClusterMember> members,
+        Dictionary<InstanceKey, DirectoryEntry> known,
+        CancellationToken cancellationToken
+    )
     {
-        foreach (var member in members.Where(m => m.IsLastCheckValid && known[m.Key].ServerId != DirectoryEntry.IdentityOf(m.Snapshot)))
+        foreach (
+            var member in members.Where(m =>
+                m.IsLastCheckValid && known[m.Key].ServerId != DirectoryEntry.IdentityOf(m.Snapshot)
+            )
+        )
         {
-            var (before, entry) = (known[member.Key], known[member.Key] with { ServerId = DirectoryEntry.IdentityOf(member.Snapshot) });
+            var (before, entry) = (
+                known[member.Key],
+                known[member.Key] with
+                {
+                    ServerId = DirectoryEntry.IdentityOf(member.Snapshot),
+                }
+            );
             await store.Directory.SaveAsync(entry, cancellationToken);
             known[member.Key] = entry;
-            if (before.ServerId.Length == 0) continue;
+            if (before.ServerId.Length == 0)
+            {
+                continue;
+            }
             await AuditAsync(
-                "server-replaced", entry, $"Another server answers at {member.Key}: its identity was {before.ServerId} and is {entry.ServerId}.", cancellationToken);
+                "server-replaced",
+                entry,
+                $"Another server answers at {member.Key}: its identity was {before.ServerId} and is {entry.ServerId}.",
+                cancellationToken
+            );
         }
     }
 
@@ -63,13 +122,39 @@ public sealed class MembershipReconciler(Discovery discovery, DiscoveryLimit lim
     /// Each of these steps may run twice; wherever the process dies between them, the next round finds what is left to do.
     /// </summary>
     private async Task FollowMovedServersAsync(
-        string clusterId, List<ClusterMember> members, Dictionary<InstanceKey, DirectoryEntry> known, DurableTaskClient client, CancellationToken cancellationToken)
+        string clusterId,
+        List<ClusterMember> members,
+        Dictionary<InstanceKey, DirectoryEntry> known,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
-        foreach (var old in members.Where(m => m is { IsLastCheckValid: false, Snapshot.ServerId.Length: > 0 }).ToList())
+        foreach (
+            var old in members.Where(m => m is { IsLastCheckValid: false, Snapshot.ServerId.Length: > 0 }).ToList()
+        )
         {
-            var here = members.Find(m => m.IsLastCheckValid && m.Key != old.Key && m.Snapshot.SeenAt > old.Snapshot.SeenAt && SameServer.Is(m.Snapshot, old.Snapshot));
-            if (here is null) continue;
-            if (!await CallClusterEntity.CallAsync<bool>(client, clusterId, ClusterOperations.MoveInstance, new MoveInstance(old.Key, here.Key), cancellationToken)) continue;
+            var here = members.Find(m =>
+                m.IsLastCheckValid
+                && m.Key != old.Key
+                && m.Snapshot.SeenAt > old.Snapshot.SeenAt
+                && SameServer.Is(m.Snapshot, old.Snapshot)
+            );
+            if (here is null)
+            {
+                continue;
+            }
+            if (
+                !await CallClusterEntity.CallAsync<bool>(
+                    client,
+                    clusterId,
+                    ClusterOperations.MoveInstance,
+                    new MoveInstance(old.Key, here.Key),
+                    cancellationToken
+                )
+            )
+            {
+                continue;
+            }
             foreach (var tag in await store.Tags.ListAsync(old.Key, cancellationToken))
             {
                 await store.Tags.SaveAsync(tag with { Key = here.Key }, cancellationToken);
@@ -78,22 +163,44 @@ public sealed class MembershipReconciler(Discovery discovery, DiscoveryLimit lim
 
             await store.Directory.RemoveAsync(known[old.Key], cancellationToken);
             members.Remove(old);
-            await AuditAsync("instance-moved", known[here.Key], $"The server of {old.Key} answers at {here.Key} now; the decisions about it went along.", cancellationToken);
+            await AuditAsync(
+                "instance-moved",
+                known[here.Key],
+                $"The server of {old.Key} answers at {here.Key} now; the decisions about it went along.",
+                cancellationToken
+            );
             Log.Moved(logger, old.Key, here.Key);
         }
     }
 
-    private async Task ForgetAsync(string clusterId, List<ClusterMember> members, Dictionary<InstanceKey, DirectoryEntry> known, CancellationToken cancellationToken)
+    private async Task ForgetAsync(
+        string clusterId,
+        List<ClusterMember> members,
+        Dictionary<InstanceKey, DirectoryEntry> known,
+        CancellationToken cancellationToken
+    )
     {
         var unseenSince = time.GetUtcNow() - TimeSpan.FromHours(options.UnseenInstanceForgetHours);
-        foreach (var member in members.Where(m => discovery.IsIgnored(m.Key) || (!m.IsLastCheckValid && m.Snapshot.SeenAt < unseenSince) || IsElsewhere(m, members)).ToList())
+        foreach (
+            var member in members
+                .Where(m =>
+                    discovery.IsIgnored(m.Key)
+                    || (!m.IsLastCheckValid && m.Snapshot.SeenAt < unseenSince)
+                    || IsElsewhere(m, members)
+                )
+                .ToList()
+        )
         {
             var state = await store.States.GetAsync(clusterId, cancellationToken);
             // A demoted primary has to be made read-only whenever it comes back, however late.
-            if (state.ActiveRecovery is not null || state.Demoted.Any(d => d.Matches(member.Snapshot))) continue;
+            if (state.ActiveRecovery is not null || state.Demoted.Any(d => d.Matches(member.Snapshot)))
+            {
+                continue;
+            }
             await store.Directory.RemoveAsync(known[member.Key], cancellationToken);
             members.Remove(member);
-            var why = discovery.IsIgnored(member.Key) ? "matches DiscoveryIgnoreHostnameFilters"
+            var why =
+                discovery.IsIgnored(member.Key) ? "matches DiscoveryIgnoreHostnameFilters"
                 : member.IsUnseen ? "has never answered here, and its replicas do not miss it any more, so that it"
                 : $"was last seen {member.Snapshot.SeenAt:u}, more than UnseenInstanceForgetHours ago";
             await AuditAsync("forget", known[member.Key], $"{member.Key} {why} and was forgotten.", cancellationToken);
@@ -102,41 +209,79 @@ public sealed class MembershipReconciler(Discovery discovery, DiscoveryLimit lim
 
     // A source of another house, which is closed to us: it was taken up because its replicas could not reach it for a while.
     private static bool IsElsewhere(ClusterMember member, IReadOnlyList<ClusterMember> members) =>
-        member.IsUnseen && !members.Any(m => m is { IsLastCheckValid: true, Snapshot.Replication: { IsConnected: false } channel } && channel.Source == member.Key);
+        member.IsUnseen
+        && !members.Any(m =>
+            m is { IsLastCheckValid: true, Snapshot.Replication: { IsConnected: false } channel }
+            && channel.Source == member.Key
+        );
 
     private async Task JoinSourcesAsync(
-        string clusterId, IReadOnlyList<ClusterMember> members, FleetDirectory directory, CancellationToken cancellationToken)
+        string clusterId,
+        IReadOnlyList<ClusterMember> members,
+        FleetDirectory directory,
+        CancellationToken cancellationToken
+    )
     {
         var replicas = members.Where(m => m.IsLastCheckValid && m.Snapshot.IsReplica).ToList();
-        var names = replicas.All(m => directory.Contains(m.Snapshot.Replication!.Source)) ? NoNames : await ReadNamesAsync(cancellationToken);
+        var names = replicas.All(m => directory.Contains(m.Snapshot.Replication!.Source))
+            ? NoNames
+            : await ReadNamesAsync(cancellationToken);
         foreach (var member in replicas)
         {
-            if (SourceOf(member.Snapshot, directory, names) is { } source && source.ClusterId != clusterId
-                && await LeadsAsync(source, clusterId, directory, cancellationToken))
+            if (
+                SourceOf(member.Snapshot, directory, names) is { } source
+                && source.ClusterId != clusterId
+                && await LeadsAsync(source, clusterId, directory, cancellationToken)
+            )
+            {
                 await MoveToClusterAsync(member, clusterId, source.ClusterId, cancellationToken);
+            }
         }
     }
 
     // A replica may know its source by an address of another network, or by another of its names.
-    private static DirectoryEntry? SourceOf(InstanceSnapshot replica, FleetDirectory directory, IReadOnlyDictionary<string, string> names)
+    private static DirectoryEntry? SourceOf(
+        InstanceSnapshot replica,
+        FleetDirectory directory,
+        IReadOnlyDictionary<string, string> names
+    )
     {
         var channel = replica.Replication!;
         return directory.Find(channel.Source)
-            ?? (replica.Key.Engine == DatabaseEngine.MySql ? directory.At(channel.SourceServerId).FirstOrDefault(entry => entry.Key.Engine == DatabaseEngine.MySql && entry.Key != replica.Key) : null)
-            ?? (names.TryGetValue(channel.Source.Host ?? "", out var name) ? directory.Find(channel.Source with { Host = name }) : null);
+            ?? (
+                replica.Key.Engine == DatabaseEngine.MySql
+                    ? directory
+                        .At(channel.SourceServerId)
+                        .FirstOrDefault(entry => entry.Key.Engine == DatabaseEngine.MySql && entry.Key != replica.Key)
+                    : null
+            )
+            ?? (
+                names.TryGetValue(channel.Source.Host ?? "", out var name)
+                    ? directory.Find(channel.Source with { Host = name })
+                    : null
+            );
     }
 
     private async Task<IReadOnlyDictionary<string, string>> ReadNamesAsync(CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
         var names = await store.HostNames.ListAsync(cancellationToken);
-        foreach (var expired in names.Where(n => n.ExpiresAt <= now)) await store.HostNames.RemoveAsync(expired.Host, cancellationToken);
-        return names.Where(n => n.ExpiresAt > now).ToDictionary(n => n.Host, n => n.Name, StringComparer.OrdinalIgnoreCase);
+        foreach (var expired in names.Where(n => n.ExpiresAt <= now))
+        {
+            await store.HostNames.RemoveAsync(expired.Host, cancellationToken);
+        }
+        return names
+            .Where(n => n.ExpiresAt > now)
+            .ToDictionary(n => n.Host, n => n.Name, StringComparer.OrdinalIgnoreCase);
     }
 
     // Of two clusters that replicate from each other, the one with the smaller id takes the other in.
     private async Task<bool> LeadsAsync(
-        DirectoryEntry source, string clusterId, FleetDirectory directory, CancellationToken cancellationToken)
+        DirectoryEntry source,
+        string clusterId,
+        FleetDirectory directory,
+        CancellationToken cancellationToken
+    )
     {
         var members = await store.Members.ListAsync(source.ClusterId, cancellationToken);
         var back = members.FirstOrDefault(m => m.Key == source.Key)?.Snapshot.Replication?.Source;
@@ -144,66 +289,129 @@ public sealed class MembershipReconciler(Discovery discovery, DiscoveryLimit lim
         return !isCircular || string.CompareOrdinal(source.ClusterId, clusterId) < 0;
     }
 
-    private async Task MoveToClusterAsync(ClusterMember member, string from, string to, CancellationToken cancellationToken)
+    private async Task MoveToClusterAsync(
+        ClusterMember member,
+        string from,
+        string to,
+        CancellationToken cancellationToken
+    )
     {
         await store.Members.SaveAsync(to, [member], cancellationToken);
-        await store.Directory.SaveAsync(new DirectoryEntry(member.Key, to, DirectoryEntry.IdentityOf(member.Snapshot), time.GetUtcNow()), cancellationToken);
+        await store.Directory.SaveAsync(
+            new DirectoryEntry(member.Key, to, DirectoryEntry.IdentityOf(member.Snapshot), time.GetUtcNow()),
+            cancellationToken
+        );
         await store.Members.RemoveAsync(from, member.Key, cancellationToken);
         Log.Joined(logger, member.Key, to);
     }
 
-    private List<Neighbour> DueNeighbours(string clusterId, IReadOnlyList<ClusterMember> members, FleetDirectory directory) =>
-    [
-        .. members.Where(m => m.IsLastCheckValid && directory.Find(m.Key)?.ClusterId == clusterId)
-            .SelectMany(m => Neighbours(m.Snapshot).Select(key => new Neighbour(key, m.Snapshot)))
-            .Where(n => !directory.Contains(n.Key) && _retries.GetValueOrDefault(n.Key).At <= time.GetSteadyNow())
-            // Several may name the same: whose source it is tells most.
-            .GroupBy(n => n.Key).Select(g => g.OrderBy(n => n.IsListedAsReplica).First()),
-    ];
+    private List<Neighbour> DueNeighbours(
+        string clusterId,
+        IReadOnlyList<ClusterMember> members,
+        FleetDirectory directory
+    ) =>
+        [
+            .. members
+                .Where(m => m.IsLastCheckValid && directory.Find(m.Key)?.ClusterId == clusterId)
+                .SelectMany(m => Neighbours(m.Snapshot).Select(key => new Neighbour(key, m.Snapshot)))
+                .Where(n => !directory.Contains(n.Key) && _retries.GetValueOrDefault(n.Key).At <= time.GetSteadyNow())
+                // Several may name the same: whose source it is tells most.
+                .GroupBy(n => n.Key)
+                .Select(g => g.OrderBy(n => n.IsListedAsReplica).First()),
+        ];
 
     // Those that are found name the next: to wait for their first regular probe would cost a tick for each tier.
-    private async Task DiscoverNeighboursAsync(string clusterId, IReadOnlyList<ClusterMember> members, FleetDirectory directory, CancellationToken cancellationToken)
+    private async Task DiscoverNeighboursAsync(
+        string clusterId,
+        IReadOnlyList<ClusterMember> members,
+        FleetDirectory directory,
+        CancellationToken cancellationToken
+    )
     {
-        while (await DiscoverTierAsync(clusterId, members, directory, cancellationToken) is { Count: > 0 } found && found.Exists(m => Neighbours(m.Snapshot).Any(key => !directory.Contains(key))))
+        while (
+            await DiscoverTierAsync(clusterId, members, directory, cancellationToken) is { Count: > 0 } found
+            && found.Exists(m => Neighbours(m.Snapshot).Any(key => !directory.Contains(key)))
+        )
+        {
             (members, directory) = (found, await store.Directory.GetAsync(cancellationToken));
+        }
     }
 
-    private async Task<List<ClusterMember>> DiscoverTierAsync(string clusterId, IReadOnlyList<ClusterMember> members, FleetDirectory directory, CancellationToken cancellationToken)
+    private async Task<List<ClusterMember>> DiscoverTierAsync(
+        string clusterId,
+        IReadOnlyList<ClusterMember> members,
+        FleetDirectory directory,
+        CancellationToken cancellationToken
+    )
     {
         var (found, now) = (DueNeighbours(clusterId, members, directory), time.GetUtcNow());
         var names = await ReadNamesAsync(cancellationToken);
-        found.RemoveAll(n => names.TryGetValue(n.Key.Host, out var name) && directory.Contains(n.Key with { Host = name }));
+        found.RemoveAll(n =>
+            names.TryGetValue(n.Key.Host, out var name) && directory.Contains(n.Key with { Host = name })
+        );
         foreach (var forgotten in await store.Forgotten.ListAsync(cancellationToken))
         {
-            if (forgotten.Until > now) found.RemoveAll(n => n.Key == forgotten.Key);
-            else await store.Forgotten.RemoveAsync(forgotten.Key, cancellationToken);
+            if (forgotten.Until > now)
+            {
+                found.RemoveAll(n => n.Key == forgotten.Key);
+            }
+            else
+            {
+                await store.Forgotten.RemoveAsync(forgotten.Key, cancellationToken);
+            }
         }
 
-        var added = await Task.WhenAll(found.Select(async neighbour =>
-        {
-            if (await discovery.DiscoverNeighbourAsync(clusterId, neighbour, directory, cancellationToken) is { } member)
+        var added = await Task.WhenAll(
+            found.Select(async neighbour =>
             {
-                _retries.TryRemove(neighbour.Key, out _);
-                return member;
-            }
+                if (
+                    await discovery.DiscoverNeighbourAsync(clusterId, neighbour, directory, cancellationToken) is
+                    { } member
+                )
+                {
+                    _retries.TryRemove(neighbour.Key, out _);
+                    return member;
+                }
 
-            // Soon at first: its agent may still be starting, or we were too busy with a whole new fleet.
-            var failures = _retries.GetValueOrDefault(neighbour.Key).Failures + 1;
-            _retries[neighbour.Key] = (failures, time.GetSteadyNow() + BackOff.After(failures, FirstRetryAfter, LongestRetryAfter));
-            return null;
-        }));
+                // Soon at first: its agent may still be starting, or we were too busy with a whole new fleet.
+                var failures = _retries.GetValueOrDefault(neighbour.Key).Failures + 1;
+                _retries[neighbour.Key] = (
+                    failures,
+                    time.GetSteadyNow() + BackOff.After(failures, FirstRetryAfter, LongestRetryAfter)
+                );
+                return null;
+            })
+        );
         return [.. added.OfType<ClusterMember>()];
     }
 
     private IEnumerable<InstanceKey> Neighbours(InstanceSnapshot snapshot)
     {
-        IEnumerable<InstanceKey> sources = snapshot.Replication is { Source: { IsValid: true } source }
-            && !HostFilters.Matches(options.DiscoveryIgnoreMasterHostnameFilters, source.Host, source.Port) ? [source] : [];
+        IEnumerable<InstanceKey> sources =
+            snapshot.Replication is { Source: { IsValid: true } source }
+            && !HostFilters.Matches(options.DiscoveryIgnoreMasterHostnameFilters, source.Host, source.Port)
+                ? [source]
+                : [];
         return sources
-            .Concat(snapshot.Replicas.Concat(snapshot.GroupMembers).Concat(snapshot.OtherMembers).Where(r => !HostFilters.Matches(options.DiscoveryIgnoreReplicaHostnameFilters, r.Host, r.Port)))
+            .Concat(
+                snapshot
+                    .Replicas.Concat(snapshot.GroupMembers)
+                    .Concat(snapshot.OtherMembers)
+                    .Where(r => !HostFilters.Matches(options.DiscoveryIgnoreReplicaHostnameFilters, r.Host, r.Port))
+            )
             .Where(key => key.IsValid && !discovery.IsIgnored(key));
     }
 
-    private Task AuditAsync(string type, DirectoryEntry entry, string message, CancellationToken cancellationToken) => store.Audit.AddAsync(
-        new AuditRecord(time.GetUtcNow(), type, entry.ClusterId, entry.Key, RecoveryRequest.AutomaticActor, message), cancellationToken);
+    private Task AuditAsync(string type, DirectoryEntry entry, string message, CancellationToken cancellationToken) =>
+        store.Audit.AddAsync(
+            new AuditRecord(
+                time.GetUtcNow(),
+                type,
+                entry.ClusterId,
+                entry.Key,
+                RecoveryRequest.AutomaticActor,
+                message
+            ),
+            cancellationToken
+        );
 }

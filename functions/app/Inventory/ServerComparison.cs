@@ -12,17 +12,30 @@ public sealed class ServerComparison(EngineRegistry engines)
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Compares two servers that were just seen.</summary>
-    public async Task<bool> IsSameAsync(InstanceSnapshot one, InstanceSnapshot other, CancellationToken cancellationToken)
+    public async Task<bool> IsSameAsync(
+        InstanceSnapshot one,
+        InstanceSnapshot other,
+        CancellationToken cancellationToken
+    )
     {
-        if (!SameServer.Is(one, other)) return false;
+        if (!SameServer.Is(one, other))
+        {
+            return false;
+        }
         // The others are told apart by the very moment at which they started.
-        if (one.Key == other.Key || one.Key.Engine != DatabaseEngine.MySql || one.IsBinlogServer) return true;
+        if (one.Key == other.Key || one.Key.Engine != DatabaseEngine.MySql || one.IsBinlogServer)
+        {
+            return true;
+        }
         try
         {
             var name = $"ham4db.same.{Guid.NewGuid():N}";
             await using var first = await engines.For(one.Key).OpenSessionAsync(one.Key, Timeout, cancellationToken);
-            await using var second = await engines.For(other.Key).OpenSessionAsync(other.Key, Timeout, cancellationToken);
-            return await first.TryLockAsync(name, TimeSpan.Zero, cancellationToken) && !await second.TryLockAsync(name, TimeSpan.Zero, cancellationToken);
+            await using var second = await engines
+                .For(other.Key)
+                .OpenSessionAsync(other.Key, Timeout, cancellationToken);
+            return await first.TryLockAsync(name, TimeSpan.Zero, cancellationToken)
+                && !await second.TryLockAsync(name, TimeSpan.Zero, cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {

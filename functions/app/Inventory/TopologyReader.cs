@@ -10,13 +10,24 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
 {
     /// <summary>The topology as last written, with the decisions of now.</summary>
     public async Task<ClusterTopology> ReadAsync(string clusterId, CancellationToken cancellationToken) =>
-        Compose(clusterId, await store.Members.ListAsync(clusterId, cancellationToken), await store.States.GetAsync(clusterId, cancellationToken));
+        Compose(
+            clusterId,
+            await store.Members.ListAsync(clusterId, cancellationToken),
+            await store.States.GetAsync(clusterId, cancellationToken)
+        );
 
     /// <summary>Which known instance a snapshot that was just taken names as its source; null for none. What the source calls itself there may be another of its addresses.</summary>
-    public async Task<InstanceKey?> SourceOfAsync(string clusterId, InstanceSnapshot snapshot, CancellationToken cancellationToken)
+    public async Task<InstanceKey?> SourceOfAsync(
+        string clusterId,
+        InstanceSnapshot snapshot,
+        CancellationToken cancellationToken
+    )
     {
         var known = await store.Members.ListAsync(clusterId, cancellationToken);
-        var topology = new ClusterTopology(clusterId, known.Select(m => m.Key == snapshot.Key ? m with { Snapshot = snapshot } : m));
+        var topology = new ClusterTopology(
+            clusterId,
+            known.Select(m => m.Key == snapshot.Key ? m with { Snapshot = snapshot } : m)
+        );
         return topology.SourceOf(snapshot.Key)?.Key ?? snapshot.Replication?.Source;
     }
 
@@ -26,16 +37,27 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     /// <param name="dead">An instance that is known not to answer, so that it is not waited for; null for none.</param>
     /// <param name="cancellationToken">Stops the probes.</param>
     /// <param name="isWithoutDemoted">Former primaries that did not answer the last time are not waited for either.</param>
-    public async Task<ClusterTopology> ProbeAsync(string clusterId, TimeSpan timeout, InstanceKey? dead, CancellationToken cancellationToken, bool isWithoutDemoted = false)
+    public async Task<ClusterTopology> ProbeAsync(
+        string clusterId,
+        TimeSpan timeout,
+        InstanceKey? dead,
+        CancellationToken cancellationToken,
+        bool isWithoutDemoted = false
+    )
     {
         var known = await store.Members.ListAsync(clusterId, cancellationToken);
         var demoted = isWithoutDemoted ? (await store.States.GetAsync(clusterId, cancellationToken)).Demoted : [];
-        var probed = await Task.WhenAll(known.Select(async member =>
-        {
-            if (member.Key == dead || (!member.IsLastCheckValid && demoted.Any(d => d.Matches(member.Snapshot)))) return member with { IsLastCheckValid = false };
-            var outcome = await engines.For(member.Key).ProbeAsync(member.Key, timeout, cancellationToken);
-            return Apply(member, outcome, time.GetUtcNow());
-        }));
+        var probed = await Task.WhenAll(
+            known.Select(async member =>
+            {
+                if (member.Key == dead || (!member.IsLastCheckValid && demoted.Any(d => d.Matches(member.Snapshot))))
+                {
+                    return member with { IsLastCheckValid = false };
+                }
+                var outcome = await engines.For(member.Key).ProbeAsync(member.Key, timeout, cancellationToken);
+                return Apply(member, outcome, time.GetUtcNow());
+            })
+        );
         return Compose(clusterId, probed, await store.States.GetAsync(clusterId, cancellationToken));
     }
 
@@ -44,13 +66,29 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     /// <param name="living">Whom to ask.</param>
     /// <param name="timeout">Bound for each probe.</param>
     /// <param name="cancellationToken">Stops the probes.</param>
-    public async Task<ClusterTopology> LookAsync(string clusterId, IEnumerable<InstanceKey> living, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<ClusterTopology> LookAsync(
+        string clusterId,
+        IEnumerable<InstanceKey> living,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var asked = living.ToHashSet();
         var known = await store.Members.ListAsync(clusterId, cancellationToken);
-        var seen = await Task.WhenAll(known.Select(async member => asked.Contains(member.Key)
-            ? Apply(member, await engines.For(member.Key).ProbeAsync(member.Key, timeout, cancellationToken), time.GetUtcNow())
-            : member with { IsLastCheckValid = false }));
+        var seen = await Task.WhenAll(
+            known.Select(async member =>
+                asked.Contains(member.Key)
+                    ? Apply(
+                        member,
+                        await engines.For(member.Key).ProbeAsync(member.Key, timeout, cancellationToken),
+                        time.GetUtcNow()
+                    )
+                    : member with
+                    {
+                        IsLastCheckValid = false,
+                    }
+            )
+        );
         return Compose(clusterId, seen, await store.States.GetAsync(clusterId, cancellationToken));
     }
 
@@ -60,7 +98,11 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
             ? member with
             {
                 // The prober knows whether we write the entries, and a server does not.
-                Snapshot = snapshot with { UsesPseudoGtid = snapshot.UsesPseudoGtid || member.Snapshot.UsesPseudoGtid, ServerNumber = OwnNumber(member.Snapshot, snapshot) },
+                Snapshot = snapshot with
+                {
+                    UsesPseudoGtid = snapshot.UsesPseudoGtid || member.Snapshot.UsesPseudoGtid,
+                    ServerNumber = OwnNumber(member.Snapshot, snapshot),
+                },
                 IsLastCheckValid = true,
                 IsLastCheckPartial = false,
                 LastChecked = now,
@@ -68,7 +110,9 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
                 IsKnownDown = false,
                 IsUnseen = false,
                 LostAtRestart = snapshot.Replication is null ? member.LostAtRestart : "",
-                RestartedReadOnly = snapshot is { IsReadOnly: true, Replication: null } && (member.RestartedReadOnly || LostWritesAtRestart(member, snapshot)),
+                RestartedReadOnly =
+                    snapshot is { IsReadOnly: true, Replication: null }
+                    && (member.RestartedReadOnly || LostWritesAtRestart(member, snapshot)),
                 LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.LastReplicationTls,
                 BinlogPositionUnchangedSince = StandsStill(member.Snapshot, snapshot)
                     ? member.BinlogPositionUnchangedSince ?? member.LastChecked
@@ -85,7 +129,9 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
 
     // The process that gave it another for a while may have died, or be another than this.
     private static long OwnNumber(InstanceSnapshot before, InstanceSnapshot now) =>
-        before.ServerNumber != 0 && now.ServerNumber == InstanceSnapshot.StandInFor(before.ServerNumber) ? before.ServerNumber : now.ServerNumber;
+        before.ServerNumber != 0 && now.ServerNumber == InstanceSnapshot.StandInFor(before.ServerNumber)
+            ? before.ServerNumber
+            : now.ServerNumber;
 
     private static bool LostWritesAtRestart(ClusterMember before, InstanceSnapshot now) =>
         before is { IsUnseen: false, Snapshot: { IsReadOnly: false, Replication: null } }
@@ -94,7 +140,10 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     // Further commits may still enter MySQL's binary log while all of them wait; none of them counts as executed.
     private static bool StandsStill(InstanceSnapshot before, InstanceSnapshot now) =>
         now.BinlogPosition == before.BinlogPosition
-        || (now is { GtidKind: GtidKind.Oracle, ExecutedGtidSet.Length: > 0 } && now.ExecutedGtidSet == before.ExecutedGtidSet);
+        || (
+            now is { GtidKind: GtidKind.Oracle, ExecutedGtidSet.Length: > 0 }
+            && now.ExecutedGtidSet == before.ExecutedGtidSet
+        );
 
     /// <summary>Members with the decisions about them, as a topology.</summary>
     public ClusterTopology Compose(string clusterId, IReadOnlyCollection<ClusterMember> members, ClusterState state)
@@ -103,19 +152,27 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
         var decided = NamedChannels.Place(members).Select(member => Decide(member, state, now)).ToList();
         var topology = new ClusterTopology(clusterId, decided);
         var errant = decided.Select(m => m with { ErrantGtidSet = Errant(topology, m, state) });
-        return new ClusterTopology(clusterId, errant, ClusterAlias.Suggested(topology, state)) { FormerAlias = state.FormerAlias };
+        return new ClusterTopology(clusterId, errant, ClusterAlias.Suggested(topology, state))
+        {
+            FormerAlias = state.FormerAlias,
+        };
     }
 
     // A demoted primary replicates from nobody: what only it has was found when it was to rejoin.
     private static string? Errant(ClusterTopology topology, ClusterMember member, ClusterState state) =>
-        member.IsDemoted && !member.Snapshot.IsReplica && state.Demoted.First(d => d.Matches(member.Snapshot)) is { IsInvalidated: true } demoted
+        member.IsDemoted
+        && !member.Snapshot.IsReplica
+        && state.Demoted.First(d => d.Matches(member.Snapshot)) is { IsInvalidated: true } demoted
             ? demoted.ErrantGtidSet
             : ErrantTransactions.Find(topology, member.Key);
 
     private static ClusterMember Decide(ClusterMember member, ClusterState state, DateTimeOffset now)
     {
         var row = FleetTables.RowKey(member.Key);
-        var registered = state.PromotionRules.TryGetValue(row, out var rule) && rule.ExpiresAt > now ? rule.Rule : (PromotionRule?)null;
+        var registered =
+            state.PromotionRules.TryGetValue(row, out var rule) && rule.ExpiresAt > now
+                ? rule.Rule
+                : (PromotionRule?)null;
         return member with
         {
             Snapshot = Promoted(member.Snapshot, state),
@@ -130,11 +187,19 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     // A new primary that dies before it was probed as one is a dead primary all the same, and not a dead replica of the old one.
     private static InstanceSnapshot Promoted(InstanceSnapshot snapshot, ClusterState state)
     {
-        if (state.LatestPromotion is not { } latest || latest.Key != snapshot.Key || snapshot.SeenAt >= latest.At) return snapshot;
+        if (state.LatestPromotion is not { } latest || latest.Key != snapshot.Key || snapshot.SeenAt >= latest.At)
+        {
+            return snapshot;
+        }
         // Its successor is to wait for replicas as it was made to.
-        var semiSync = state.LastRecovery is { Plan: { UsesSemiSync: true } plan } last && last.Successor == snapshot.Key
-            ? snapshot.SemiSync with { SourceEnabled = true, WaitForReplicaCount = plan.SemiSyncWaitCount ?? snapshot.SemiSync.WaitForReplicaCount }
-            : snapshot.SemiSync;
+        var semiSync =
+            state.LastRecovery is { Plan: { UsesSemiSync: true } plan } last && last.Successor == snapshot.Key
+                ? snapshot.SemiSync with
+                {
+                    SourceEnabled = true,
+                    WaitForReplicaCount = plan.SemiSyncWaitCount ?? snapshot.SemiSync.WaitForReplicaCount,
+                }
+                : snapshot.SemiSync;
         return snapshot with { Replication = null, IsReadOnly = false, SemiSync = semiSync };
     }
 }

@@ -35,7 +35,9 @@ public static class UnseenSource
             LastChecked = now,
             LastCheckError = $"It has never answered here; {replica.Key} names it as its source.",
             IsUnseen = true,
-            IsExpected = options.DiscoverySeeds.Any(seed => DiscoverySeed.TryParse(seed, options.DefaultInstancePort, out var key) && key == neighbour.Key),
+            IsExpected = options.DiscoverySeeds.Any(seed =>
+                DiscoverySeed.TryParse(seed, options.DefaultInstancePort, out var key) && key == neighbour.Key
+            ),
         };
     }
 }

@@ -7,7 +7,12 @@ namespace Ham4Db.Functions.Managers;
 /// The managers that share this store. Each gives a sign of life every second and sees whose moves. What one knows of another is worth nothing while it cannot read the store
 /// itself: then nobody is taken for gone.
 /// </summary>
-public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimeProvider time, ILogger<ManagerHeartbeats> logger)
+public sealed class ManagerHeartbeats(
+    FleetStore store,
+    ThisManager self,
+    TimeProvider time,
+    ILogger<ManagerHeartbeats> logger
+)
 {
     /// <summary>A manager that is not heard for so long is taken for gone.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
@@ -42,7 +47,16 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
     {
         get
         {
-            lock (_lock) return [.. _seen.Values.Where(seen => seen.Record is not null && IsLiving(seen)).Select(seen => seen.Record!).OrderBy(record => record.Name, StringComparer.Ordinal)];
+            lock (_lock)
+            {
+                return
+                [
+                    .. _seen
+                        .Values.Where(seen => seen.Record is not null && IsLiving(seen))
+                        .Select(seen => seen.Record!)
+                        .OrderBy(record => record.Name, StringComparer.Ordinal),
+                ];
+            }
         }
     }
 
@@ -52,17 +66,31 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
         get
         {
             // What the copy said of others means nothing when the store is back, and the other way round.
-            lock (_lock) return !IsShared || (_lookedAt is { } looked && time.GetElapsedTime(looked) < Fresh && _lookedWithout == store.DetachedSince);
+            lock (_lock)
+            {
+                return !IsShared
+                    || (
+                        _lookedAt is { } looked
+                        && time.GetElapsedTime(looked) < Fresh
+                        && _lookedWithout == store.DetachedSince
+                    );
+            }
         }
     }
 
     /// <summary>Gives a sign of life and looks at the others', unless that was done within the last second.</summary>
     public void Beat(CancellationToken cancellationToken)
     {
-        if (!IsShared) return;
+        if (!IsShared)
+        {
+            return;
+        }
         lock (_lock)
         {
-            if (!_beating.IsCompleted || (_beganAt is { } last && time.GetElapsedTime(last) < BeatEvery)) return;
+            if (!_beating.IsCompleted || (_beganAt is { } last && time.GetElapsedTime(last) < BeatEvery))
+            {
+                return;
+            }
             _beganAt = time.GetTimestamp();
             _beating = Task.Run(() => BeatAsync(cancellationToken), cancellationToken);
         }
@@ -71,13 +99,22 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
     /// <summary>Whether a manager has given no sign of life for so long that others go on with what it did.</summary>
     public bool IsGone(string name)
     {
-        if (name.Length == 0 || name == Name || !IsInTouch) return false;
+        if (name.Length == 0 || name == Name || !IsInTouch)
+        {
+            return false;
+        }
         // Without the store nobody is heard: whoever is at something is given the time to end it.
-        if (store.DetachedSince is { } since && time.GetUtcNow() - since < LongestStep) return false;
+        if (store.DetachedSince is { } since && time.GetUtcNow() - since < LongestStep)
+        {
+            return false;
+        }
         lock (_lock)
         {
             // One that is not in the store may have come a moment ago.
-            if (!_seen.TryGetValue(name, out var seen)) seen = _seen[name] = new Seen(Record: null, time.GetTimestamp());
+            if (!_seen.TryGetValue(name, out var seen))
+            {
+                seen = _seen[name] = new Seen(Record: null, time.GetTimestamp());
+            }
             return !IsLiving(seen);
         }
     }
@@ -85,7 +122,10 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
     /// <summary>Notes that this manager reaches nothing of a shard.</summary>
     public void LoseSight(int shard)
     {
-        lock (_lock) _outOfReach[shard] = time.GetTimestamp();
+        lock (_lock)
+        {
+            _outOfReach[shard] = time.GetTimestamp();
+        }
     }
 
     /// <summary>Whether a shard is out of reach here, and another manager may see more of it.</summary>
@@ -93,20 +133,27 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
     {
         lock (_lock)
         {
-            return _outOfReach.TryGetValue(shard, out var since) && time.GetElapsedTime(since) < OutOfReachFor && MayOthersReach(shard);
+            return _outOfReach.TryGetValue(shard, out var since)
+                && time.GetElapsedTime(since) < OutOfReachFor
+                && MayOthersReach(shard);
         }
     }
 
     /// <summary>Whether there is another manager that has not said that it cannot reach a shard either.</summary>
-    public bool MayOthersReach(int shard) => Living.Any(manager => manager.Name != Name && !manager.OutOfReach.Contains(shard));
+    public bool MayOthersReach(int shard) =>
+        Living.Any(manager => manager.Name != Name && !manager.OutOfReach.Contains(shard));
 
     /// <summary>Whether another manager has said that it reaches nothing of a shard.</summary>
-    public bool IsLeftByOthers(int shard) => Living.Any(manager => manager.Name != Name && manager.OutOfReach.Contains(shard));
+    public bool IsLeftByOthers(int shard) =>
+        Living.Any(manager => manager.Name != Name && manager.OutOfReach.Contains(shard));
 
     /// <summary>Says that this manager ends. What it did others need not wait for.</summary>
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        if (!IsShared) return;
+        if (!IsShared)
+        {
+            return;
+        }
         await _beating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
@@ -128,9 +175,15 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
             await store.Managers.SaveAsync(Describe(), cancellationToken);
             var began = time.GetTimestamp();
             var found = await store.Managers.ListAsync(cancellationToken);
-            if (without != store.DetachedSince) return;
+            if (without != store.DetachedSince)
+            {
+                return;
+            }
             Take(found, began, without);
-            foreach (var gone in found.Where(manager => IsForgotten(manager.Name))) await store.Managers.RemoveAsync(gone.Name, cancellationToken);
+            foreach (var gone in found.Where(manager => IsForgotten(manager.Name)))
+            {
+                await store.Managers.RemoveAsync(gone.Name, cancellationToken);
+            }
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -142,7 +195,10 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
     {
         lock (_lock)
         {
-            foreach (var over in _outOfReach.Where(shard => time.GetElapsedTime(shard.Value) >= OutOfReachFor).ToList()) _outOfReach.Remove(over.Key);
+            foreach (var over in _outOfReach.Where(shard => time.GetElapsedTime(shard.Value) >= OutOfReachFor).ToList())
+            {
+                _outOfReach.Remove(over.Key);
+            }
             return new ManagerRecord(Name, self.Address, ++_beat, time.GetUtcNow())
             {
                 StartedAt = _started,
@@ -156,7 +212,10 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
     {
         lock (_lock)
         {
-            if (_lookedWithout != without) _seen.Clear();
+            if (_lookedWithout != without)
+            {
+                _seen.Clear();
+            }
             (_lookedAt, _lookedWithout) = (began, without);
             foreach (var manager in found)
             {
@@ -172,18 +231,32 @@ public sealed class ManagerHeartbeats(FleetStore store, ThisManager self, TimePr
                     continue;
                 }
 
-                if (!isKnown && manager.Name != Name) ManagerLog.Seen(logger, manager.Name, manager.Address);
+                if (!isKnown && manager.Name != Name)
+                {
+                    ManagerLog.Seen(logger, manager.Name, manager.Address);
+                }
                 _seen[manager.Name] = new Seen(manager, began);
             }
 
             // Whoever has left has said so himself.
-            foreach (var left in _seen.Where(seen => seen.Value.Record is not null && found.All(manager => manager.Name != seen.Key)).Select(seen => seen.Key).ToList()) _seen.Remove(left);
+            foreach (
+                var left in _seen
+                    .Where(seen => seen.Value.Record is not null && found.All(manager => manager.Name != seen.Key))
+                    .Select(seen => seen.Key)
+                    .ToList()
+            )
+            {
+                _seen.Remove(left);
+            }
         }
     }
 
     private bool IsForgotten(string name)
     {
-        lock (_lock) return _seen.TryGetValue(name, out var seen) && time.GetElapsedTime(seen.Since) > ForgetAfter;
+        lock (_lock)
+        {
+            return _seen.TryGetValue(name, out var seen) && time.GetElapsedTime(seen.Since) > ForgetAfter;
+        }
     }
 
     /// <param name="Record">What it last wrote; null for one that is not in the store.</param>

@@ -13,14 +13,37 @@ public static class SharedStorage
     private static readonly CopiedTables Tables = new(
         All:
         [
-            FleetTables.Directory, FleetTables.Decisions, FleetTables.Clusters, FleetTables.Members, FleetTables.Switches, FleetTables.HostNames, FleetTables.Forgotten,
-            FleetTables.PseudoGtids, FleetTables.PrimaryKeys, FleetTables.PublishedKeys, FleetTables.Maintenance, FleetTables.Agents, FleetTables.AgentHolds, FleetTables.Tags, FleetTables.Pools,
+            FleetTables.Directory,
+            FleetTables.Decisions,
+            FleetTables.Clusters,
+            FleetTables.Members,
+            FleetTables.Switches,
+            FleetTables.HostNames,
+            FleetTables.Forgotten,
+            FleetTables.PseudoGtids,
+            FleetTables.PrimaryKeys,
+            FleetTables.PublishedKeys,
+            FleetTables.Maintenance,
+            FleetTables.Agents,
+            FleetTables.AgentHolds,
+            FleetTables.Tags,
+            FleetTables.Pools,
         ],
-        Own: [FleetTables.Recoveries, FleetTables.RecoverySteps, FleetTables.Operations, FleetTables.Accepted, FleetTables.Shards, FleetTables.Managers],
+        Own:
+        [
+            FleetTables.Recoveries,
+            FleetTables.RecoverySteps,
+            FleetTables.Operations,
+            FleetTables.Accepted,
+            FleetTables.Shards,
+            FleetTables.Managers,
+        ],
         Unmerged: [FleetTables.Shards, FleetTables.Managers, FleetTables.Heartbeats],
-        Order: "epoch")
+        Order: "epoch"
+    )
     {
-        Settle = (table, row) => table == FleetTables.Decisions ? FleetJson.Write(Settled(FleetJson.Read<ClusterState>(row))) : row,
+        Settle = (table, row) =>
+            table == FleetTables.Decisions ? FleetJson.Write(Settled(FleetJson.Read<ClusterState>(row))) : row,
     };
 
     /// <summary>Opens it. One that does not tell its changes at once is not copied.</summary>
@@ -28,22 +51,36 @@ public static class SharedStorage
     /// <param name="folder">The data folder.</param>
     /// <param name="logger">Is told when the store is left and when it is back.</param>
     /// <param name="time">The clock.</param>
-    public static ITableStore Open(Func<ITableStore> open, string folder, ILogger logger, TimeProvider time) => new DetachableTableStore(
-        open,
-        Path.Combine(folder, CopyFile),
-        Tables,
-        notice =>
-        {
-            if (notice.Problem.Length > 0) ManagerLog.Detached(logger, notice.Problem);
-            else ManagerLog.Attached(logger);
-        },
-        exception => ManagerLog.CopyFailed(logger, exception),
-        time);
+    public static ITableStore Open(Func<ITableStore> open, string folder, ILogger logger, TimeProvider time) =>
+        new DetachableTableStore(
+            open,
+            Path.Combine(folder, CopyFile),
+            Tables,
+            notice =>
+            {
+                if (notice.Problem.Length > 0)
+                {
+                    ManagerLog.Detached(logger, notice.Problem);
+                }
+                else
+                {
+                    ManagerLog.Attached(logger);
+                }
+            },
+            exception => ManagerLog.CopyFailed(logger, exception),
+            time
+        );
 
     /// <summary>Decisions that were made in two places, as one: who got the role of the primary back since has not lost it, and what runs goes on.</summary>
-    internal static ClusterState Settled(ClusterState merged) => merged with
-    {
-        Demoted = [.. merged.Demoted.Where(d => merged.LatestPromotion is not { } latest || d.Key != latest.Key || d.At > latest.At)],
-        Epoch = merged.ActiveRecovery?.Epoch ?? merged.ActiveOperation?.Epoch ?? merged.Epoch,
-    };
+    internal static ClusterState Settled(ClusterState merged) =>
+        merged with
+        {
+            Demoted =
+            [
+                .. merged.Demoted.Where(d =>
+                    merged.LatestPromotion is not { } latest || d.Key != latest.Key || d.At > latest.At
+                ),
+            ],
+            Epoch = merged.ActiveRecovery?.Epoch ?? merged.ActiveOperation?.Epoch ?? merged.Epoch,
+        };
 }

@@ -22,7 +22,8 @@ public sealed class ClusterEvaluation(
     DataDiskCheck disk,
     Ham4DbOptions options,
     TimeProvider time,
-    ILogger<ClusterEvaluation> logger) : IDisposable
+    ILogger<ClusterEvaluation> logger
+) : IDisposable
 {
     private static readonly TimeSpan TellEvery = TimeSpan.FromMinutes(1);
 
@@ -30,35 +31,57 @@ public sealed class ClusterEvaluation(
     private (string? Recovery, string? Operation) _last;
 
     /// <summary>Evaluates after regular probes.</summary>
-    public Task RunAsync(DurableTaskClient client, CancellationToken cancellationToken) => RunAsync(isUrgent: false, [], client, cancellationToken);
+    public Task RunAsync(DurableTaskClient client, CancellationToken cancellationToken) =>
+        RunAsync(isUrgent: false, [], client, cancellationToken);
 
     /// <summary>Evaluates after a source has failed; the <paramref name="silent"/> replicas count as disconnected from it.</summary>
-    public Task RunAfterFailureAsync(IReadOnlyList<ReceiverProgress> silent, DurableTaskClient client, CancellationToken cancellationToken) =>
-        RunAsync(isUrgent: true, silent, client, cancellationToken);
+    public Task RunAfterFailureAsync(
+        IReadOnlyList<ReceiverProgress> silent,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    ) => RunAsync(isUrgent: true, silent, client, cancellationToken);
 
     /// <summary>What would be found of an instance had its last probe failed.</summary>
     public AnalysisCode? FindIfFailed(InstanceKey key) =>
-        Analyze(Compose(m => m.Key == key ? m with { IsLastCheckValid = false, IsLastCheckPartial = false } : m)).FirstOrDefault(f => f.Instance == key)?.Code;
+        Analyze(Compose(m => m.Key == key ? m with { IsLastCheckValid = false, IsLastCheckPartial = false } : m))
+            .FirstOrDefault(f => f.Instance == key)
+            ?.Code;
 
     /// <inheritdoc/>
     public void Dispose() => _running.Dispose();
 
-    private async Task RunAsync(bool isUrgent, IReadOnlyList<ReceiverProgress> silent, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task RunAsync(
+        bool isUrgent,
+        IReadOnlyList<ReceiverProgress> silent,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         await _running.WaitAsync(cancellationToken);
         try
         {
             await RefreshAsync(await cluster.ReadStateAsync(isToAct: isUrgent, cancellationToken), cancellationToken);
-            var topology = silent.Count == 0 ? cluster.Compose() : Compose(m => silent.Any(p => p.Replica == m.Key) ? Disconnected(m) : m);
+            var topology =
+                silent.Count == 0
+                    ? cluster.Compose()
+                    : Compose(m => silent.Any(p => p.Replica == m.Key) ? Disconnected(m) : m);
             var findings = Analyze(topology);
-            if (!isUrgent && IsAnythingToDecide(findings) && await cluster.ReadStateAsync(isToAct: true, cancellationToken) is var state && !ReferenceEquals(state, cluster.State))
+            if (
+                !isUrgent
+                && IsAnythingToDecide(findings)
+                && await cluster.ReadStateAsync(isToAct: true, cancellationToken) is var state
+                && !ReferenceEquals(state, cluster.State)
+            )
             {
                 await RefreshAsync(state, cancellationToken);
                 topology = cluster.Compose();
                 findings = Analyze(topology);
             }
 
-            foreach (var key in StaleFindingReprobe.Wanted(topology, findings)) cluster.Instances.GetValueOrDefault(key)?.LookAgain(time.GetSteadyNow());
+            foreach (var key in StaleFindingReprobe.Wanted(topology, findings))
+            {
+                cluster.Instances.GetValueOrDefault(key)?.LookAgain(time.GetSteadyNow());
+            }
             await ActAsync(topology, findings, silent, client, cancellationToken);
         }
         finally
@@ -67,12 +90,24 @@ public sealed class ClusterEvaluation(
         }
     }
 
-    private async Task ActAsync(ClusterTopology topology, IReadOnlyList<Finding> findings, IReadOnlyList<ReceiverProgress> silent, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task ActAsync(
+        ClusterTopology topology,
+        IReadOnlyList<Finding> findings,
+        IReadOnlyList<ReceiverProgress> silent,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         // What began now would go on when there is room, by what was seen long before.
         if (disk.WhyNotLately() is { } reason)
         {
-            if (findings.FirstOrDefault(f => f.Action != FindingAction.None) is { } finding && starts.May("disk", TellEvery)) Log.NotAnswered(logger, $"{finding.Code}", finding.Instance, reason);
+            if (
+                findings.FirstOrDefault(f => f.Action != FindingAction.None) is { } finding
+                && starts.May("disk", TellEvery)
+            )
+            {
+                Log.NotAnswered(logger, $"{finding.Code}", finding.Instance, reason);
+            }
             return;
         }
 
@@ -84,17 +119,27 @@ public sealed class ClusterEvaluation(
         await rejoins.StartAsync(topology, cluster.State, client, cancellationToken);
     }
 
-    private static ClusterMember Disconnected(ClusterMember replica) => replica.Snapshot.Replication is { } channel
-        ? replica with { Snapshot = replica.Snapshot with { Replication = channel with { Receiver = ReplicationThreadState.Other } } }
-        : replica;
+    private static ClusterMember Disconnected(ClusterMember replica) =>
+        replica.Snapshot.Replication is { } channel
+            ? replica with
+            {
+                Snapshot = replica.Snapshot with
+                {
+                    Replication = channel with { Receiver = ReplicationThreadState.Other },
+                },
+            }
+            : replica;
 
-    private ClusterTopology Compose(Func<ClusterMember, ClusterMember> change) => reader.Compose(cluster.Id, [.. cluster.Members.Select(change)], cluster.State);
+    private ClusterTopology Compose(Func<ClusterMember, ClusterMember> change) =>
+        reader.Compose(cluster.Id, [.. cluster.Members.Select(change)], cluster.State);
 
-    private IReadOnlyList<Finding> Analyze(ClusterTopology topology) => FailureAnalysis.Analyze(topology, Policies.ForAnalysis(options, topology), time.GetUtcNow());
+    private IReadOnlyList<Finding> Analyze(ClusterTopology topology) =>
+        FailureAnalysis.Analyze(topology, Policies.ForAnalysis(options, topology), time.GetUtcNow());
 
     private bool IsAnythingToDecide(IReadOnlyList<Finding> findings) =>
         findings.Any(f => f.Action != FindingAction.None)
-        || cluster.State is not { ActiveRecovery: null, ActiveOperation: null, Demoted.Count: 0, Detections.Count: 0, Block: null };
+        || cluster.State
+            is not { ActiveRecovery: null, ActiveOperation: null, Demoted.Count: 0, Detections.Count: 0, Block: null };
 
     // After a recovery or an operation everything that was seen before it is out of date, and so is a demoted primary after its rejoin.
     private async Task RefreshAsync(ClusterState state, CancellationToken cancellationToken)
@@ -103,12 +148,21 @@ public sealed class ClusterEvaluation(
         cluster.State = state;
         foreach (var rejoined in demoted.Where(before => cluster.State.Demoted.All(d => d.Key != before.Key)))
         {
-            if (cluster.Instances.TryGetValue(rejoined.Key, out var instance)) instance.ProbeSoon();
+            if (cluster.Instances.TryGetValue(rejoined.Key, out var instance))
+            {
+                instance.ProbeSoon();
+            }
         }
 
         var ended = (cluster.State.LastRecovery?.Uid, cluster.State.LastOperation?.Uid);
-        if (ended == _last) return;
+        if (ended == _last)
+        {
+            return;
+        }
         _last = ended;
-        await probes.ProbeAsync(cluster.Instances.Values.Where(i => !cluster.State.Demoted.Any(d => d.Key == i.Key)), cancellationToken);
+        await probes.ProbeAsync(
+            cluster.Instances.Values.Where(i => !cluster.State.Demoted.Any(d => d.Key == i.Key)),
+            cancellationToken
+        );
     }
 }

@@ -15,7 +15,8 @@ public sealed class ClusterMonitor(
     IServiceScope scope,
     MembershipReconciler membership,
     TimeProvider time,
-    ILogger<ClusterMonitor> logger) : IDisposable
+    ILogger<ClusterMonitor> logger
+) : IDisposable
 {
     private Task _reconciling = Task.CompletedTask;
     private int _busy;
@@ -37,12 +38,21 @@ public sealed class ClusterMonitor(
     /// <param name="asking">For how long questions are asked.</param>
     /// <param name="moment">By how much all of it is moved.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task TickAsync(IReadOnlyList<DirectoryEntry> directory, DurableTaskClient client, TimeSpan asking, TimeSpan moment, CancellationToken cancellationToken)
+    public async Task TickAsync(
+        IReadOnlyList<DirectoryEntry> directory,
+        DurableTaskClient client,
+        TimeSpan asking,
+        TimeSpan moment,
+        CancellationToken cancellationToken
+    )
     {
         var end = time.GetSteadyNow() + asking;
         // A tick's work ends a second after its moment, and so after the next tick has begun: whether it has is asked at the moment.
         await Task.Delay(moment, time, cancellationToken);
-        if (await TryRunAloneAsync(() => RunAsync(directory, client, end + moment, cancellationToken))) _ = WatchUntilNextTickAsync(client, cancellationToken);
+        if (await TryRunAloneAsync(() => RunAsync(directory, client, end + moment, cancellationToken)))
+        {
+            _ = WatchUntilNextTickAsync(client, cancellationToken);
+        }
     }
 
     /// <inheritdoc cref="MonitoredCluster.ForgetAsync"/>
@@ -51,35 +61,65 @@ public sealed class ClusterMonitor(
     /// <inheritdoc/>
     public void Dispose() => scope.Dispose();
 
-    private async Task RunAsync(IReadOnlyList<DirectoryEntry> directory, DurableTaskClient client, DateTimeOffset end, CancellationToken cancellationToken)
+    private async Task RunAsync(
+        IReadOnlyList<DirectoryEntry> directory,
+        DurableTaskClient client,
+        DateTimeOffset end,
+        CancellationToken cancellationToken
+    )
     {
         await cluster.LoadAsync(directory, cancellationToken);
         await pseudoGtid.LoadAsync(cancellationToken);
         if (probes.FindDue() is { Count: > 0 } due)
-            _ticksWaited = await rounds.TryRunAsync(_ticksWaited, () => RunRoundAsync(due, client, cancellationToken)) ? 0 : _ticksWaited + 1;
+        {
+            _ticksWaited = await rounds.TryRunAsync(_ticksWaited, () => RunRoundAsync(due, client, cancellationToken))
+                ? 0
+                : _ticksWaited + 1;
+        }
 
         var state = await cluster.ReadStateAsync(isToAct: false, cancellationToken);
-        if (cluster.State.LastRecovery?.Uid != state.LastRecovery?.Uid || cluster.State.Demoted.Count != state.Demoted.Count) await evaluation.RunAsync(client, cancellationToken);
+        if (
+            cluster.State.LastRecovery?.Uid != state.LastRecovery?.Uid
+            || cluster.State.Demoted.Count != state.Demoted.Count
+        )
+        {
+            await evaluation.RunAsync(client, cancellationToken);
+        }
         await liveness.RunAsync(client, end, cancellationToken);
     }
 
-    private async Task RunRoundAsync(IReadOnlyList<InstanceProbeState> due, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task RunRoundAsync(
+        IReadOnlyList<InstanceProbeState> due,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         await probes.ProbeAsync(due, cancellationToken);
         await evaluation.RunAsync(client, cancellationToken);
         pseudoGtid.WriteIfDue(cluster.Topology, cancellationToken);
-        if (_reconciling.IsCompleted) _reconciling = LogFailureAsync(() => membership.RunAsync(cluster.Id, [.. cluster.Members], client, cancellationToken));
+        if (_reconciling.IsCompleted)
+        {
+            _reconciling = LogFailureAsync(() =>
+                membership.RunAsync(cluster.Id, [.. cluster.Members], client, cancellationToken)
+            );
+        }
     }
 
     // A tick ends with its last ping, up to a poll before the next begins.
     private async Task WatchUntilNextTickAsync(DurableTaskClient client, CancellationToken cancellationToken)
     {
-        if (await liveness.PrimaryDisconnectsAsync(cancellationToken)) await TryRunAloneAsync(() => liveness.RunAsync(client, time.GetSteadyNow(), cancellationToken));
+        if (await liveness.PrimaryDisconnectsAsync(cancellationToken))
+        {
+            await TryRunAloneAsync(() => liveness.RunAsync(client, time.GetSteadyNow(), cancellationToken));
+        }
     }
 
     private async Task<bool> TryRunAloneAsync(Func<Task> work)
     {
-        if (Interlocked.Exchange(ref _busy, 1) == 1) return false;
+        if (Interlocked.Exchange(ref _busy, 1) == 1)
+        {
+            return false;
+        }
         try
         {
             await LogFailureAsync(work);

@@ -9,23 +9,24 @@ namespace Ham4Db.Functions.Monitoring;
 public static class ClusterScope
 {
     /// <summary>Registers them.</summary>
-    public static IServiceCollection AddClusterMonitoring(this IServiceCollection services) => services
-        .AddScoped<MonitoredCluster>()
-        .AddScoped<FullProbes>()
-        .AddScoped<LivenessChecks>()
-        .AddScoped<FailureConfirmation>()
-        .AddScoped<HangCheck>()
-        .AddScoped<ClusterEvaluation>()
-        .AddScoped<RecoveryTrigger>()
-        .AddScoped<OrphanedWork>()
-        .AddScoped<RejoinTrigger>()
-        .AddScoped<DetectionTrigger>()
-        .AddScoped<DemotedPrimaryFencer>()
-        .AddScoped<ReturnedReplicas>()
-        .AddScoped<ClusterStateWriter>()
-        .AddScoped<FailoverForecast>()
-        .AddScoped<PseudoGtidInjector>()
-        .AddScoped<StartThrottle>();
+    public static IServiceCollection AddClusterMonitoring(this IServiceCollection services) =>
+        services
+            .AddScoped<MonitoredCluster>()
+            .AddScoped<FullProbes>()
+            .AddScoped<LivenessChecks>()
+            .AddScoped<FailureConfirmation>()
+            .AddScoped<HangCheck>()
+            .AddScoped<ClusterEvaluation>()
+            .AddScoped<RecoveryTrigger>()
+            .AddScoped<OrphanedWork>()
+            .AddScoped<RejoinTrigger>()
+            .AddScoped<DetectionTrigger>()
+            .AddScoped<DemotedPrimaryFencer>()
+            .AddScoped<ReturnedReplicas>()
+            .AddScoped<ClusterStateWriter>()
+            .AddScoped<FailoverForecast>()
+            .AddScoped<PseudoGtidInjector>()
+            .AddScoped<StartThrottle>();
 
     /// <summary>Makes those of one cluster.</summary>
     public static IServiceScope CreateClusterScope(this IServiceProvider services, string clusterId)

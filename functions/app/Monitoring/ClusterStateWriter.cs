@@ -10,7 +10,13 @@ namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>Writes down what has changed of a monitored cluster: its row, its members, their history, and the heartbeat that says that all this is current.</summary>
 public sealed class ClusterStateWriter(
-    MonitoredCluster cluster, FailoverForecast forecast, FleetStore store, ManagerHeartbeats managers, Ham4DbOptions options, TimeProvider time)
+    MonitoredCluster cluster,
+    FailoverForecast forecast,
+    FleetStore store,
+    ManagerHeartbeats managers,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     private readonly AnalysisRecorder _analysis = new(cluster.Id, store, time);
     private readonly TopologyRecorder _history = new(store, time);
@@ -19,7 +25,11 @@ public sealed class ClusterStateWriter(
     private long? _heartbeatAt;
 
     /// <summary>Makes the cluster's row.</summary>
-    public async Task<ClusterRecord> DescribeAsync(ClusterTopology topology, IReadOnlyList<Finding> findings, CancellationToken cancellationToken)
+    public async Task<ClusterRecord> DescribeAsync(
+        ClusterTopology topology,
+        IReadOnlyList<Finding> findings,
+        CancellationToken cancellationToken
+    )
     {
         var primary = topology.Primary;
         var names = ClusterNames.Of(options, topology, _written?.Name);
@@ -31,7 +41,9 @@ public sealed class ClusterStateWriter(
             Domain = primary?.Snapshot.ClusterDomain ?? "",
             Primary = primary?.Key,
             Durability = topology.Durability,
-            Outlook = primary is { IsLastCheckValid: true } ? await forecast.MakeAsync(topology, primary, names, cluster.State, cancellationToken) : null,
+            Outlook = primary is { IsLastCheckValid: true }
+                ? await forecast.MakeAsync(topology, primary, names, cluster.State, cancellationToken)
+                : null,
             Findings = findings,
         };
     }
@@ -40,18 +52,29 @@ public sealed class ClusterStateWriter(
     public async Task WriteAsync(ClusterRecord record, ClusterTopology topology, CancellationToken cancellationToken)
     {
         await _analysis.RecordAsync(record.Findings, cancellationToken);
-        var changed = topology.Members.Values.Select(m => new StoredMember(m))
-            .Where(m => cluster.Instances.TryGetValue(m.Member.Key, out var instance) && !m.IsSameAs(instance.Written)).ToList();
+        var changed = topology
+            .Members.Values.Select(m => new StoredMember(m))
+            .Where(m => cluster.Instances.TryGetValue(m.Member.Key, out var instance) && !m.IsSameAs(instance.Written))
+            .ToList();
         if (changed.Count > 0)
         {
             await store.Members.SaveAsync(cluster.Id, changed.Select(m => m.Member), cancellationToken);
             foreach (var written in changed)
-                if (cluster.Instances.TryGetValue(written.Member.Key, out var instance)) instance.Written = written;
+            {
+                if (cluster.Instances.TryGetValue(written.Member.Key, out var instance))
+                {
+                    instance.Written = written;
+                }
+            }
         }
 
         // While a recovery runs it publishes the primary itself.
         var described = FleetJson.Write(record);
-        if (cluster.State.ActiveRecovery is null && described != _described && (await store.States.GetAsync(cluster.Id, cancellationToken)).ActiveRecovery is null)
+        if (
+            cluster.State.ActiveRecovery is null
+            && described != _described
+            && (await store.States.GetAsync(cluster.Id, cancellationToken)).ActiveRecovery is null
+        )
         {
             await store.Clusters.SaveAsync(record, cancellationToken);
             (_written, _described) = (record, described);
@@ -66,9 +89,19 @@ public sealed class ClusterStateWriter(
     {
         var interval = store.HeartbeatInterval;
         // By what no change of the clock moves.
-        if (_heartbeatAt is { } last && time.GetElapsedTime(last) < interval - TimeSpan.FromSeconds(options.InstancePollSeconds / 2.0)) return;
+        if (
+            _heartbeatAt is { } last
+            && time.GetElapsedTime(last) < interval - TimeSpan.FromSeconds(options.InstancePollSeconds / 2.0)
+        )
+        {
+            return;
+        }
         var now = time.GetTimestamp();
-        await store.Clusters.SaveHeartbeatAsync(cluster.Id, new Heartbeat(time.GetUtcNow(), managers.ProcessName, (int)interval.TotalSeconds), cancellationToken);
+        await store.Clusters.SaveHeartbeatAsync(
+            cluster.Id,
+            new Heartbeat(time.GetUtcNow(), managers.ProcessName, (int)interval.TotalSeconds),
+            cancellationToken
+        );
         _heartbeatAt = now;
     }
 }

@@ -10,7 +10,12 @@ using Ham4Db.Functions.Store.Caches;
 namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>Foretells what would happen if a cluster's primary died now: who would take over by the plan, and whether anything would begin by itself, by the very rules that decide it then.</summary>
-public sealed class FailoverForecast(MonitoredCluster cluster, GlobalSwitchCache globalSwitch, Ham4DbOptions options, TimeProvider time)
+public sealed class FailoverForecast(
+    MonitoredCluster cluster,
+    GlobalSwitchCache globalSwitch,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     // Planning grows with the square of a cluster: of very large ones the outlook may be some seconds old, so that it takes no more than this part of the time.
     private const int Share = 20;
@@ -23,16 +28,28 @@ public sealed class FailoverForecast(MonitoredCluster cluster, GlobalSwitchCache
     /// <param name="names">The cluster's names.</param>
     /// <param name="state">Decisions about it.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task<FailoverOutlook> MakeAsync(ClusterTopology topology, ClusterMember primary, ClusterNames names, ClusterState state, CancellationToken cancellationToken)
+    public async Task<FailoverOutlook> MakeAsync(
+        ClusterTopology topology,
+        ClusterMember primary,
+        ClusterNames names,
+        ClusterState state,
+        CancellationToken cancellationToken
+    )
     {
         var plan = Plan(topology, primary.Key);
         var refusal = WhyNotByItself(primary, names, state, await globalSwitch.ReadAsync(cancellationToken));
-        return new FailoverOutlook(plan.IsExecutable ? plan.Candidate : null, refusal is null ? plan.Blockers : [new(BlockerCode.NotAutomatic, refusal), .. plan.Blockers]);
+        return new FailoverOutlook(
+            plan.IsExecutable ? plan.Candidate : null,
+            refusal is null ? plan.Blockers : [new(BlockerCode.NotAutomatic, refusal), .. plan.Blockers]
+        );
     }
 
     private RecoveryPlan Plan(ClusterTopology topology, InstanceKey primary)
     {
-        if (_planned is { } last && last.Primary == primary && time.GetElapsedTime(last.At) < last.Took * Share) return last.Plan;
+        if (_planned is { } last && last.Primary == primary && time.GetElapsedTime(last.At) < last.Took * Share)
+        {
+            return last.Plan;
+        }
         var started = time.GetTimestamp();
         var plan = RecoveryPlanner.PlanDeadPrimary(topology, primary, Policies.ForRecovery(options, topology));
         _planned = (primary, plan, time.GetTimestamp(), time.GetElapsedTime(started));
@@ -43,14 +60,42 @@ public sealed class FailoverForecast(MonitoredCluster cluster, GlobalSwitchCache
     {
         var now = time.GetUtcNow();
         // The gate looks at downtimes itself, and says until when.
-        var finding = new Finding { ClusterId = cluster.Id, Instance = primary.Key, Code = AnalysisCode.DeadPrimary, Description = "", Counts = new ReplicaCounts() };
-        if (AutoRecoveryPolicy.WhyNot(finding, RecoveryKind.DeadPrimary, options, names.Name, names.Alias) is { } reason) return reason;
-        var request = new RecoveryRequest { ClusterId = cluster.Id, Primary = primary.Key, Kind = RecoveryKind.DeadPrimary, Code = AnalysisCode.DeadPrimary };
-        return RecoveryGate.Refuse(state with { ActiveRecovery = null }, request, global, TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds), now) switch
+        var finding = new Finding
+        {
+            ClusterId = cluster.Id,
+            Instance = primary.Key,
+            Code = AnalysisCode.DeadPrimary,
+            Description = "",
+            Counts = new ReplicaCounts(),
+        };
+        if (
+            AutoRecoveryPolicy.WhyNot(finding, RecoveryKind.DeadPrimary, options, names.Name, names.Alias) is { } reason
+        )
+        {
+            return reason;
+        }
+        var request = new RecoveryRequest
+        {
+            ClusterId = cluster.Id,
+            Primary = primary.Key,
+            Kind = RecoveryKind.DeadPrimary,
+            Code = AnalysisCode.DeadPrimary,
+        };
+        return RecoveryGate.Refuse(
+            state with
+            {
+                ActiveRecovery = null,
+            },
+            request,
+            global,
+            TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds),
+            now
+        ) switch
         {
             null => null,
             // By the clock and not by what is left of the time: it is written down, and would be another sentence each second.
-            { Until: { } until, BlockingUid.Length: > 0 } block => $"Until {until:u} another dead primary is not replaced by itself, unless recovery {block.BlockingUid} is acknowledged.",
+            { Until: { } until, BlockingUid.Length: > 0 } block =>
+                $"Until {until:u} another dead primary is not replaced by itself, unless recovery {block.BlockingUid} is acknowledged.",
             { Until: { } until } => $"Until {until:u} {primary.Key} is downtimed or under maintenance.",
             var block => block.Reason,
         };

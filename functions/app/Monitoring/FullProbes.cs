@@ -19,7 +19,8 @@ public sealed class FullProbes(
     ServiceMetrics metrics,
     Ham4DbOptions options,
     TimeProvider time,
-    ILogger<FullProbes> logger)
+    ILogger<FullProbes> logger
+)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(900);
     private static readonly TimeSpan HalfTick = TimeSpan.FromMilliseconds(500);
@@ -39,7 +40,10 @@ public sealed class FullProbes(
     {
         // Ticks come once a second: what is due before the middle to the next is due now.
         var now = time.GetSteadyNow() + HalfTick;
-        foreach (var wanted in cluster.Instances.Values.Where(i => requests.Take(i.Key))) wanted.ProbeSoon();
+        foreach (var wanted in cluster.Instances.Values.Where(i => requests.Take(i.Key)))
+        {
+            wanted.ProbeSoon();
+        }
         return [.. cluster.Instances.Values.Where(i => i.NextProbe <= now)];
     }
 
@@ -47,23 +51,37 @@ public sealed class FullProbes(
     public Task ProbeAsync(IEnumerable<InstanceProbeState> instances, CancellationToken cancellationToken)
     {
         var earlier = _earlier.Add(cluster.Members, cluster.Instances.Values.Any(IsPrimaryAway));
-        return Task.WhenAll(instances.Select(async instance =>
-        {
-            var (outcome, took) = await limit.RunAsync(
-                async () =>
+        return Task.WhenAll(
+            instances.Select(async instance =>
+            {
+                var (outcome, took) = await limit.RunAsync(
+                    async () =>
+                    {
+                        var started = time.GetTimestamp();
+                        var ended = await engines
+                            .For(instance.Key)
+                            .ProbeAsync(instance.Key, ProbeTimeout, cancellationToken);
+                        return (ended, time.GetElapsedTime(started));
+                    },
+                    cancellationToken
+                );
+                measurements.Add(instance.Key, took, outcome.Failure?.Message ?? "", outcome.Snapshot?.LagSeconds);
+                metrics.Probed(outcome.Succeeded, took);
+                if (outcome.Failure is { } failure)
                 {
-                    var started = time.GetTimestamp();
-                    var ended = await engines.For(instance.Key).ProbeAsync(instance.Key, ProbeTimeout, cancellationToken);
-                    return (ended, time.GetElapsedTime(started));
-                },
-                cancellationToken);
-            measurements.Add(instance.Key, took, outcome.Failure?.Message ?? "", outcome.Snapshot?.LagSeconds);
-            metrics.Probed(outcome.Succeeded, took);
-            if (outcome.Failure is { } failure) ProbeSpans.Failed(instance.Key, failure.Message, time.GetUtcNow(), took);
-            // A manager that has too little of the processor would take the whole fleet for dead, look closer everywhere, and so have less of it still.
-            if (outcome.Failure is { Kind: ProbeFailureKind.Timeout } && instance.IsLocalStall(took, ProbeTimeout)) instance.Skip(time.GetSteadyNow(), Poll);
-            else Record(instance, outcome, await FindLostAsync(instance, outcome, earlier, cancellationToken));
-        }));
+                    ProbeSpans.Failed(instance.Key, failure.Message, time.GetUtcNow(), took);
+                }
+                // A manager that has too little of the processor would take the whole fleet for dead, look closer everywhere, and so have less of it still.
+                if (outcome.Failure is { Kind: ProbeFailureKind.Timeout } && instance.IsLocalStall(took, ProbeTimeout))
+                {
+                    instance.Skip(time.GetSteadyNow(), Poll);
+                }
+                else
+                {
+                    Record(instance, outcome, await FindLostAsync(instance, outcome, earlier, cancellationToken));
+                }
+            })
+        );
     }
 
     /// <summary>Takes the outcome of a probe, and what the instance lost at its restart.</summary>
@@ -71,24 +89,59 @@ public sealed class FullProbes(
     {
         var now = time.GetSteadyNow();
         // One that answers the short question all the time is not out of reach.
-        if (outcome.Failure is { Kind: ProbeFailureKind.Timeout } late && instance.AnsweredAt is { } answered && now - answered < SinceAnswer) outcome = outcome with { Failure = late with { IsPartial = true } };
-        if (outcome.Failure is { } failure && instance.Failures == 0) Log.ProbeFailed(logger, instance.Key, failure.Message);
+        if (
+            outcome.Failure is { Kind: ProbeFailureKind.Timeout } late
+            && instance.AnsweredAt is { } answered
+            && now - answered < SinceAnswer
+        )
+        {
+            outcome = outcome with { Failure = late with { IsPartial = true } };
+        }
+        if (outcome.Failure is { } failure && instance.Failures == 0)
+        {
+            Log.ProbeFailed(logger, instance.Key, failure.Message);
+        }
         var member = TopologyReader.Apply(instance.Member, outcome, time.GetUtcNow());
-        if (outcome.Snapshot is { } seen) member = member with { Snapshot = member.Snapshot with { UsesPseudoGtid = seen.UsesPseudoGtid || pseudoGtid.IsInUse } };
-        if (lost.Length > 0) member = member with { LostAtRestart = lost };
+        if (outcome.Snapshot is { } seen)
+        {
+            member = member with
+            {
+                Snapshot = member.Snapshot with { UsesPseudoGtid = seen.UsesPseudoGtid || pseudoGtid.IsInUse },
+            };
+        }
+        if (lost.Length > 0)
+        {
+            member = member with { LostAtRestart = lost };
+        }
         instance.Record(member, outcome.Succeeded, now, Poll, MaxBackOff);
         cluster.MembersChanged();
     }
 
     private bool IsPrimaryAway(InstanceProbeState instance) =>
-        !instance.IsJudged && instance.Member is { IsUnseen: false, Snapshot: { Replication: null } snapshot } && !cluster.IsDemoted(snapshot);
+        !instance.IsJudged
+        && instance.Member is { IsUnseen: false, Snapshot: { Replication: null } snapshot }
+        && !cluster.IsDemoted(snapshot);
 
-    private async Task<string> FindLostAsync(InstanceProbeState instance, ProbeOutcome outcome, IReadOnlyList<ClusterMember> earlier, CancellationToken cancellationToken)
+    private async Task<string> FindLostAsync(
+        InstanceProbeState instance,
+        ProbeOutcome outcome,
+        IReadOnlyList<ClusterMember> earlier,
+        CancellationToken cancellationToken
+    )
     {
-        if (outcome.Snapshot is not { } now) return "";
+        if (outcome.Snapshot is not { } now)
+        {
+            return "";
+        }
         var before = instance.Unjudged ?? instance.Member;
         var lost = RestartedPrimary.IsSeen(before, now)
-            ? await RestartedPrimary.FindLostAsync(engines.For(instance.Key), before, now, [.. earlier, .. cluster.Members], cancellationToken)
+            ? await RestartedPrimary.FindLostAsync(
+                engines.For(instance.Key),
+                before,
+                now,
+                [.. earlier, .. cluster.Members],
+                cancellationToken
+            )
             : "";
         // It is asked again, and compared with how it was before it started.
         instance.Judge(before, isTold: lost is not null);

@@ -8,7 +8,13 @@ namespace Ham4Db.Functions.Monitoring;
 /// That it hangs is shown by heartbeats that are overdue or, where those are rare, by replicas that cannot connect anew.
 /// </summary>
 public sealed class HangCheck(
-    MonitoredCluster cluster, FullProbes probes, EngineRegistry engines, Ham4DbOptions options, TimeProvider time, ILogger<HangCheck> logger)
+    MonitoredCluster cluster,
+    FullProbes probes,
+    EngineRegistry engines,
+    Ham4DbOptions options,
+    TimeProvider time,
+    ILogger<HangCheck> logger
+)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan AgainAfterProgress = TimeSpan.FromSeconds(2);
@@ -30,24 +36,53 @@ public sealed class HangCheck(
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>All connected replicas, where all miss their heartbeats; otherwise none.</returns>
     public async Task<IReadOnlyList<ReceiverProgress>> RunAsync(
-        InstanceProbeState source, IReadOnlyList<InstanceProbeState> replicas, Task<LivenessOutcome> ping, DateTimeOffset silentSince, CancellationToken cancellationToken)
+        InstanceProbeState source,
+        IReadOnlyList<InstanceProbeState> replicas,
+        Task<LivenessOutcome> ping,
+        DateTimeOffset silentSince,
+        CancellationToken cancellationToken
+    )
     {
-        if (time.GetSteadyNow() < source.NextHangCheck) return [];
+        if (time.GetSteadyNow() < source.NextHangCheck)
+        {
+            return [];
+        }
         var tolerated = silentSince + TimeSpan.FromMilliseconds(options.HangToleranceMilliseconds);
         var connected = replicas.Where(IsConnected).ToList();
-        await using (var receivers = await ReceiverWatch.OpenAsync(engines, connected.Select(r => r.Key), cancellationToken))
+        await using (
+            var receivers = await ReceiverWatch.OpenAsync(engines, connected.Select(r => r.Key), cancellationToken)
+        )
         {
             var first = await receivers.ReadAsync(cancellationToken);
             // Only where it fell silent towards them and us together: while we are cut off for long, one large event would look the same.
-            var byHeartbeats = source.NextHangCheck is null && cluster.Topology.IsPrimary(source.Key) && first.Count == connected.Count && AreHeartbeatsQuicker(connected, first);
-            var end = byHeartbeats ? Later(tolerated, time.GetSteadyNow() + first.Max(p => p.HeartbeatPeriod!.Value) + Overdue) : tolerated - ReconnectTime;
+            var byHeartbeats =
+                source.NextHangCheck is null
+                && cluster.Topology.IsPrimary(source.Key)
+                && first.Count == connected.Count
+                && AreHeartbeatsQuicker(connected, first);
+            var end = byHeartbeats
+                ? Later(tolerated, time.GetSteadyNow() + first.Max(p => p.HeartbeatPeriod!.Value) + Overdue)
+                : tolerated - ReconnectTime;
             var lives = await UntilAsync(
-                end, async () => ping is { IsCompletedSuccessfully: true, Result.IsAlive: true } || !first.SequenceEqual(await receivers.ReadAsync(cancellationToken)), cancellationToken);
+                end,
+                async () =>
+                    ping is { IsCompletedSuccessfully: true, Result.IsAlive: true }
+                    || !first.SequenceEqual(await receivers.ReadAsync(cancellationToken)),
+                cancellationToken
+            );
             source.NextHangCheck = time.GetSteadyNow() + AgainAfterProgress;
-            if (lives) return [];
+            if (lives)
+            {
+                return [];
+            }
             if (byHeartbeats)
             {
-                await cluster.AuditAsync("heartbeats-overdue", source.Key, $"{source.Key} did not answer, and none of its replicas has received an event or a heartbeat.", cancellationToken);
+                await cluster.AuditAsync(
+                    "heartbeats-overdue",
+                    source.Key,
+                    $"{source.Key} did not answer, and none of its replicas has received an event or a heartbeat.",
+                    cancellationToken
+                );
                 return first;
             }
         }
@@ -57,11 +92,18 @@ public sealed class HangCheck(
     }
 
     /// <summary>Makes the replicas connect anew, and probes them until one has, or none can and <paramref name="tolerated"/> has passed.</summary>
-    public async Task ReconnectAsync(InstanceProbeState source, IReadOnlyList<InstanceProbeState> replicas, DateTimeOffset tolerated, CancellationToken cancellationToken)
+    public async Task ReconnectAsync(
+        InstanceProbeState source,
+        IReadOnlyList<InstanceProbeState> replicas,
+        DateTimeOffset tolerated,
+        CancellationToken cancellationToken
+    )
     {
         Log.Reconnecting(logger, source.Key);
         source.NextHangCheck = time.GetSteadyNow() + AgainAfterReconnect;
-        var windowEnds = await Task.WhenAll(replicas.Where(IsConnected).Select(replica => ReconnectAsync(replica.Member.Snapshot, cancellationToken)));
+        var windowEnds = await Task.WhenAll(
+            replicas.Where(IsConnected).Select(replica => ReconnectAsync(replica.Member.Snapshot, cancellationToken))
+        );
         await UntilAsync(
             windowEnds.Append(tolerated).Max(),
             async () =>
@@ -69,17 +111,30 @@ public sealed class HangCheck(
                 await probes.ProbeAsync(replicas, cancellationToken);
                 return replicas.Any(IsConnected);
             },
-            cancellationToken);
-        await cluster.AuditAsync("reconnect-replicas", source.Key, $"{source.Key} did not answer: its replicas were asked to connect anew.", cancellationToken);
+            cancellationToken
+        );
+        await cluster.AuditAsync(
+            "reconnect-replicas",
+            source.Key,
+            $"{source.Key} did not answer: its replicas were asked to connect anew.",
+            cancellationToken
+        );
     }
 
-    private static bool IsConnected(InstanceProbeState replica) => replica.Member is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true };
+    private static bool IsConnected(InstanceProbeState replica) =>
+        replica.Member is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true };
 
-    private static bool SaysFarewell(InstanceSnapshot replica) => replica is { Flavor: ServerFlavor.MariaDb, SemiSync.ReplicaActive: true };
+    private static bool SaysFarewell(InstanceSnapshot replica) =>
+        replica is { Flavor: ServerFlavor.MariaDb, SemiSync.ReplicaActive: true };
 
     // A failover has to wait for the farewell anyway.
-    private static bool AreHeartbeatsQuicker(List<InstanceProbeState> connected, IReadOnlyList<ReceiverProgress> heard) =>
-        heard.Count > 0 && heard.All(p => p.HeartbeatPeriod <= LongestHeartbeatPeriod) && !connected.Exists(r => SaysFarewell(r.Member.Snapshot));
+    private static bool AreHeartbeatsQuicker(
+        List<InstanceProbeState> connected,
+        IReadOnlyList<ReceiverProgress> heard
+    ) =>
+        heard.Count > 0
+        && heard.All(p => p.HeartbeatPeriod <= LongestHeartbeatPeriod)
+        && !connected.Exists(r => SaysFarewell(r.Member.Snapshot));
 
     private static DateTimeOffset Later(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;
 
@@ -90,10 +145,19 @@ public sealed class HangCheck(
         {
             var left = end - time.GetSteadyNow();
             // Timers count whole milliseconds.
-            if (left > TimeSpan.Zero) await Task.Delay(left < Pause ? left + TimeSpan.FromMilliseconds(1) : Pause, time, cancellationToken);
+            if (left > TimeSpan.Zero)
+            {
+                await Task.Delay(left < Pause ? left + TimeSpan.FromMilliseconds(1) : Pause, time, cancellationToken);
+            }
             var isLast = time.GetSteadyNow() >= end;
-            if (await holds()) return true;
-            if (isLast) return false;
+            if (await holds())
+            {
+                return true;
+            }
+            if (isLast)
+            {
+                return false;
+            }
         }
     }
 
@@ -102,11 +166,21 @@ public sealed class HangCheck(
     {
         try
         {
-            await using var session = await engines.For(replica.Key).OpenSessionAsync(replica.Key, ReceiverWatch.Timeout, cancellationToken);
+            await using var session = await engines
+                .For(replica.Key)
+                .OpenSessionAsync(replica.Key, ReceiverWatch.Timeout, cancellationToken);
             var started = time.GetTimestamp();
             await session.ReconnectReceiverAsync(cancellationToken);
             // Any other time is a stall of the replica or of ours, and says nothing of the source.
-            if (SaysFarewell(replica) && time.GetElapsedTime(started) is var took && took >= FarewellTime && took < ReconnectTime) return time.GetSteadyNow() + ConnectWindowAfterFarewell;
+            if (
+                SaysFarewell(replica)
+                && time.GetElapsedTime(started) is var took
+                && took >= FarewellTime
+                && took < ReconnectTime
+            )
+            {
+                return time.GetSteadyNow() + ConnectWindowAfterFarewell;
+            }
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {

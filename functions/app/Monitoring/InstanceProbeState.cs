@@ -68,7 +68,10 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>Makes a full probe due now, unless one was a moment ago.</summary>
     public void LookAgain(DateTimeOffset now)
     {
-        if (now - _lookedAgain < LookAgainEvery) return;
+        if (now - _lookedAgain < LookAgainEvery)
+        {
+            return;
+        }
         _lookedAgain = now;
         ProbeSoon();
     }
@@ -79,8 +82,13 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
         Member = member;
         Failures = succeeded ? 0 : Failures + 1;
         IsJudged = succeeded && Unjudged is null;
-        if (succeeded) TroubleSince = null;
-        NextProbe = succeeded ? Regular(now, poll) : now + (Failures <= 3 ? poll : BackOff.After(Failures - 2, poll, maxBackOff));
+        if (succeeded)
+        {
+            TroubleSince = null;
+        }
+        NextProbe = succeeded
+            ? Regular(now, poll)
+            : now + (Failures <= 3 ? poll : BackOff.After(Failures - 2, poll, maxBackOff));
     }
 
     /// <summary>
@@ -120,7 +128,10 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     {
         MissedAnswers++;
         TroubleSince ??= asked;
-        if (MissedAnswers > 3 && now - _lookedCloser < LookCloserEvery) return false;
+        if (MissedAnswers > 3 && now - _lookedCloser < LookCloserEvery)
+        {
+            return false;
+        }
         _lookedCloser = now;
         return true;
     }

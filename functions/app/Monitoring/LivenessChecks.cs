@@ -15,7 +15,8 @@ public sealed class LivenessChecks(
     ServiceMetrics metrics,
     PingInterval interval,
     RoundLimit rounds,
-    TimeProvider time)
+    TimeProvider time
+)
 {
     private static readonly TimeSpan TickJitter = TimeSpan.FromMilliseconds(50);
 
@@ -24,12 +25,15 @@ public sealed class LivenessChecks(
     {
         var topology = cluster.Topology;
         var targets = cluster.Instances.Values.Where(i => IsPinged(topology, i)).ToList();
-        return Task.WhenAll(targets.Select(target => PingAsync(target, PollOf(topology, target), client, end, cancellationToken)));
+        return Task.WhenAll(
+            targets.Select(target => PingAsync(target, PollOf(topology, target), client, end, cancellationToken))
+        );
     }
 
     /// <summary>Whether the primary closes its connection within a poll.</summary>
     public async Task<bool> PrimaryDisconnectsAsync(CancellationToken cancellationToken) =>
-        cluster.Topology.Primary is { } primary && await DisconnectsAsync(primary.Key, interval.Current + TickJitter, cancellationToken);
+        cluster.Topology.Primary is { } primary
+        && await DisconnectsAsync(primary.Key, interval.Current + TickJitter, cancellationToken);
 
     private async Task<bool> DisconnectsAsync(InstanceKey key, TimeSpan within, CancellationToken cancellationToken)
     {
@@ -40,7 +44,8 @@ public sealed class LivenessChecks(
 
     // What was fenced is down for good, and its agent sees to that.
     private bool IsPinged(ClusterTopology topology, InstanceProbeState instance) =>
-        instance.Member is not { IsLastCheckValid: true, Snapshot.Condition.State: ServerState.Fenced } && IsInCharge(topology, instance);
+        instance.Member is not { IsLastCheckValid: true, Snapshot.Condition.State: ServerState.Fenced }
+        && IsInCharge(topology, instance);
 
     private bool IsInCharge(ClusterTopology topology, InstanceProbeState instance) =>
         topology.ReplicasOf(instance.Key).Count > 0
@@ -53,7 +58,13 @@ public sealed class LivenessChecks(
         : topology.IsPrimary(instance.Key) ? interval.Current
         : PingInterval.Longest;
 
-    private async Task PingAsync(InstanceProbeState instance, TimeSpan poll, DurableTaskClient client, DateTimeOffset end, CancellationToken cancellationToken)
+    private async Task PingAsync(
+        InstanceProbeState instance,
+        TimeSpan poll,
+        DurableTaskClient client,
+        DateTimeOffset end,
+        CancellationToken cancellationToken
+    )
     {
         var engine = engines.For(instance.Key);
         var wasWoken = false;
@@ -63,34 +74,68 @@ public sealed class LivenessChecks(
             var answer = await engine.PingAsync(instance.Key, FailureConfirmation.PingTimeout, cancellationToken);
             var took = time.GetSteadyNow() - asked;
             metrics.Asked(answer.IsAlive, took);
-            if (answer.Failure is { Kind: ProbeFailureKind.Timeout } && instance.IsLocalStall(took, FailureConfirmation.PingTimeout)) continue;
-            if (await fencer.FenceIfDemotedAsync(instance.Member.Snapshot, answer, cancellationToken)) instance.ProbeSoon();
+            if (
+                answer.Failure is { Kind: ProbeFailureKind.Timeout }
+                && instance.IsLocalStall(took, FailureConfirmation.PingTimeout)
+            )
+            {
+                continue;
+            }
+            if (await fencer.FenceIfDemotedAsync(instance.Member.Snapshot, answer, cancellationToken))
+            {
+                instance.ProbeSoon();
+            }
             if (answer.IsAlive && answer.Failure is null)
             {
                 var isBack = instance.MissedAnswers > 0;
-                if (isBack || !instance.Member.IsLastCheckValid) instance.ProbeSoon();
+                if (isBack || !instance.Member.IsLastCheckValid)
+                {
+                    instance.ProbeSoon();
+                }
                 instance.Answered(time.GetSteadyNow());
-                if (isBack) await LookAtReturnedAsync(instance, client, cancellationToken);
+                if (isBack)
+                {
+                    await LookAtReturnedAsync(instance, client, cancellationToken);
+                }
             }
             else if (instance.Miss(since, time.GetSteadyNow()))
             {
-                if (instance.MissedAnswers == 1) rounds.GiveWay();
+                if (instance.MissedAnswers == 1)
+                {
+                    rounds.GiveWay();
+                }
                 await confirmation.RunAsync(instance, answer, client, cancellationToken);
             }
 
             var wait = poll - (time.GetSteadyNow() - asked);
-            if (time.GetSteadyNow() + (wait > TimeSpan.Zero ? wait : TimeSpan.Zero) >= end) return;
-            if (wait <= TimeSpan.Zero) continue;
+            if (time.GetSteadyNow() + (wait > TimeSpan.Zero ? wait : TimeSpan.Zero) >= end)
+            {
+                return;
+            }
+            if (wait <= TimeSpan.Zero)
+            {
+                continue;
+            }
             // Not twice in a row: a proxy may close every connection at once.
-            if (wasWoken) await Task.Delay(wait, time, cancellationToken);
+            if (wasWoken)
+            {
+                await Task.Delay(wait, time, cancellationToken);
+            }
             wasWoken = !wasWoken && await DisconnectsAsync(instance.Key, wait, cancellationToken);
         }
     }
 
     // A primary may come back with an older state, and then each moment counts; others have time until the next tick.
-    private async Task LookAtReturnedAsync(InstanceProbeState instance, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task LookAtReturnedAsync(
+        InstanceProbeState instance,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
-        if (!cluster.Topology.IsPrimary(instance.Key)) return;
+        if (!cluster.Topology.IsPrimary(instance.Key))
+        {
+            return;
+        }
         await probes.ProbeAsync([instance], cancellationToken);
         await evaluation.RunAsync(client, cancellationToken);
     }

@@ -14,7 +14,11 @@ internal static partial class Log
     [LoggerMessage(1004, LogLevel.Warning, "{Code} on {Instance}: {Description}")]
     public static partial void Found(ILogger logger, string code, InstanceKey instance, string description);
 
-    [LoggerMessage(1005, LogLevel.Warning, "Asking the replicas of {Instance} to reconnect, to learn whether it is dead")]
+    [LoggerMessage(
+        1005,
+        LogLevel.Warning,
+        "Asking the replicas of {Instance} to reconnect, to learn whether it is dead"
+    )]
     public static partial void Reconnecting(ILogger logger, InstanceKey instance);
 
     [LoggerMessage(1006, LogLevel.Warning, "Recovery of {Instance} in cluster {ClusterId} starts")]
@@ -41,6 +45,10 @@ internal static partial class Log
     [LoggerMessage(1011, LogLevel.Error, "{What} failed; retrying in a second")]
     public static partial void SideWorkFailed(ILogger logger, Exception exception, string what);
 
-    [LoggerMessage(1040, LogLevel.Warning, "No Pseudo-GTID entry can be written on {Instance}; it needs DROP on `_pseudo_gtid_`: {Reason}")]
+    [LoggerMessage(
+        1040,
+        LogLevel.Warning,
+        "No Pseudo-GTID entry can be written on {Instance}; it needs DROP on `_pseudo_gtid_`: {Reason}"
+    )]
     public static partial void PseudoGtidNotWritten(ILogger logger, InstanceKey instance, string reason);
 }

@@ -28,7 +28,10 @@ public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, T
     public IEnumerable<ClusterMember> Members => Instances.Values.Select(i => i.Member);
 
     /// <summary>Who replicates from whom. What passes with time, such as a downtime, may be out of date.</summary>
-    public ClusterTopology Topology => _composed is { } last && last.MembersVersion == _membersVersion && ReferenceEquals(last.State, State) ? last.Topology : Compose();
+    public ClusterTopology Topology =>
+        _composed is { } last && last.MembersVersion == _membersVersion && ReferenceEquals(last.State, State)
+            ? last.Topology
+            : Compose();
 
     private double PollPhase => (uint)Id.GetHashCode(StringComparison.Ordinal) / (double)uint.MaxValue;
 
@@ -50,9 +53,15 @@ public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, T
     /// <summary>Takes in new instances, and drops forgotten ones.</summary>
     public async Task LoadAsync(IReadOnlyList<DirectoryEntry> directory, CancellationToken cancellationToken)
     {
-        if (ReferenceEquals(directory, _loaded)) return;
+        if (ReferenceEquals(directory, _loaded))
+        {
+            return;
+        }
         // A look at all addresses may be older than what was found since.
-        if (Instances.Keys.Except(directory.Select(d => d.Key)).Any()) directory = (await store.Directory.GetAsync(cancellationToken)).Of(Id);
+        if (Instances.Keys.Except(directory.Select(d => d.Key)).Any())
+        {
+            directory = (await store.Directory.GetAsync(cancellationToken)).Of(Id);
+        }
         foreach (var gone in Instances.Keys.Except(directory.Select(d => d.Key)).ToList())
         {
             Instances.TryRemove(gone, out _);
@@ -66,16 +75,23 @@ public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, T
         {
             foreach (var member in await store.Members.ListAsync(Id, cancellationToken))
             {
-                if (directory.Any(d => d.Key == member.Key)) Instances.TryAdd(member.Key, new InstanceProbeState(member, PollPhase));
+                if (directory.Any(d => d.Key == member.Key))
+                {
+                    Instances.TryAdd(member.Key, new InstanceProbeState(member, PollPhase));
+                }
                 MembersChanged();
             }
         }
 
-        if (directory.All(d => Instances.ContainsKey(d.Key))) _loaded = directory;
+        if (directory.All(d => Instances.ContainsKey(d.Key)))
+        {
+            _loaded = directory;
+        }
     }
 
     /// <summary>Takes in what was discovered since the tick began.</summary>
-    public async Task ReloadAsync(CancellationToken cancellationToken) => await LoadAsync((await store.Directory.GetAsync(cancellationToken)).Of(Id), cancellationToken);
+    public async Task ReloadAsync(CancellationToken cancellationToken) =>
+        await LoadAsync((await store.Directory.GetAsync(cancellationToken)).Of(Id), cancellationToken);
 
     /// <summary>Closes everything that is open towards the cluster.</summary>
     public Task ForgetAsync() => Task.WhenAll(Instances.Keys.Select(key => engines.For(key).ForgetAsync(key)));
@@ -83,20 +99,35 @@ public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, T
     /// <summary>Who only looks takes what all clusters' rounds share, unless it is older than what was read to act upon: nothing that was once seen is forgotten again.</summary>
     public async Task<ClusterState> ReadStateAsync(bool isToAct, CancellationToken cancellationToken)
     {
-        if (!isToAct) return await store.States.GetRecentAsync(Id, Volatile.Read(ref _stateReadAt), cancellationToken);
+        if (!isToAct)
+        {
+            return await store.States.GetRecentAsync(Id, Volatile.Read(ref _stateReadAt), cancellationToken);
+        }
         var state = await store.States.GetAsync(Id, cancellationToken);
         Volatile.Write(ref _stateReadAt, time.GetTimestamp());
         return state;
     }
 
     /// <summary>Asks the cluster's entity for a change, without waiting for it.</summary>
-    public Task SignalAsync(DurableTaskClient client, string operation, object input, CancellationToken cancellationToken) =>
-        client.Entities.SignalEntityAsync(new EntityInstanceId(DurableNames.ClusterEntity, Id), operation, input, cancellation: cancellationToken);
+    public Task SignalAsync(
+        DurableTaskClient client,
+        string operation,
+        object input,
+        CancellationToken cancellationToken
+    ) =>
+        client.Entities.SignalEntityAsync(
+            new EntityInstanceId(DurableNames.ClusterEntity, Id),
+            operation,
+            input,
+            cancellation: cancellationToken
+        );
 
     /// <summary>Records what the monitor did to an instance.</summary>
     public Task AuditAsync(string type, InstanceKey instance, string message, CancellationToken cancellationToken) =>
         store.Audit.AddAsync(
-            new AuditRecord(time.GetUtcNow(), type, Id, instance, RecoveryRequest.AutomaticActor, message), cancellationToken);
+            new AuditRecord(time.GetUtcNow(), type, Id, instance, RecoveryRequest.AutomaticActor, message),
+            cancellationToken
+        );
 
     private sealed record Composed(int MembersVersion, ClusterState State, ClusterTopology Topology);
 }

@@ -7,7 +7,11 @@ namespace Ham4Db.Functions.Monitoring;
 /// What else is to be done each second: events go to webhooks, and primaries to stores outside. A timer of their own each would be an instance of its own each on platforms that
 /// run every timer apart, paid for all the time to work for milliseconds. No round of probes waits for them, and neither waits for the other.
 /// </summary>
-public sealed class OutboundDelivery(WebhookDispatcher webhooks, PrimaryPublication publication, ILogger<OutboundDelivery> logger)
+public sealed class OutboundDelivery(
+    WebhookDispatcher webhooks,
+    PrimaryPublication publication,
+    ILogger<OutboundDelivery> logger
+)
 {
     private Task _delivering = Task.CompletedTask;
     private Task _publishing = Task.CompletedTask;
@@ -15,8 +19,14 @@ public sealed class OutboundDelivery(WebhookDispatcher webhooks, PrimaryPublicat
     /// <summary>Begins what has ended since the last second.</summary>
     public void Begin(CancellationToken cancellationToken)
     {
-        if (_delivering.IsCompleted) _delivering = RunAsync("Delivering events to webhooks", webhooks.TickAsync, cancellationToken);
-        if (_publishing.IsCompleted) _publishing = RunAsync("Publishing primaries", publication.TickAsync, cancellationToken);
+        if (_delivering.IsCompleted)
+        {
+            _delivering = RunAsync("Delivering events to webhooks", webhooks.TickAsync, cancellationToken);
+        }
+        if (_publishing.IsCompleted)
+        {
+            _publishing = RunAsync("Publishing primaries", publication.TickAsync, cancellationToken);
+        }
     }
 
     private async Task RunAsync(string what, Func<CancellationToken, Task> work, CancellationToken cancellationToken)

@@ -35,7 +35,10 @@ public sealed class PingInterval(Ham4DbOptions options)
     internal static TimeSpan For(TimeSpan configured, int clusters, int cores)
     {
         var interval = configured;
-        while (interval < Longest && clusters / interval.TotalSeconds > cores * PerCoreAndSecond) interval *= 2;
+        while (interval < Longest && clusters / interval.TotalSeconds > cores * PerCoreAndSecond)
+        {
+            interval *= 2;
+        }
         return interval < Longest ? interval : Longest;
     }
 }

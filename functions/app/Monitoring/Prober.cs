@@ -18,7 +18,8 @@ public sealed class Prober(
     Shard shard,
     ServiceMetrics metrics,
     TimeProvider time,
-    ILogger<Prober> logger)
+    ILogger<Prober> logger
+)
 {
     private const int SeedsAtOnce = 200;
 
@@ -43,20 +44,46 @@ public sealed class Prober(
     {
         var now = time.GetSteadyNow();
         var end = now + Tick - TimeSpan.FromMilliseconds(50);
-        if (_ticked is { } last) metrics.Ticked(now - last > Tick ? now - last - Tick : TimeSpan.Zero);
+        if (_ticked is { } last)
+        {
+            metrics.Ticked(now - last > Tick ? now - last - Tick : TimeSpan.Zero);
+        }
         _ticked = now;
         await BeginAsync(client, cancellationToken);
         await SeedAsync(cancellationToken);
         var directory = await store.Directory.GetRecentAsync(cancellationToken);
-        if (_monitors.Keys.Where(id => !directory.ByCluster.ContainsKey(id)).ToList() is { Count: > 0 } missed) await ForgetAsync(missed, cancellationToken);
+        if (_monitors.Keys.Where(id => !directory.ByCluster.ContainsKey(id)).ToList() is { Count: > 0 } missed)
+        {
+            await ForgetAsync(missed, cancellationToken);
+        }
         var moments = new TickMoments(directory.ByCluster.Count);
-        var running = Task.WhenAll(directory.ByCluster.Where(cluster => shard.Has(cluster.Key)).Select(cluster =>
-            _monitors.GetOrAdd(cluster.Key, id => ClusterMonitor.Create(services, id)).TickAsync(cluster.Value, client, end - time.GetSteadyNow(), moments.Of(cluster.Key), cancellationToken)));
+        var running = Task.WhenAll(
+            directory
+                .ByCluster.Where(cluster => shard.Has(cluster.Key))
+                .Select(cluster =>
+                    _monitors
+                        .GetOrAdd(cluster.Key, id => ClusterMonitor.Create(services, id))
+                        .TickAsync(
+                            cluster.Value,
+                            client,
+                            end - time.GetSteadyNow(),
+                            moments.Of(cluster.Key),
+                            cancellationToken
+                        )
+                )
+        );
         _running = _running.IsCompleted ? running : Task.WhenAll(_running, running);
         pings.Count(shard, _monitors.Count);
         // Clusters with a later moment outlast the tick anyway, and a timer leaves out the next run if this one returns a moment too late.
         var until = moments.Count > 1 ? now + (Tick / 4) : end;
-        await Task.WhenAny(running, Task.Delay(until - time.GetSteadyNow() is { Ticks: > 0 } left ? left : TimeSpan.Zero, time, cancellationToken));
+        await Task.WhenAny(
+            running,
+            Task.Delay(
+                until - time.GetSteadyNow() is { Ticks: > 0 } left ? left : TimeSpan.Zero,
+                time,
+                cancellationToken
+            )
+        );
     }
 
     /// <summary>Closes everything that is open towards the fleet, when all that was begun has ended: the ticks' token is cancelled before.</summary>
@@ -66,7 +93,10 @@ public sealed class Prober(
         pings.Count(shard, clusters: 0);
         foreach (var id in _monitors.Keys)
         {
-            if (!_monitors.TryRemove(id, out var monitor)) continue;
+            if (!_monitors.TryRemove(id, out var monitor))
+            {
+                continue;
+            }
             await monitor.ForgetAsync();
             monitor.Dispose();
         }
@@ -90,20 +120,39 @@ public sealed class Prober(
 
     private async Task BeginAsync(DurableTaskClient client, CancellationToken cancellationToken)
     {
-        if (_begun) return;
+        if (_begun)
+        {
+            return;
+        }
         _begun = true;
         await StartupSelfTest.StartAsync(client, cancellationToken);
         foreach (var seed in options.DiscoverySeeds)
-            if (DiscoverySeed.TryParse(seed, options.DefaultInstancePort, out var key) && shard.Has(key.ToString())) _seeds.Add(key);
+        {
+            if (DiscoverySeed.TryParse(seed, options.DefaultInstancePort, out var key) && shard.Has(key.ToString()))
+            {
+                _seeds.Add(key);
+            }
+        }
     }
 
     // Seeds that do not answer delay no round, and are tried again: the whole fleet may be down when this starts. Of very many some wait, so that those that are asked have their answer read in time.
     private async Task SeedAsync(CancellationToken cancellationToken)
     {
         // Where some were found, the others may only have been too many at once.
-        if (_seeds.Count == 0 || !_seeding.IsCompleted || (time.GetSteadyNow() < _seedAgain && _seeds.Count == _seedsTried)) return;
+        if (
+            _seeds.Count == 0
+            || !_seeding.IsCompleted
+            || (time.GetSteadyNow() < _seedAgain && _seeds.Count == _seedsTried)
+        )
+        {
+            return;
+        }
         (_seedAgain, _seedsTried) = (time.GetSteadyNow() + SeedAgain, _seeds.Count);
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = SeedsAtOnce, CancellationToken = cancellationToken };
+        var parallel = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = SeedsAtOnce,
+            CancellationToken = cancellationToken,
+        };
         _seeding = Parallel.ForEachAsync(_seeds.ToList(), parallel, async (seed, stop) => await SeedAsync(seed, stop));
         await Task.WhenAny(_seeding, Task.Delay(SeedPatience, time, cancellationToken));
     }
@@ -114,9 +163,17 @@ public sealed class Prober(
         {
             var isKnown = await store.Directory.FindAsync(seed, cancellationToken) is not null;
             var failure = isKnown ? null : (await discovery.DiscoverAsync(seed, cancellationToken)).Failure;
-            if (failure is not null) Log.SeedNotDiscovered(logger, seed.ToString(), failure.Message);
+            if (failure is not null)
+            {
+                Log.SeedNotDiscovered(logger, seed.ToString(), failure.Message);
+            }
             if (failure is null or { Kind: ProbeFailureKind.NotAllowed })
-                lock (_seeds) _seeds.Remove(seed);
+            {
+                lock (_seeds)
+                {
+                    _seeds.Remove(seed);
+                }
+            }
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {

@@ -9,8 +9,18 @@ public sealed class ReceiverWatch(IReadOnlyList<IInstanceSession> sessions) : IA
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Opens the sessions.</summary>
-    public static async Task<ReceiverWatch> OpenAsync(EngineRegistry engines, IEnumerable<InstanceKey> replicas, CancellationToken cancellationToken) =>
-        new(await CollectAsync<InstanceKey, IInstanceSession>(replicas, async (key, ending) => await engines.For(key).OpenSessionAsync(key, Timeout, ending), cancellationToken));
+    public static async Task<ReceiverWatch> OpenAsync(
+        EngineRegistry engines,
+        IEnumerable<InstanceKey> replicas,
+        CancellationToken cancellationToken
+    ) =>
+        new(
+            await CollectAsync<InstanceKey, IInstanceSession>(
+                replicas,
+                async (key, ending) => await engines.For(key).OpenSessionAsync(key, Timeout, ending),
+                cancellationToken
+            )
+        );
 
     /// <summary>Reads it, always in the same order.</summary>
     public Task<IReadOnlyList<ReceiverProgress>> ReadAsync(CancellationToken cancellationToken) =>
@@ -19,10 +29,17 @@ public sealed class ReceiverWatch(IReadOnlyList<IInstanceSession> sessions) : IA
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        foreach (var session in sessions) await session.DisposeAsync();
+        foreach (var session in sessions)
+        {
+            await session.DisposeAsync();
+        }
     }
 
-    private static async Task<IReadOnlyList<TAnswer>> CollectAsync<T, TAnswer>(IEnumerable<T> asked, Func<T, CancellationToken, Task<TAnswer?>> ask, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<TAnswer>> CollectAsync<T, TAnswer>(
+        IEnumerable<T> asked,
+        Func<T, CancellationToken, Task<TAnswer?>> ask,
+        CancellationToken cancellationToken
+    )
         where TAnswer : class
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -35,7 +52,12 @@ public sealed class ReceiverWatch(IReadOnlyList<IInstanceSession> sessions) : IA
             {
                 return await ask(one, ending.Token);
             }
-            catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException or OperationCanceledException)
+            catch (Exception exception)
+                when (exception
+                        is InstanceUnreachableException
+                            or InstanceOperationException
+                            or OperationCanceledException
+                )
             {
                 return null;
             }

@@ -19,11 +19,23 @@ internal sealed class RecentSnapshots
     {
         lock (_lock)
         {
-            if (!isPrimaryAway) _looks.Clear();
+            if (!isPrimaryAway)
+            {
+                _looks.Clear();
+            }
             foreach (var member in members)
             {
-                if (!_looks.TryGetValue(member.Key, out var looks)) _looks[member.Key] = looks = [];
-                if (looks.Count < Most && !looks.Exists(look => look.Snapshot.ExecutedGtidSet == member.Snapshot.ExecutedGtidSet)) looks.Add(member);
+                if (!_looks.TryGetValue(member.Key, out var looks))
+                {
+                    _looks[member.Key] = looks = [];
+                }
+                if (
+                    looks.Count < Most
+                    && !looks.Exists(look => look.Snapshot.ExecutedGtidSet == member.Snapshot.ExecutedGtidSet)
+                )
+                {
+                    looks.Add(member);
+                }
             }
 
             return [.. _looks.Values.SelectMany(looks => looks)];

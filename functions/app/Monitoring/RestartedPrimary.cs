@@ -8,12 +8,15 @@ namespace Ham4Db.Functions.Monitoring;
 public static class RestartedPrimary
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(900);
+
     // Servers tell their uptime in whole seconds.
     private static readonly TimeSpan Inexact = TimeSpan.FromSeconds(2);
 
     /// <summary>Whether to look: it has started since the probe before, or waits read-only for a decision since then.</summary>
     public static bool IsSeen(ClusterMember before, InstanceSnapshot now) =>
-        now.Replication is null && before is { IsUnseen: false, LostAtRestart.Length: 0, Snapshot.Replication: null } && (before.RestartedReadOnly || IsNew(before, now) || before.Snapshot.StartedAt != now.StartedAt);
+        now.Replication is null
+        && before is { IsUnseen: false, LostAtRestart.Length: 0, Snapshot.Replication: null }
+        && (before.RestartedReadOnly || IsNew(before, now) || before.Snapshot.StartedAt != now.StartedAt);
 
     /// <summary>What it wrote itself in an earlier life and lacks now, or has used the GTIDs of again; empty for nothing, null while it does not tell with what it started.</summary>
     /// <param name="engine">Its engine.</param>
@@ -22,22 +25,40 @@ public static class RestartedPrimary
     /// <param name="members">The cluster as last seen, and as it was seen before, itself as it was before.</param>
     /// <param name="cancellationToken">Gives up.</param>
     public static async Task<string?> FindLostAsync(
-        IDatabaseEngine engine, ClusterMember before, InstanceSnapshot now, IReadOnlyList<ClusterMember> members, CancellationToken cancellationToken)
+        IDatabaseEngine engine,
+        ClusterMember before,
+        InstanceSnapshot now,
+        IReadOnlyList<ClusterMember> members,
+        CancellationToken cancellationToken
+    )
     {
-        if (now.XidMark is { } mark) return members.Any(m => OlderState.LacksWhatHas(now, m.Snapshot)) ? $"xid {mark.Next}" : "";
-        var lost = OlderState.Lost(now, members.Where(m => IsFromBefore(m.Snapshot, now)).Select(m => m.Snapshot.ExecutedGtidSet));
-        if (lost.Length > 0 || now.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb)) return lost;
+        if (now.XidMark is { } mark)
+        {
+            return members.Any(m => OlderState.LacksWhatHas(now, m.Snapshot)) ? $"xid {mark.Next}" : "";
+        }
+        var lost = OlderState.Lost(
+            now,
+            members.Where(m => IsFromBefore(m.Snapshot, now)).Select(m => m.Snapshot.ExecutedGtidSet)
+        );
+        if (lost.Length > 0 || now.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb))
+        {
+            return lost;
+        }
         // It may have taken writes since, under the GTIDs of what it lost: its log tells with what it started.
         var known = members.Where(m => IsSurelyFromBefore(m, now)).Select(m => m.Snapshot.ExecutedGtidSet).ToList();
         // Only of one that has been a primary ever since: as a replica it may have fetched what it had lost.
-        if (known.Count == 0 || !IsNew(before, now)) return "";
+        if (known.Count == 0 || !IsNew(before, now))
+        {
+            return "";
+        }
         var began = await ReadBeginningAsync(engine, now.Key, cancellationToken);
         return began is not { Length: > 0 } ? began : OlderState.Lost(now with { ExecutedGtidSet = began }, known);
     }
 
     // A start right after the last look may seem to lie before it.
     private static bool IsNew(ClusterMember before, InstanceSnapshot now) =>
-        now.FindStart() + (now.UptimeSeconds < before.Snapshot.UptimeSeconds ? Inexact : TimeSpan.Zero) > before.Snapshot.SeenAt;
+        now.FindStart() + (now.UptimeSeconds < before.Snapshot.UptimeSeconds ? Inexact : TimeSpan.Zero)
+        > before.Snapshot.SeenAt;
 
     // What a replica has of it, and cannot have got since.
     private static bool IsFromBefore(InstanceSnapshot replica, InstanceSnapshot primary) =>
@@ -46,12 +67,22 @@ public static class RestartedPrimary
     // Of a replica that logs what it applies, what its log has held since before the start; of the primary itself, how it was in its earlier life.
     private static bool IsSurelyFromBefore(ClusterMember member, InstanceSnapshot primary)
     {
-        if (member.Key == primary.Key) return member.Snapshot.UptimeSeconds > primary.UptimeSeconds;
-        var since = member is { BinlogPositionUnchangedSince: { } unchanged, Snapshot: { LogBin: true, LogReplicaUpdates: true } } ? unchanged : member.Snapshot.SeenAt;
+        if (member.Key == primary.Key)
+        {
+            return member.Snapshot.UptimeSeconds > primary.UptimeSeconds;
+        }
+        var since = member
+            is { BinlogPositionUnchangedSince: { } unchanged, Snapshot: { LogBin: true, LogReplicaUpdates: true } }
+            ? unchanged
+            : member.Snapshot.SeenAt;
         return since + Inexact < primary.FindStart();
     }
 
-    private static async Task<string?> ReadBeginningAsync(IDatabaseEngine engine, InstanceKey key, CancellationToken cancellationToken)
+    private static async Task<string?> ReadBeginningAsync(
+        IDatabaseEngine engine,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

@@ -32,7 +32,10 @@ public sealed class RoundLimit(TimeProvider time)
         var limit = (isFailingOver ? AtOnceBesideFailover : AtOnce) + (ticksWaited * MorePerTickWaited);
         try
         {
-            if (Interlocked.Increment(ref _running) > limit) return false;
+            if (Interlocked.Increment(ref _running) > limit)
+            {
+                return false;
+            }
             await round();
             return true;
         }

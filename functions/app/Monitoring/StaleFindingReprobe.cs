@@ -6,14 +6,19 @@ namespace Ham4Db.Functions.Monitoring;
 internal static class StaleFindingReprobe
 {
     /// <summary>The instances to look at again.</summary>
-    public static IEnumerable<InstanceKey> Wanted(ClusterTopology topology, IReadOnlyList<Finding> findings) => findings
-        .Select(f => f.Code switch
-        {
-            AnalysisCode.DeadPrimaryAndReplicas or AnalysisCode.AllPrimaryReplicasNotReplicating or AnalysisCode.AllPrimaryReplicasNotReplicatingOrDead => f.Instance,
-            AnalysisCode.LockedSemiSyncPrimaryHypothesis => f.Instance,
-            AnalysisCode.FirstTierReplicaFailingToConnectToPrimary => topology.SourceOf(f.Instance)?.Key,
-            _ => (InstanceKey?)null,
-        })
-        .OfType<InstanceKey>()
-        .Distinct();
+    public static IEnumerable<InstanceKey> Wanted(ClusterTopology topology, IReadOnlyList<Finding> findings) =>
+        findings
+            .Select(f =>
+                f.Code switch
+                {
+                    AnalysisCode.DeadPrimaryAndReplicas
+                    or AnalysisCode.AllPrimaryReplicasNotReplicating
+                    or AnalysisCode.AllPrimaryReplicasNotReplicatingOrDead => f.Instance,
+                    AnalysisCode.LockedSemiSyncPrimaryHypothesis => f.Instance,
+                    AnalysisCode.FirstTierReplicaFailingToConnectToPrimary => topology.SourceOf(f.Instance)?.Key,
+                    _ => (InstanceKey?)null,
+                }
+            )
+            .OfType<InstanceKey>()
+            .Distinct();
 }

@@ -9,13 +9,19 @@ public sealed class StoredMember(ClusterMember member)
     public ClusterMember Member => member;
 
     // Without what changes with every probe and means nothing.
-    private string Text => field ??= FleetJson.Write(member with
-    {
-        LastChecked = default,
-        Snapshot = member.Snapshot with { SeenAt = default, UptimeSeconds = 0, ProbeDuration = default },
-    });
+    private string Text =>
+        field ??= FleetJson.Write(
+            member with
+            {
+                LastChecked = default,
+                Snapshot = member.Snapshot with { SeenAt = default, UptimeSeconds = 0, ProbeDuration = default },
+            }
+        );
 
     /// <summary>Whether its row would say the same as that of <paramref name="written"/>.</summary>
     public bool IsSameAs(StoredMember? written) =>
-        written is { Member.Snapshot: var before } && before.BinlogPosition == member.Snapshot.BinlogPosition && before.ExecutedGtidSet == member.Snapshot.ExecutedGtidSet && written.Text == Text;
+        written is { Member.Snapshot: var before }
+        && before.BinlogPosition == member.Snapshot.BinlogPosition
+        && before.ExecutedGtidSet == member.Snapshot.ExecutedGtidSet
+        && written.Text == Text;
 }

@@ -14,8 +14,10 @@ internal readonly struct TickMoments(int clusters)
     /// <summary>How many there are.</summary>
     public int Count => Math.Max(1, (clusters + ClustersPerMoment - 1) / ClustersPerMoment);
 
-    private TimeSpan Spread => clusters * SpreadPerCluster < LongestSpread ? clusters * SpreadPerCluster : LongestSpread;
+    private TimeSpan Spread =>
+        clusters * SpreadPerCluster < LongestSpread ? clusters * SpreadPerCluster : LongestSpread;
 
     /// <summary>How long after the start of a tick. The hash is another than that of a cluster's poll: those probed in one second have moments all over it.</summary>
-    public TimeSpan Of(string clusterId) => Spread * ((((long)(uint)HashCode.Combine(clusterId) * Count) >> 32) / (double)Count);
+    public TimeSpan Of(string clusterId) =>
+        Spread * ((((long)(uint)HashCode.Combine(clusterId) * Count) >> 32) / (double)Count);
 }

@@ -9,7 +9,10 @@ public static class InstanceOperationRegistration
     /// <summary>Registers them.</summary>
     public static IServiceCollection AddInstanceOperations(this IServiceCollection services)
     {
-        foreach (var step in InstanceSteps.All) services.AddSingleton(step);
+        foreach (var step in InstanceSteps.All)
+        {
+            services.AddSingleton(step);
+        }
         return services
             .AddSingleton<OperationPrechecks>()
             .AddSingleton<ControlInstance>()

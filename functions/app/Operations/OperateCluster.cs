@@ -19,7 +19,10 @@ public static class OperateCluster
         var cluster = new ClusterCalls(context, order.Request.ClusterId);
         var open = new OpenOperation(order, new DateTimeOffset(context.CurrentUtcDateTime, TimeSpan.Zero));
         var opened = await cluster.CallAsync<OpenOperationResult>(ClusterOperations.OpenOperation, open);
-        if (!opened.IsAccepted) return new OperationOutcome { Errors = [opened.Reason], IsConflict = true };
+        if (!opened.IsAccepted)
+        {
+            return new OperationOutcome { Errors = [opened.Reason], IsConflict = true };
+        }
 
         var input = new OperationStepInput(new FencingToken(order.Request.ClusterId, order.Uid, opened.Epoch), order);
         var outcome = await OperateAsync(context, input, opened.AsksFirst);
@@ -27,23 +30,57 @@ public static class OperateCluster
         return outcome;
     }
 
-    private static async Task<OperationOutcome> OperateAsync(TaskOrchestrationContext context, OperationStepInput input, bool asksFirst)
+    private static async Task<OperationOutcome> OperateAsync(
+        TaskOrchestrationContext context,
+        OperationStepInput input,
+        bool asksFirst
+    )
     {
         var outcome = new OperationOutcome { Uid = input.Ticket.Uid };
         var (plan, problem) = await context.TryActivityAsync<OperationPlan>(DurableNames.PrepareOperation, input);
-        if (plan is null) return outcome with { Status = OperationStatus.Failed, Errors = [problem!] };
+        if (plan is null)
+        {
+            return outcome with { Status = OperationStatus.Failed, Errors = [problem!] };
+        }
         outcome = outcome with { Plan = plan };
-        if (!plan.IsExecutable) return outcome with { Errors = plan.Refusals };
+        if (!plan.IsExecutable)
+        {
+            return outcome with { Errors = plan.Refusals };
+        }
 
         if (asksFirst)
         {
-            var (answer, trouble) = await context.TryActivityAsync<ApprovalResult>(DurableNames.AskBeforeOperation, input with { Plan = plan });
-            if ((answer is null ? trouble : answer.Refusal) is { } refusal) return outcome with { Errors = [refusal] };
+            var (answer, trouble) = await context.TryActivityAsync<ApprovalResult>(
+                DurableNames.AskBeforeOperation,
+                input with
+                {
+                    Plan = plan,
+                }
+            );
+            if ((answer is null ? trouble : answer.Refusal) is { } refusal)
+            {
+                return outcome with { Errors = [refusal] };
+            }
         }
 
-        var (result, failure) = await context.TryActivityAsync<ExecutionResult>(DurableNames.ExecuteOperation, input with { Plan = plan });
+        var (result, failure) = await context.TryActivityAsync<ExecutionResult>(
+            DurableNames.ExecuteOperation,
+            input with
+            {
+                Plan = plan,
+            }
+        );
         return result is null
-            ? outcome with { Status = OperationStatus.Failed, Errors = [failure!] }
-            : outcome with { Status = result.Status, Done = result.Done, Errors = result.Errors };
+            ? outcome with
+            {
+                Status = OperationStatus.Failed,
+                Errors = [failure!],
+            }
+            : outcome with
+            {
+                Status = result.Status,
+                Done = result.Done,
+                Errors = result.Errors,
+            };
     }
 }

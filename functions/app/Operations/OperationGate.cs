@@ -18,21 +18,34 @@ public static class OperationGate
     /// <param name="now">The time (UTC).</param>
     public static ClusterState Abandon(ClusterState state, string ownUid, DateTimeOffset now) =>
         state.ActiveOperation is { } active && (active.Uid == ownUid || now - active.StartedAt > AbandonedAfter)
-            ? End(state, OperationStatus.Failed, "It was left open: nobody works on it any more. How far it came is in its steps.", now)
+            ? End(
+                state,
+                OperationStatus.Failed,
+                "It was left open: nobody works on it any more. How far it came is in its steps.",
+                now
+            )
             : state;
 
     /// <summary>Ends the open operation, if there is one, because a recovery takes the cluster over.</summary>
-    public static ClusterState Supersede(ClusterState state, string recoveryUid, DateTimeOffset now) => state.ActiveOperation is null
-        ? state
-        : End(state, OperationStatus.Superseded, $"Recovery {recoveryUid} took the cluster over; what was done until then is in the steps.", now);
+    public static ClusterState Supersede(ClusterState state, string recoveryUid, DateTimeOffset now) =>
+        state.ActiveOperation is null
+            ? state
+            : End(
+                state,
+                OperationStatus.Superseded,
+                $"Recovery {recoveryUid} took the cluster over; what was done until then is in the steps.",
+                now
+            );
 
     /// <summary>The reason to refuse an operation; null when it may go on.</summary>
-    public static string? Refuse(ClusterState state) => state switch
-    {
-        { ActiveRecovery: { } recovery } => $"Recovery {recovery.Uid} of {recovery.Failed} runs since {recovery.StartedAt:u}: wait until it has ended.",
-        { ActiveOperation: { } operation } => $"{Describe(operation)}; one at a time per cluster.",
-        _ => null,
-    };
+    public static string? Refuse(ClusterState state) =>
+        state switch
+        {
+            { ActiveRecovery: { } recovery } =>
+                $"Recovery {recovery.Uid} of {recovery.Failed} runs since {recovery.StartedAt:u}: wait until it has ended.",
+            { ActiveOperation: { } operation } => $"{Describe(operation)}; one at a time per cluster.",
+            _ => null,
+        };
 
     /// <summary>An operation that runs, in words.</summary>
     public static string Describe(OperationRecord operation) =>

@@ -7,13 +7,25 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Operations;
 
 /// <summary>Plans operations on a fresh look at every instance: the dry run and the operation use the same.</summary>
-public sealed class OperationPlanning(TopologyReader reader, OperationPrechecks facts, FleetStore store, Ham4DbOptions options)
+public sealed class OperationPlanning(
+    TopologyReader reader,
+    OperationPrechecks facts,
+    FleetStore store,
+    Ham4DbOptions options
+)
 {
     /// <summary>The plan of now; it changes nothing.</summary>
     public async Task<OperationPlan> PlanAsync(OperationRequest request, CancellationToken cancellationToken)
     {
         var topology = await reader.ProbeAsync(request.ClusterId, Evidence.Patient, dead: null, cancellationToken);
-        var policy = Policies.ForOperation(options, topology, request) with { Equivalences = await store.Equivalences.ListAsync(request.ClusterId, cancellationToken) };
-        return OperationPlanner.Plan(topology, request, await facts.AddAsync(policy, topology, request, cancellationToken));
+        var policy = Policies.ForOperation(options, topology, request) with
+        {
+            Equivalences = await store.Equivalences.ListAsync(request.ClusterId, cancellationToken),
+        };
+        return OperationPlanner.Plan(
+            topology,
+            request,
+            await facts.AddAsync(policy, topology, request, cancellationToken)
+        );
     }
 }

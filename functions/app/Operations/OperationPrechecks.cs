@@ -9,13 +9,25 @@ public sealed class OperationPrechecks(EngineRegistry engines)
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The policy with what the operation wants to know. Servers that do not answer are left out.</summary>
-    public async Task<OperationPolicy> AddAsync(OperationPolicy policy, ClusterTopology topology, OperationRequest request, CancellationToken cancellationToken)
+    public async Task<OperationPolicy> AddAsync(
+        OperationPolicy policy,
+        ClusterTopology topology,
+        OperationRequest request,
+        CancellationToken cancellationToken
+    )
     {
         switch (request.Kind)
         {
             case OperationKind.Reclone:
-                var asked = await Task.WhenAll(topology.Members.Values.Where(m => m.IsLastCheckValid).Select(async m => (m.Key, Reason: await WhyNotCloneAsync(m.Key, cancellationToken))));
-                return policy with { CloneObjections = asked.Where(a => a.Reason is not null).ToDictionary(a => a.Key, a => a.Reason!) };
+                var asked = await Task.WhenAll(
+                    topology
+                        .Members.Values.Where(m => m.IsLastCheckValid)
+                        .Select(async m => (m.Key, Reason: await WhyNotCloneAsync(m.Key, cancellationToken)))
+                );
+                return policy with
+                {
+                    CloneObjections = asked.Where(a => a.Reason is not null).ToDictionary(a => a.Key, a => a.Reason!),
+                };
             case OperationKind.SkipQuery:
                 return policy with { FailedTransaction = await FindFailedAsync(request.Instance, cancellationToken) };
             default:

@@ -45,12 +45,13 @@ public sealed record OperationRecord
     public string ClusterId => Request.ClusterId;
 
     /// <summary>The record as it ended.</summary>
-    public OperationRecord Ended(OperationOutcome outcome, DateTimeOffset at) => this with
-    {
-        EndedAt = at,
-        Status = outcome.Status,
-        Plan = outcome.Plan ?? Plan,
-        Done = outcome.Done,
-        Errors = outcome.Errors,
-    };
+    public OperationRecord Ended(OperationOutcome outcome, DateTimeOffset at) =>
+        this with
+        {
+            EndedAt = at,
+            Status = outcome.Status,
+            Plan = outcome.Plan ?? Plan,
+            Done = outcome.Done,
+            Errors = outcome.Errors,
+        };
 }

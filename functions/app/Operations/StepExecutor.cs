@@ -7,7 +7,15 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Operations;
 
 /// <summary>Does one step behind the guard and records it. While it takes its time the right to do so is checked again and again: a recovery must not wait for the step's lock.</summary>
-public sealed class StepExecutor(FencedSessionFactory guard, EngineRegistry engines, FleetStore store, TimeProvider time, RecoveryTimeline timeline, ControlInstance control, IEnumerable<IOperationStep> actions)
+public sealed class StepExecutor(
+    FencedSessionFactory guard,
+    EngineRegistry engines,
+    FleetStore store,
+    TimeProvider time,
+    RecoveryTimeline timeline,
+    ControlInstance control,
+    IEnumerable<IOperationStep> actions
+)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
 
@@ -19,7 +27,14 @@ public sealed class StepExecutor(FencedSessionFactory guard, EngineRegistry engi
     {
         if (step.Action == StepAction.Control)
         {
-            await timeline.StepAsync(ticket, step.Action, step.Target, step.Description, () => ControlAsync(ticket, step, cancellationToken), cancellationToken);
+            await timeline.StepAsync(
+                ticket,
+                step.Action,
+                step.Target,
+                step.Description,
+                () => ControlAsync(ticket, step, cancellationToken),
+                cancellationToken
+            );
             return;
         }
 
@@ -27,9 +42,14 @@ public sealed class StepExecutor(FencedSessionFactory guard, EngineRegistry engi
         await target.ChangeAsync(
             step.Action,
             step.Description,
-            session => WhileInChargeAsync(
-                ticket, stop => _actions[step.Action].RunAsync(new StepRun(ticket, step, session, engines), stop), cancellationToken),
-            cancellationToken);
+            session =>
+                WhileInChargeAsync(
+                    ticket,
+                    stop => _actions[step.Action].RunAsync(new StepRun(ticket, step, session, engines), stop),
+                    cancellationToken
+                ),
+            cancellationToken
+        );
     }
 
     private async Task ControlAsync(FencingToken ticket, OperationStep step, CancellationToken cancellationToken)
@@ -54,16 +74,25 @@ public sealed class StepExecutor(FencedSessionFactory guard, EngineRegistry engi
 
     /// <summary>Who wants the operation cancelled; null for nobody.</summary>
     public async Task<OperationCancel?> FindCancelAsync(FencingToken ticket, CancellationToken cancellationToken) =>
-        (await store.States.GetAsync(ticket.ClusterId, cancellationToken)).ActiveOperation is { } active && active.Uid == ticket.Uid ? active.Cancel : null;
+        (await store.States.GetAsync(ticket.ClusterId, cancellationToken)).ActiveOperation is { } active
+        && active.Uid == ticket.Uid
+            ? active.Cancel
+            : null;
 
-    private async Task WhileInChargeAsync(FencingToken ticket, Func<CancellationToken, Task> run, CancellationToken cancellationToken)
+    private async Task WhileInChargeAsync(
+        FencingToken ticket,
+        Func<CancellationToken, Task> run,
+        CancellationToken cancellationToken
+    )
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var running = run(stop.Token);
         try
         {
             while (await Task.WhenAny(running, Task.Delay(CheckInterval, time, stop.Token)) != running)
+            {
                 await FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+            }
         }
         catch
         {

@@ -28,23 +28,33 @@ public sealed record StepRun(FencingToken Ticket, OperationStep Step, IInstanceS
     {
         var snapshot = await Session.ProbeAsync(cancellationToken);
         var source = snapshot.Replication?.Source;
-        if (source == Step.From || (Step.Source is not null && source == Step.Source)) return snapshot;
+        if (source == Step.From || (Step.Source is not null && source == Step.Source))
+        {
+            return snapshot;
+        }
         var now = source is null ? "replicates from nobody" : $"replicates from {source}";
         var then = Step.From is null ? "replicated from nobody" : $"replicated from {Step.From}";
-        throw new InstanceOperationException($"{Step.Target} {now}, and {then} when this was planned: somebody else changed that. It was left as it is.");
+        throw new InstanceOperationException(
+            $"{Step.Target} {now}, and {then} when this was planned: somebody else changed that. It was left as it is."
+        );
     }
 
     /// <summary>Whether the target has its new source already: an earlier run has brought it there.</summary>
-    public bool HasMoved(InstanceSnapshot target) => Step.Source is { } source && target.Replication?.Source == source && source != Step.From;
+    public bool HasMoved(InstanceSnapshot target) =>
+        Step.Source is { } source && target.Replication?.Source == source && source != Step.From;
 
     /// <summary>Looks at another instance, which must not be replicating, so that its positions are final.</summary>
     /// <exception cref="InstanceOperationException">It replicates.</exception>
     public async Task<InstanceSnapshot> ProbeStandingAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         var snapshot = await ProbeAsync(key, cancellationToken);
-        return snapshot.Replication is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }
+        return
+            snapshot.Replication
+                is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }
             ? snapshot
-            : throw new InstanceOperationException($"{key} was to stand still and replicates, or forgot its source: somebody else changed that. {Step.Target} was left where it is.");
+            : throw new InstanceOperationException(
+                $"{key} was to stand still and replicates, or forgot its source: somebody else changed that. {Step.Target} was left where it is."
+            );
     }
 
     /// <summary>Lets the target apply up to a position and leaves it stopped there.</summary>
@@ -52,9 +62,17 @@ public sealed record StepRun(FencingToken Ticket, OperationStep Step, IInstanceS
     /// <param name="whose">Whose position that is.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="InstanceOperationException">It does not get there.</exception>
-    public async Task ApplyUntilAsync(BinlogCoordinates position, InstanceKey whose, CancellationToken cancellationToken)
+    public async Task ApplyUntilAsync(
+        BinlogCoordinates position,
+        InstanceKey whose,
+        CancellationToken cancellationToken
+    )
     {
         if (!await Session.Binlog.ApplyUntilAsync(position, ApplyTimeout, cancellationToken))
-            throw new InstanceOperationException($"{Step.Target} did not apply up to {position}, where {whose} stands, within {ApplyTimeout.TotalSeconds:F0} s.");
+        {
+            throw new InstanceOperationException(
+                $"{Step.Target} did not apply up to {position}, where {whose} stands, within {ApplyTimeout.TotalSeconds:F0} s."
+            );
+        }
     }
 }

@@ -14,7 +14,13 @@ namespace Ham4Db.Functions.PseudoGtid;
 /// cannot: so it is made only under the lock that a recovery or an operation would hold on the server, and only while no recovery is open.
 /// </summary>
 public sealed class PseudoGtidInjector(
-    MonitoredCluster cluster, EngineRegistry engines, FleetStore store, Ham4DbOptions options, TimeProvider time, ILogger<PseudoGtidInjector> logger)
+    MonitoredCluster cluster,
+    EngineRegistry engines,
+    FleetStore store,
+    Ham4DbOptions options,
+    TimeProvider time,
+    ILogger<PseudoGtidInjector> logger
+)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Validity = TimeSpan.FromMinutes(60);
@@ -35,7 +41,10 @@ public sealed class PseudoGtidInjector(
     /// <summary>Reads what an earlier process wrote.</summary>
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
-        if (_isLoaded || !options.AutoPseudoGTID) return;
+        if (_isLoaded || !options.AutoPseudoGTID)
+        {
+            return;
+        }
         _written = (await store.Clusters.GetPseudoGtidAsync(cluster.Id, cancellationToken))?.At;
         _isLoaded = true;
     }
@@ -44,8 +53,14 @@ public sealed class PseudoGtidInjector(
     public void WriteIfDue(ClusterTopology topology, CancellationToken cancellationToken)
     {
         var now = time.GetSteadyNow();
-        if (!options.AutoPseudoGTID || now < _next || !_writing.IsCompleted) return;
-        if (PseudoGtidTarget.Find(topology) is not { } primary) return;
+        if (!options.AutoPseudoGTID || now < _next || !_writing.IsCompleted)
+        {
+            return;
+        }
+        if (PseudoGtidTarget.Find(topology) is not { } primary)
+        {
+            return;
+        }
         _next = now + Interval;
         _writing = WriteAsync(primary.Snapshot, cancellationToken);
     }
@@ -54,19 +69,33 @@ public sealed class PseudoGtidInjector(
     {
         try
         {
-            await using var session = await engines.For(primary.Key).OpenSessionAsync(primary.Key, ConnectTimeout, cancellationToken);
+            await using var session = await engines
+                .For(primary.Key)
+                .OpenSessionAsync(primary.Key, ConnectTimeout, cancellationToken);
             // Whoever holds it may be about to take the role away.
-            if (!await session.TryLockAsync(FencingToken.LockNameOf(cluster.Id), TimeSpan.Zero, cancellationToken)) return;
+            if (!await session.TryLockAsync(FencingToken.LockNameOf(cluster.Id), TimeSpan.Zero, cancellationToken))
+            {
+                return;
+            }
             var state = await store.States.GetAsync(cluster.Id, cancellationToken);
-            if (state.ActiveRecovery is not null || state.Demoted.Any(d => d.Matches(primary))) return;
+            if (state.ActiveRecovery is not null || state.Demoted.Any(d => d.Matches(primary)))
+            {
+                return;
+            }
             var unique = BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
             var statement = PseudoGtidRules.Statement(time.GetUtcNow(), primary.ServerNumber, unique);
-            if (await session.Binlog.TryWritePseudoGtidAsync(statement, WriteTimeout, cancellationToken)) await RememberAsync(cancellationToken);
+            if (await session.Binlog.TryWritePseudoGtidAsync(statement, WriteTimeout, cancellationToken))
+            {
+                await RememberAsync(cancellationToken);
+            }
             _problem = "";
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
-            if (_problem != exception.Message) Log.PseudoGtidNotWritten(logger, primary.Key, exception.Message);
+            if (_problem != exception.Message)
+            {
+                Log.PseudoGtidNotWritten(logger, primary.Key, exception.Message);
+            }
             _problem = exception.Message;
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
@@ -79,7 +108,10 @@ public sealed class PseudoGtidInjector(
     {
         var (now, steady) = (time.GetUtcNow(), time.GetSteadyNow());
         _written = now;
-        if (steady - _marked < MarkEvery) return;
+        if (steady - _marked < MarkEvery)
+        {
+            return;
+        }
         await store.Clusters.SavePseudoGtidAsync(cluster.Id, new PseudoGtidMark(now), cancellationToken);
         _marked = steady;
     }

@@ -12,11 +12,12 @@ public sealed class ClusterCalls(TaskOrchestrationContext context, string cluste
     private readonly EntityInstanceId _entity = new(DurableNames.ClusterEntity, clusterId);
 
     /// <summary>Calls an operation that has no result.</summary>
-    public Task CallAsync(string operation, object input) => RepeatAsync(async () =>
-    {
-        await context.Entities.CallEntityAsync(_entity, operation, input);
-        return true;
-    });
+    public Task CallAsync(string operation, object input) =>
+        RepeatAsync(async () =>
+        {
+            await context.Entities.CallEntityAsync(_entity, operation, input);
+            return true;
+        });
 
     /// <summary>Calls an operation.</summary>
     /// <typeparam name="T">Type of its result.</typeparam>
@@ -33,7 +34,10 @@ public sealed class ClusterCalls(TaskOrchestrationContext context, string cluste
             }
             catch (EntityOperationFailedException)
             {
-                await context.CreateTimer(context.CurrentUtcDateTime + BackOff.After(failures, FirstPause, LongestPause), CancellationToken.None);
+                await context.CreateTimer(
+                    context.CurrentUtcDateTime + BackOff.After(failures, FirstPause, LongestPause),
+                    CancellationToken.None
+                );
             }
         }
     }

@@ -56,13 +56,14 @@ public sealed record RecoveryRequest
     public bool ReplacesLiving => IgnoreLiveness || Code == AnalysisCode.OutdatedPrimary;
 
     /// <summary>The command that asks, by orchestrator's name as far as that tells hooks; empty for none.</summary>
-    public string Command => this switch
-    {
-        { Kind: RecoveryKind.PlannedTakeover } => "graceful-master-takeover",
-        { IgnoreLiveness: true, IsForced: true, Designated: null } => "force-master-failover",
-        { IgnoreLiveness: true, IsForced: true } => "force-master-takeover",
-        _ => "",
-    };
+    public string Command =>
+        this switch
+        {
+            { Kind: RecoveryKind.PlannedTakeover } => "graceful-master-takeover",
+            { IgnoreLiveness: true, IsForced: true, Designated: null } => "force-master-failover",
+            { IgnoreLiveness: true, IsForced: true } => "force-master-takeover",
+            _ => "",
+        };
 
     /// <summary>Who asked.</summary>
     public string Actor { get; init; } = AutomaticActor;

@@ -11,10 +11,18 @@ namespace Ham4Db.Functions.Recovery;
 /// <param name="EndedAt">End (UTC); null while it runs, and after the process died in it until the recovery ends.</param>
 /// <param name="Error">Why it failed; empty after a success.</param>
 public sealed record RecoveryStepRecord(
-    string Uid, string Step, InstanceKey? Target, string Message, DateTimeOffset StartedAt, DateTimeOffset? EndedAt, string Error)
+    string Uid,
+    string Step,
+    InstanceKey? Target,
+    string Message,
+    DateTimeOffset StartedAt,
+    DateTimeOffset? EndedAt,
+    string Error
+)
 {
     /// <summary>Error of a step in which the process died. Its recovery went on at the next start, with a step of its own where one was needed.</summary>
-    public const string Interrupted = "The process ended during this step; the recovery went on when it was started again.";
+    public const string Interrupted =
+        "The process ended during this step; the recovery went on when it was started again.";
 
     /// <summary>Begins the name of a step in which a webhook is told.</summary>
     public const string DeliveryPrefix = "tell-";

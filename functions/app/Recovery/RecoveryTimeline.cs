@@ -24,28 +24,60 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
     public const string Repoint = "repoint";
 
     /// <summary>The targets of the steps of a kind that a recovery has begun, also in a process that has died.</summary>
-    public async Task<IReadOnlySet<InstanceKey>> BegunAsync(FencingToken ticket, string step, CancellationToken cancellationToken) =>
-        (await store.Steps.ListAsync(ticket.Uid, cancellationToken)).Where(s => s.Step == step && s.Target is not null).Select(s => s.Target!.Value).ToHashSet();
+    public async Task<IReadOnlySet<InstanceKey>> BegunAsync(
+        FencingToken ticket,
+        string step,
+        CancellationToken cancellationToken
+    ) =>
+        (await store.Steps.ListAsync(ticket.Uid, cancellationToken))
+            .Where(s => s.Step == step && s.Target is not null)
+            .Select(s => s.Target!.Value)
+            .ToHashSet();
 
     /// <summary>Records where the candidate of a recovery without GTIDs stands.</summary>
     public Task RecordPlaceAsync(FencingToken ticket, PositionEquivalence place, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        var message = $"{place.Second} has executed the log of {place.First} up to {place.FirstPosition} and stands at {place.SecondPosition} of its own.";
-        return store.Steps.SaveAsync(new RecoveryStepRecord(ticket.Uid, "fix-position", place.Second, message, now, now, Error: "") { Place = place }, cancellationToken);
+        var message =
+            $"{place.Second} has executed the log of {place.First} up to {place.FirstPosition} and stands at {place.SecondPosition} of its own.";
+        return store.Steps.SaveAsync(
+            new RecoveryStepRecord(ticket.Uid, "fix-position", place.Second, message, now, now, Error: "")
+            {
+                Place = place,
+            },
+            cancellationToken
+        );
     }
 
     /// <summary>Records something that went wrong and stops nothing.</summary>
     public Task RecordAsync(FencingToken ticket, string step, InstanceKey target, string message, string error)
     {
         var now = time.GetUtcNow();
-        return store.Steps.SaveAsync(new RecoveryStepRecord(ticket.Uid, step, target, message, now, now, error), CancellationToken.None);
+        return store.Steps.SaveAsync(
+            new RecoveryStepRecord(ticket.Uid, step, target, message, now, now, error),
+            CancellationToken.None
+        );
     }
 
     /// <summary>Runs a step and records it; what it throws is recorded and thrown on.</summary>
-    public async Task StepAsync(FencingToken ticket, string step, InstanceKey? target, string message, Func<Task> run, CancellationToken cancellationToken)
+    public async Task StepAsync(
+        FencingToken ticket,
+        string step,
+        InstanceKey? target,
+        string message,
+        Func<Task> run,
+        CancellationToken cancellationToken
+    )
     {
-        var record = new RecoveryStepRecord(ticket.Uid, step, target, message, time.GetUtcNow(), EndedAt: null, Error: "");
+        var record = new RecoveryStepRecord(
+            ticket.Uid,
+            step,
+            target,
+            message,
+            time.GetUtcNow(),
+            EndedAt: null,
+            Error: ""
+        );
         await store.Steps.SaveAsync(record, cancellationToken);
         try
         {

@@ -8,7 +8,14 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Retention;
 
 /// <summary>What is done every minute: decisions that have run out go, keys of primaries follow them, topologies are snapshotted.</summary>
-public sealed class HousekeepingJob(FleetStore store, PrimaryEndpointUpdater publisher, TopologySnapshots snapshots, AgentWatch agents, Ham4DbOptions options, TimeProvider time)
+public sealed class HousekeepingJob(
+    FleetStore store,
+    PrimaryEndpointUpdater publisher,
+    TopologySnapshots snapshots,
+    AgentWatch agents,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     private const int AtOnce = 8;
 
@@ -26,9 +33,15 @@ public sealed class HousekeepingJob(FleetStore store, PrimaryEndpointUpdater pub
         var now = time.GetUtcNow();
         await foreach (var (clusterId, state) in store.States.ListAsync(cancellationToken))
         {
-            if (!Expiry.IsDue(state, now) && state.Outbox.Count == 0) continue;
+            if (!Expiry.IsDue(state, now) && state.Outbox.Count == 0)
+            {
+                continue;
+            }
             await client.Entities.SignalEntityAsync(
-                new EntityInstanceId(DurableNames.ClusterEntity, clusterId), ClusterOperations.Expire, cancellation: cancellationToken);
+                new EntityInstanceId(DurableNames.ClusterEntity, clusterId),
+                ClusterOperations.Expire,
+                cancellation: cancellationToken
+            );
         }
     }
 
@@ -40,12 +53,16 @@ public sealed class HousekeepingJob(FleetStore store, PrimaryEndpointUpdater pub
         await Parallel.ForEachAsync(
             clusters,
             new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken },
-            async (cluster, stop) => await publisher.PublishAsync(cluster, known, keys, stop));
+            async (cluster, stop) => await publisher.PublishAsync(cluster, known, keys, stop)
+        );
     }
 
     private async Task SnapshotAsync(CancellationToken cancellationToken)
     {
-        if (options.SnapshotTopologiesIntervalHours == 0) return;
+        if (options.SnapshotTopologiesIntervalHours == 0)
+        {
+            return;
+        }
         var before = time.GetUtcNow().AddHours(-options.SnapshotTopologiesIntervalHours);
         await snapshots.TakeAsync(head => head is null || head.SnapshotAt <= before, cancellationToken);
     }

@@ -9,14 +9,24 @@ public sealed class UpkeepTimer(HousekeepingJob caretaker, Purge purge, Leadersh
 
     /// <summary>Does what is due every minute.</summary>
     [Function("Upkeep")]
-    public Task UpkeepAsync([TimerTrigger("20 * * * * *")] TimerInfo timer, [DurableClient] DurableTaskClient client, FunctionContext context) =>
-        lead.IsOurs ? caretaker.RunAsync(client, context.CancellationToken) : Task.CompletedTask;
+    public Task UpkeepAsync(
+        [TimerTrigger("20 * * * * *")] TimerInfo timer,
+        [DurableClient] DurableTaskClient client,
+        FunctionContext context
+    ) => lead.IsOurs ? caretaker.RunAsync(client, context.CancellationToken) : Task.CompletedTask;
 
     /// <summary>Removes old rows every hour, and old orchestrations that have ended.</summary>
     [Function("Purge")]
-    public async Task PurgeAsync([TimerTrigger("40 7 * * * *")] TimerInfo timer, [DurableClient] DurableTaskClient client, FunctionContext context)
+    public async Task PurgeAsync(
+        [TimerTrigger("40 7 * * * *")] TimerInfo timer,
+        [DurableClient] DurableTaskClient client,
+        FunctionContext context
+    )
     {
-        if (lead.IsOurs) await purge.RunAsync(RowsPerRun, context.CancellationToken);
+        if (lead.IsOurs)
+        {
+            await purge.RunAsync(RowsPerRun, context.CancellationToken);
+        }
         await purge.RunAsync(client, context.CancellationToken);
     }
 }

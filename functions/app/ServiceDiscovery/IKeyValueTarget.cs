@@ -13,5 +13,11 @@ internal interface IKeyValueTarget
     /// <summary>Writes the pairs and the fence together, if the fence is as it was seen.</summary>
     /// <returns>False when somebody else wrote since.</returns>
     /// <exception cref="PublishException">It is not known whether it was written; the message says why, without secrets.</exception>
-    Task<bool> TryWriteAsync(string fenceKey, PublishedEpoch seen, long epoch, IReadOnlyList<KeyValuePair<string, string>> pairs, CancellationToken cancellationToken);
+    Task<bool> TryWriteAsync(
+        string fenceKey,
+        PublishedEpoch seen,
+        long epoch,
+        IReadOnlyList<KeyValuePair<string, string>> pairs,
+        CancellationToken cancellationToken
+    );
 }

@@ -6,23 +6,45 @@ namespace Ham4Db.Functions.ServiceDiscovery;
 /// Keeps stores outside equal to the keys of primaries that we keep. It looks at what is and not at what happened, so that nothing is lost whenever a process
 /// dies or a store cannot be reached; and it runs beside recoveries, so that none waits for it.
 /// </summary>
-internal sealed class KeyValuePublisher(KeyValueTargets targets, FleetStore store, TimeProvider time, ILogger<KeyValuePublisher> logger)
+internal sealed class KeyValuePublisher(
+    KeyValueTargets targets,
+    FleetStore store,
+    TimeProvider time,
+    ILogger<KeyValuePublisher> logger
+)
 {
     private readonly PublishPauses _pauses = new(time);
 
     /// <summary>Publishes what differs from what each store was given, where it is not waited because of an earlier failure.</summary>
     public async Task TickAsync(CancellationToken cancellationToken)
     {
-        if (!targets.AreConfigured) return;
-        await Task.WhenAll((await ListAsync(cancellationToken)).Select(target => PublishAsync(target, isMeant: _ => true, force: false, cancellationToken)));
+        if (!targets.AreConfigured)
+        {
+            return;
+        }
+        await Task.WhenAll(
+            (await ListAsync(cancellationToken)).Select(target =>
+                PublishAsync(target, isMeant: _ => true, force: false, cancellationToken)
+            )
+        );
     }
 
     /// <summary>Publishes keys to every store whatever they were given before. What fails is published later.</summary>
     /// <returns>What went wrong, a sentence for each store.</returns>
-    public async Task<IReadOnlyList<string>> PublishAsync(IReadOnlySet<string> keys, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> PublishAsync(
+        IReadOnlySet<string> keys,
+        CancellationToken cancellationToken
+    )
     {
-        if (!targets.AreConfigured) return [];
-        var problems = await Task.WhenAll((await ListAsync(cancellationToken)).Select(target => PublishAsync(target, keys.Contains, force: true, cancellationToken)));
+        if (!targets.AreConfigured)
+        {
+            return [];
+        }
+        var problems = await Task.WhenAll(
+            (await ListAsync(cancellationToken)).Select(target =>
+                PublishAsync(target, keys.Contains, force: true, cancellationToken)
+            )
+        );
         return [.. problems.Where(problem => problem.Length > 0)];
     }
 
@@ -39,19 +61,37 @@ internal sealed class KeyValuePublisher(KeyValueTargets targets, FleetStore stor
         }
     }
 
-    private async Task<string> PublishAsync(IKeyValueTarget target, Func<string, bool> isMeant, bool force, CancellationToken cancellationToken)
+    private async Task<string> PublishAsync(
+        IKeyValueTarget target,
+        Func<string, bool> isMeant,
+        bool force,
+        CancellationToken cancellationToken
+    )
     {
-        if (!force && _pauses.IsPaused(target.Name)) return "";
+        if (!force && _pauses.IsPaused(target.Name))
+        {
+            return "";
+        }
         try
         {
-            var given = (await store.PublishedKeys.ListAsync(target.Name, cancellationToken)).ToDictionary(published => published.Row.Key, published => published.Row);
+            var given = (await store.PublishedKeys.ListAsync(target.Name, cancellationToken)).ToDictionary(
+                published => published.Row.Key,
+                published => published.Row
+            );
             var rows = await store.PrimaryEndpoints.ListAsync(cancellationToken);
-            foreach (var row in rows.Where(row => isMeant(row.Key) && (force || given.GetValueOrDefault(row.Key) != row)))
+            foreach (
+                var row in rows.Where(row => isMeant(row.Key) && (force || given.GetValueOrDefault(row.Key) != row))
+            )
+            {
                 await PublishAsync(target, row.Key, cancellationToken);
+            }
             foreach (var gone in given.Keys.Except(rows.Select(row => row.Key)).Where(isMeant).ToList())
             {
                 // What was written there by an earlier version may have been another cluster's.
-                if (PrimaryEndpoint.Above(gone) is { } above && rows.Exists(row => row.Key == above)) await PublishAsync(target, above, cancellationToken);
+                if (PrimaryEndpoint.Above(gone) is { } above && rows.Exists(row => row.Key == above))
+                {
+                    await PublishAsync(target, above, cancellationToken);
+                }
                 await store.PublishedKeys.RemoveAsync(target.Name, gone, cancellationToken);
             }
 
@@ -72,10 +112,21 @@ internal sealed class KeyValuePublisher(KeyValueTargets targets, FleetStore stor
     {
         var fence = await target.ReadFenceAsync(key + PublishedEpoch.Suffix, cancellationToken);
         var (found, _) = await store.PrimaryEndpoints.FindAsync(key, cancellationToken);
-        if (found is not { } row) return;
+        if (found is not { } row)
+        {
+            return;
+        }
         var epoch = (await store.States.GetAsync(row.ClusterId, cancellationToken)).Epoch;
-        if (fence.Epoch > epoch) throw new PublishException($"{target.Name} has {key} of epoch {fence.Epoch}, and ours is {epoch}: another deployment wrote it. Remove {key}{PublishedEpoch.Suffix} there if that one is gone");
-        if (!await target.TryWriteAsync(key + PublishedEpoch.Suffix, fence, epoch, row.Pairs, cancellationToken)) return;
+        if (fence.Epoch > epoch)
+        {
+            throw new PublishException(
+                $"{target.Name} has {key} of epoch {fence.Epoch}, and ours is {epoch}: another deployment wrote it. Remove {key}{PublishedEpoch.Suffix} there if that one is gone"
+            );
+        }
+        if (!await target.TryWriteAsync(key + PublishedEpoch.Suffix, fence, epoch, row.Pairs, cancellationToken))
+        {
+            return;
+        }
         await store.PublishedKeys.SaveAsync(new PublishedKey(target.Name, row, epoch), cancellationToken);
         PublishLog.Published(logger, key, row.Primary, target.Name);
     }

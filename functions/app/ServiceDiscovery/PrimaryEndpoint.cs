@@ -20,7 +20,11 @@ public sealed record PrimaryEndpoint(string Key, string ClusterId, InstanceKey P
     {
         // A name that changes with the primary is no key to find the primary by.
         // One that nobody sees as it is cannot be typed, and Consul takes none with such characters.
-        var isKey = cluster.Alias.Length > 0 && cluster.Alias != cluster.Name && MayEnd(cluster.Alias) && VisibleText.Of(cluster.Alias) == cluster.Alias;
+        var isKey =
+            cluster.Alias.Length > 0
+            && cluster.Alias != cluster.Name
+            && MayEnd(cluster.Alias)
+            && VisibleText.Of(cluster.Alias) == cluster.Alias;
         return $"{prefix.TrimEnd('/')}/{(isKey ? cluster.Alias : cluster.ClusterId)}".TrimStart('/');
     }
 
@@ -28,18 +32,21 @@ public sealed record PrimaryEndpoint(string Key, string ClusterId, InstanceKey P
     public static bool MayEnd(string alias) => Above(alias) is null && !LeadsOut(alias);
 
     /// <summary>The key that has something of this name below it, should it be one; null where none has.</summary>
-    public static string? Above(string key) => Array.Find(Endings, ending => key.EndsWith(ending, StringComparison.Ordinal)) is { } found ? key[..^found.Length] : null;
+    public static string? Above(string key) =>
+        Array.Find(Endings, ending => key.EndsWith(ending, StringComparison.Ordinal)) is { } found
+            ? key[..^found.Length]
+            : null;
 
     /// <summary>Whether a path with this key in it would lead elsewhere.</summary>
     public static bool LeadsOut(string key) => key.Split('/').Any(part => part is "." or "..");
 
     /// <summary>Everything that is found under the key and below it.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Pairs =>
-    [
-        new(Key, Primary.ToString()),
-        new(Key + "/hostname", Primary.Host),
-        new(Key + "/port", Primary.Port.ToString(CultureInfo.InvariantCulture)),
-        new(Key + "/ipv4", IPv4),
-        new(Key + "/ipv6", IPv6),
-    ];
+        [
+            new(Key, Primary.ToString()),
+            new(Key + "/hostname", Primary.Host),
+            new(Key + "/port", Primary.Port.ToString(CultureInfo.InvariantCulture)),
+            new(Key + "/ipv4", IPv4),
+            new(Key + "/ipv6", IPv6),
+        ];
 }

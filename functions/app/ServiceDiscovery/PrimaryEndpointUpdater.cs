@@ -25,51 +25,93 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
     /// <param name="seen">What was found under all keys a moment ago: where that is what would be written, nothing is read again. Null where it was not looked at.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>What is found under its key now; null where there is none, and where somebody else wrote at the same time.</returns>
-    public async Task<PrimaryEndpoint?> PublishAsync(ClusterRecord cluster, IReadOnlySet<string> known, IReadOnlyDictionary<string, PrimaryEndpoint>? seen, CancellationToken cancellationToken)
+    public async Task<PrimaryEndpoint?> PublishAsync(
+        ClusterRecord cluster,
+        IReadOnlySet<string> known,
+        IReadOnlyDictionary<string, PrimaryEndpoint>? seen,
+        CancellationToken cancellationToken
+    )
     {
         var key = PrimaryEndpoint.Of(cluster, options.KVClusterMasterPrefix);
-        if (key.Sum(c => char.IsAscii(c) ? PlainLength : ForeignLength) > MaxKeyLength || key.Any(char.IsControl)) return null;
-        if (seen?.GetValueOrDefault(key) is { } same && cluster.Primary is { } named && same == Name(key, cluster.ClusterId, named, same, await ResolveAsync(named.Host, cancellationToken))) return same;
+        if (key.Sum(c => char.IsAscii(c) ? PlainLength : ForeignLength) > MaxKeyLength || key.Any(char.IsControl))
+        {
+            return null;
+        }
+        if (
+            seen?.GetValueOrDefault(key) is { } same
+            && cluster.Primary is { } named
+            && same == Name(key, cluster.ClusterId, named, same, await ResolveAsync(named.Host, cancellationToken))
+        )
+        {
+            return same;
+        }
 
         // The row is read before what it is written from: should a recovery point it meanwhile, this write is refused.
         var (row, version) = await store.PrimaryEndpoints.FindAsync(key, cancellationToken);
-        if (row is not null && row.ClusterId != cluster.ClusterId && known.Contains(row.ClusterId)) return null;
-        if (await FindPrimaryAsync(cluster.ClusterId, cancellationToken) is not { } primary) return row?.ClusterId == cluster.ClusterId ? row : null;
+        if (row is not null && row.ClusterId != cluster.ClusterId && known.Contains(row.ClusterId))
+        {
+            return null;
+        }
+        if (await FindPrimaryAsync(cluster.ClusterId, cancellationToken) is not { } primary)
+        {
+            return row?.ClusterId == cluster.ClusterId ? row : null;
+        }
         var addresses = await ResolveAsync(primary.Host, cancellationToken);
         var wanted = Name(key, cluster.ClusterId, primary, row, addresses);
-        return wanted == row || await store.PrimaryEndpoints.TrySaveAsync(wanted, version, cancellationToken) ? wanted : null;
+        return wanted == row || await store.PrimaryEndpoints.TrySaveAsync(wanted, version, cancellationToken)
+            ? wanted
+            : null;
     }
 
-    private static PrimaryEndpoint Name(string key, string clusterId, InstanceKey primary, PrimaryEndpoint? row, IPAddress[] addresses)
+    private static PrimaryEndpoint Name(
+        string key,
+        string clusterId,
+        InstanceKey primary,
+        PrimaryEndpoint? row,
+        IPAddress[] addresses
+    )
     {
         var isSame = row?.ClusterId == clusterId && row.Primary == primary;
         return new PrimaryEndpoint(
-            key, clusterId, primary, Choose(addresses, AddressFamily.InterNetwork, isSame ? row!.IPv4 : ""), Choose(addresses, AddressFamily.InterNetworkV6, isSame ? row!.IPv6 : ""));
+            key,
+            clusterId,
+            primary,
+            Choose(addresses, AddressFamily.InterNetwork, isSame ? row!.IPv4 : ""),
+            Choose(addresses, AddressFamily.InterNetworkV6, isSame ? row!.IPv6 : "")
+        );
     }
 
     private async Task<InstanceKey?> FindPrimaryAsync(string clusterId, CancellationToken cancellationToken)
     {
-        if ((await store.Clusters.FindAsync(clusterId, cancellationToken))?.Primary is not { } primary) return null;
+        if ((await store.Clusters.FindAsync(clusterId, cancellationToken))?.Primary is not { } primary)
+        {
+            return null;
+        }
         var state = await store.States.GetAsync(clusterId, cancellationToken);
         var member = await store.Members.FindAsync(clusterId, primary, cancellationToken);
-        return state.ActiveRecovery is null
+        return
+            state.ActiveRecovery is null
             && member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }
             && !state.Demoted.Any(d => d.Matches(member.Snapshot))
-                ? primary
-                : null;
+            ? primary
+            : null;
     }
 
     // An address that cannot be found now is the one that was found before.
     private static string Choose(IPAddress[] addresses, AddressFamily family, string before) =>
-        addresses.Where(a => a.AddressFamily == family).Select(a => a.ToString()).Order(StringComparer.Ordinal).ToList() is [_, ..] found
-            ? found.Contains(before) ? before : found[0]
+        addresses.Where(a => a.AddressFamily == family).Select(a => a.ToString()).Order(StringComparer.Ordinal).ToList()
+            is [_, ..] found
+            ? found.Contains(before)
+                ? before
+                : found[0]
             : before;
 
     private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
     {
         try
         {
-            return await Dns.GetHostAddressesAsync(host, cancellationToken).WaitAsync(ResolveTimeout, cancellationToken);
+            return await Dns.GetHostAddressesAsync(host, cancellationToken)
+                .WaitAsync(ResolveTimeout, cancellationToken);
         }
         catch (Exception exception) when (exception is SocketException or TimeoutException or ArgumentException)
         {

@@ -8,10 +8,13 @@ internal sealed class PublishPauses(TimeProvider time)
     private static readonly TimeSpan First = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentDictionary<string, (DateTimeOffset Until, int Failures)> _paused = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (DateTimeOffset Until, int Failures)> _paused = new(
+        StringComparer.Ordinal
+    );
 
     /// <summary>Whether it is not to be tried yet.</summary>
-    public bool IsPaused(string name) => _paused.TryGetValue(name, out var paused) && paused.Until > time.GetSteadyNow();
+    public bool IsPaused(string name) =>
+        _paused.TryGetValue(name, out var paused) && paused.Until > time.GetSteadyNow();
 
     /// <summary>It has failed.</summary>
     public void Fail(string name)

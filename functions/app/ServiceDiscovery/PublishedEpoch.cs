@@ -14,5 +14,6 @@ internal readonly record struct PublishedEpoch(string Text, long Version)
     public static PublishedEpoch None => new("", 0);
 
     /// <summary>The epoch; 0 for what is no number.</summary>
-    public long Epoch => long.TryParse(Text, NumberStyles.None, CultureInfo.InvariantCulture, out var epoch) ? epoch : 0;
+    public long Epoch =>
+        long.TryParse(Text, NumberStyles.None, CultureInfo.InvariantCulture, out var epoch) ? epoch : 0;
 }

@@ -8,10 +8,14 @@ namespace Ham4Db.Functions.ServiceDiscovery;
 internal static class PublishingRegistration
 {
     /// <summary>Registers it.</summary>
-    public static IServiceCollection AddPublishing(this IServiceCollection services) => services
-        .AddSingleton<HttpJson>()
-        .AddSingleton<KeyValueTargets>()
-        .AddSingleton<KeyValuePublisher>()
-        .AddSingleton<ProxySqlPublisher>()
-        .AddSingleton(provider => new PrimaryPublication(provider.GetRequiredService<KeyValuePublisher>(), provider.GetRequiredService<ProxySqlPublisher>()));
+    public static IServiceCollection AddPublishing(this IServiceCollection services) =>
+        services
+            .AddSingleton<HttpJson>()
+            .AddSingleton<KeyValueTargets>()
+            .AddSingleton<KeyValuePublisher>()
+            .AddSingleton<ProxySqlPublisher>()
+            .AddSingleton(provider => new PrimaryPublication(
+                provider.GetRequiredService<KeyValuePublisher>(),
+                provider.GetRequiredService<ProxySqlPublisher>()
+            ));
 }

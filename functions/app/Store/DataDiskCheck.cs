@@ -22,7 +22,9 @@ public sealed class DataDiskCheck(Ham4DbOptions options, TimeProvider time)
     {
         lock (_lock)
         {
-            var reason = Directory.Exists(options.DataFolder) ? Try(Path.Combine(options.DataFolder, $".room-{Environment.ProcessId}")) : null;
+            var reason = Directory.Exists(options.DataFolder)
+                ? Try(Path.Combine(options.DataFolder, $".room-{Environment.ProcessId}"))
+                : null;
             _last = (reason, time.GetSteadyNow() + Second);
             return reason;
         }
@@ -31,14 +33,24 @@ public sealed class DataDiskCheck(Ham4DbOptions options, TimeProvider time)
     /// <summary>The same as it was within the last second, for who asks all the time.</summary>
     public string? WhyNotLately()
     {
-        lock (_lock) return _last is { } last && time.GetSteadyNow() < last.Until ? last.Reason : WhyNot();
+        lock (_lock)
+        {
+            return _last is { } last && time.GetSteadyNow() < last.Until ? last.Reason : WhyNot();
+        }
     }
 
     private string? Try(string file)
     {
         try
         {
-            using var probe = new FileStream(file, FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+            using var probe = new FileStream(
+                file,
+                FileMode.Create,
+                FileAccess.Write,
+                FileShare.None,
+                bufferSize: 0,
+                FileOptions.DeleteOnClose
+            );
             probe.Write(Filling);
             return null;
         }

@@ -109,7 +109,8 @@ public static class FleetTables
     public static string KeysOfCluster(string clusterId) => "cluster:" + clusterId;
 
     /// <summary>Partition of the leases of a fleet that is split into so many shards.</summary>
-    public static string ShardsOf(int count) => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"of-{count}");
+    public static string ShardsOf(int count) =>
+        string.Create(System.Globalization.CultureInfo.InvariantCulture, $"of-{count}");
 
     /// <summary>Partition of the audit of an instance.</summary>
     public static string InstanceAudit(InstanceKey key) => InstancePrefix + RowKey(key);
@@ -130,14 +131,17 @@ public static class FleetTables
     public static string RowKey(InstanceKey key) => $"{key.Engine}:{key}";
 
     /// <summary>Row key that sorts newest first.</summary>
-    public static string Falling(DateTimeOffset at, string id) => $"{DateTimeOffset.MaxValue.UtcTicks - at.UtcTicks:D19}-{id}";
+    public static string Falling(DateTimeOffset at, string id) =>
+        $"{DateTimeOffset.MaxValue.UtcTicks - at.UtcTicks:D19}-{id}";
 
     /// <summary>Row key that sorts oldest first.</summary>
     public static string Rising(DateTimeOffset at, string id) => $"{at.UtcTicks:D19}-{id}";
 
     /// <summary>Rows with <see cref="Falling"/> keys within a time, both ends included.</summary>
-    public static RowRange Between(string partition, DateTimeOffset from, DateTimeOffset until) => new(partition, Falling(until, ""), Falling(from.AddTicks(-1), ""));
+    public static RowRange Between(string partition, DateTimeOffset from, DateTimeOffset until) =>
+        new(partition, Falling(until, ""), Falling(from.AddTicks(-1), ""));
 
     /// <summary>Rows with <see cref="Falling"/> keys before a time.</summary>
-    public static RowRange OlderThan(string partition, DateTimeOffset before, int limit) => new(partition, Falling(before.AddTicks(-1), ""), Limit: limit);
+    public static RowRange OlderThan(string partition, DateTimeOffset before, int limit) =>
+        new(partition, Falling(before.AddTicks(-1), ""), Limit: limit);
 }

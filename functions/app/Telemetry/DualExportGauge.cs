@@ -30,8 +30,13 @@ internal sealed class DualExportGauge
     /// <summary>Adds up a value of things by their labels. What is no more reads 0.</summary>
     public void Sum<T>(IEnumerable<T> items, Func<T, string[]> labels, Func<T, double> value)
     {
-        var sums = items.GroupBy(item => string.Join('\0', labels(item))).ToDictionary(same => same.Key, same => same.Sum(value));
-        foreach (var known in _scraped.GetAllLabelValues()) sums.TryAdd(string.Join('\0', known), 0);
+        var sums = items
+            .GroupBy(item => string.Join('\0', labels(item)))
+            .ToDictionary(same => same.Key, same => same.Sum(value));
+        foreach (var known in _scraped.GetAllLabelValues())
+        {
+            sums.TryAdd(string.Join('\0', known), 0);
+        }
         List<Measurement<double>> latest = [];
         foreach (var (key, sum) in sums)
         {

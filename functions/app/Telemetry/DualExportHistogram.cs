@@ -15,8 +15,18 @@ internal sealed class DualExportHistogram
     public DualExportHistogram(MetricFactory factory, Meter meter, string name, string help, params string[] labels)
     {
         _labels = labels;
-        _scraped = factory.CreateHistogram(name, help, new HistogramConfiguration { LabelNames = labels, Buckets = Bounds });
-        _exported = meter.CreateHistogram(name, "s", help, tags: null, new InstrumentAdvice<double> { HistogramBucketBoundaries = Bounds });
+        _scraped = factory.CreateHistogram(
+            name,
+            help,
+            new HistogramConfiguration { LabelNames = labels, Buckets = Bounds }
+        );
+        _exported = meter.CreateHistogram(
+            name,
+            "s",
+            help,
+            tags: null,
+            new InstrumentAdvice<double> { HistogramBucketBoundaries = Bounds }
+        );
     }
 
     /// <summary>Counts a duration.</summary>
@@ -25,6 +35,9 @@ internal sealed class DualExportHistogram
     public void Observe(TimeSpan took, params string[] values)
     {
         _scraped.WithLabels(values).Observe(took.TotalSeconds);
-        if (_exported.Enabled) _exported.Record(took.TotalSeconds, LabelTags.Of(_labels, values));
+        if (_exported.Enabled)
+        {
+            _exported.Record(took.TotalSeconds, LabelTags.Of(_labels, values));
+        }
     }
 }

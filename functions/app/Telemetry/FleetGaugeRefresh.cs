@@ -3,7 +3,8 @@ using Microsoft.Extensions.Hosting;
 namespace Ham4Db.Functions.Telemetry;
 
 /// <summary>Keeps what the fleet is like ready for those that collect it without asking for it.</summary>
-internal sealed class FleetGaugeRefresh(FleetGauges gauges, TimeProvider time, ILogger<FleetGaugeRefresh> logger) : BackgroundService
+internal sealed class FleetGaugeRefresh(FleetGauges gauges, TimeProvider time, ILogger<FleetGaugeRefresh> logger)
+    : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
@@ -20,7 +21,6 @@ internal sealed class FleetGaugeRefresh(FleetGauges gauges, TimeProvider time, I
             {
                 TelemetryLog.NotRead(logger, exception);
             }
-        }
-        while (await timer.WaitForNextTickAsync(stoppingToken));
+        } while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 }

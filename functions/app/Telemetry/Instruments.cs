@@ -11,7 +11,9 @@ internal static class Instruments
     public const string Name = "Ham4Db";
 
     /// <summary>Version of the program.</summary>
-    public static string Version { get; } = typeof(Instruments).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
+    public static string Version { get; } =
+        typeof(Instruments).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
+        ?? "";
 
     /// <summary>Where spans begin; they cost nothing while nobody collects them.</summary>
     public static ActivitySource Source { get; } = new(Name, Version);

@@ -4,5 +4,6 @@ namespace Ham4Db.Functions.Telemetry;
 internal static class LabelTags
 {
     /// <summary>Names with their values.</summary>
-    public static KeyValuePair<string, object?>[] Of(string[] names, string[] values) => [.. names.Zip(values, (name, value) => KeyValuePair.Create(name, (object?)value))];
+    public static KeyValuePair<string, object?>[] Of(string[] names, string[] values) =>
+        [.. names.Zip(values, (name, value) => KeyValuePair.Create(name, (object?)value))];
 }

@@ -12,11 +12,26 @@ internal static class ProbeSpans
     /// <param name="took">How long it took.</param>
     public static void Failed(InstanceKey instance, string error, DateTimeOffset endedAt, TimeSpan took)
     {
-        if (!Instruments.Source.HasListeners()) return;
+        if (!Instruments.Source.HasListeners())
+        {
+            return;
+        }
         var around = Activity.Current;
         Activity.Current = null;
-        using (var span = Instruments.Source.StartActivity(
-            "probe", ActivityKind.Client, default(ActivityContext), [new("ham4db.instance", instance.ToString()), new("server.address", instance.Host), new("server.port", instance.Port)], links: null, endedAt - took))
+        using (
+            var span = Instruments.Source.StartActivity(
+                "probe",
+                ActivityKind.Client,
+                default(ActivityContext),
+                [
+                    new("ham4db.instance", instance.ToString()),
+                    new("server.address", instance.Host),
+                    new("server.port", instance.Port),
+                ],
+                links: null,
+                endedAt - took
+            )
+        )
         {
             span?.SetStatus(ActivityStatusCode.Error, error);
             span?.SetEndTime(endedAt.UtcDateTime);

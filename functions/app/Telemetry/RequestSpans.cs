@@ -21,15 +21,27 @@ internal static class RequestSpans
         // The server's own activity is not collected: a span within it would be left out with it.
         var around = Activity.Current;
         Activity.Current = null;
-        var isCalled = ActivityContext.TryParse(context.Request.Headers.TraceParent, context.Request.Headers.TraceState, isRemote: true, out var caller);
-        var span = Instruments.Source.StartActivity(context.Request.Method, ActivityKind.Server, isCalled ? caller : default);
+        var isCalled = ActivityContext.TryParse(
+            context.Request.Headers.TraceParent,
+            context.Request.Headers.TraceState,
+            isRemote: true,
+            out var caller
+        );
+        var span = Instruments.Source.StartActivity(
+            context.Request.Method,
+            ActivityKind.Server,
+            isCalled ? caller : default
+        );
         try
         {
             await next(context);
         }
         finally
         {
-            if (span is not null) End(span, context, routeOf(context));
+            if (span is not null)
+            {
+                End(span, context, routeOf(context));
+            }
             Activity.Current = around;
         }
     }
@@ -40,7 +52,10 @@ internal static class RequestSpans
         span.SetTag("http.request.method", context.Request.Method);
         span.SetTag("http.route", route);
         span.SetTag("http.response.status_code", context.Response.StatusCode);
-        if (context.Response.StatusCode >= StatusCodes.Status500InternalServerError) span.SetStatus(ActivityStatusCode.Error);
+        if (context.Response.StatusCode >= StatusCodes.Status500InternalServerError)
+        {
+            span.SetStatus(ActivityStatusCode.Error);
+        }
         span.Dispose();
     }
 }

@@ -28,17 +28,41 @@ public sealed class ServiceMetrics : IDisposable
     {
         _factory = Metrics.WithCustomRegistry(_registry);
         _probes = Timed("ham4db_probe_seconds", "Full probes of instances, by whether they were answered.", "answered");
-        _questions = Timed("ham4db_liveness_seconds", "Questions to primaries and intermediates whether they live, by whether they were answered.", "answered");
-        _lateness = Timed("ham4db_tick_lateness_seconds", "By how much more than a second after the last one a round of probes began.");
-        _steps = Timed("ham4db_recovery_step_seconds", "Steps of recoveries, by kind and by whether they succeeded.", "step", "succeeded");
-        _requests = Timed("ham4db_http_request_seconds", "Requests to the API, by route, method and status.", "route", "method", "status");
-        _webhooks = Timed("ham4db_webhook_seconds", "Requests to webhooks, by address and by whether they were taken.", "endpoint", "taken");
+        _questions = Timed(
+            "ham4db_liveness_seconds",
+            "Questions to primaries and intermediates whether they live, by whether they were answered.",
+            "answered"
+        );
+        _lateness = Timed(
+            "ham4db_tick_lateness_seconds",
+            "By how much more than a second after the last one a round of probes began."
+        );
+        _steps = Timed(
+            "ham4db_recovery_step_seconds",
+            "Steps of recoveries, by kind and by whether they succeeded.",
+            "step",
+            "succeeded"
+        );
+        _requests = Timed(
+            "ham4db_http_request_seconds",
+            "Requests to the API, by route, method and status.",
+            "route",
+            "method",
+            "status"
+        );
+        _webhooks = Timed(
+            "ham4db_webhook_seconds",
+            "Requests to webhooks, by address and by whether they were taken.",
+            "endpoint",
+            "taken"
+        );
         _deadWebhooks = _factory.CreateCounter(GivenUp, GivenUpHelp, "endpoint");
         _deadWebhooksExported = _meter.CreateCounter<long>(GivenUp, unit: null, GivenUpHelp);
     }
 
     /// <summary>Makes a further metric.</summary>
-    internal DualExportGauge Gauge(string name, string help, params string[] labels) => new(_factory, _meter, name, help, labels);
+    internal DualExportGauge Gauge(string name, string help, params string[] labels) =>
+        new(_factory, _meter, name, help, labels);
 
     /// <summary>Counts a full probe.</summary>
     public void Probed(bool answered, TimeSpan took) => _probes.Observe(took, Word(answered));
@@ -54,7 +78,8 @@ public sealed class ServiceMetrics : IDisposable
     public void Stepped(string step, bool succeeded, TimeSpan took) => _steps.Observe(took, step, Word(succeeded));
 
     /// <summary>Counts a request.</summary>
-    public void Answered(string route, string method, int status, TimeSpan took) => _requests.Observe(took, route, method, $"{status}");
+    public void Answered(string route, string method, int status, TimeSpan took) =>
+        _requests.Observe(took, route, method, $"{status}");
 
     /// <summary>Counts a request to a webhook.</summary>
     public void Called(string endpoint, bool taken, TimeSpan took) => _webhooks.Observe(took, endpoint, Word(taken));
@@ -67,7 +92,8 @@ public sealed class ServiceMetrics : IDisposable
     }
 
     /// <summary>Writes everything in Prometheus' text format.</summary>
-    public Task WriteAsync(Stream stream, CancellationToken cancellationToken) => _registry.CollectAndExportAsTextAsync(stream, cancellationToken);
+    public Task WriteAsync(Stream stream, CancellationToken cancellationToken) =>
+        _registry.CollectAndExportAsTextAsync(stream, cancellationToken);
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();
@@ -75,5 +101,6 @@ public sealed class ServiceMetrics : IDisposable
     /// <summary>A label's value for what is so or not.</summary>
     internal static string Word(bool value) => value ? Yes : No;
 
-    private DualExportHistogram Timed(string name, string help, params string[] labels) => new(_factory, _meter, name, help, labels);
+    private DualExportHistogram Timed(string name, string help, params string[] labels) =>
+        new(_factory, _meter, name, help, labels);
 }

@@ -3,14 +3,20 @@ namespace Ham4Db.Functions.Web;
 /// <summary>Where the pages of orchestrator's and Ham4DB's addresses are here, so that bookmarks and links in old messages still lead somewhere.</summary>
 internal static class OldAddresses
 {
-    private static readonly HashSet<string> Engines = [.. Enum.GetValues<DatabaseEngine>().Select(engine => engine.ToString().ToLowerInvariant())];
+    private static readonly HashSet<string> Engines =
+    [
+        .. Enum.GetValues<DatabaseEngine>().Select(engine => engine.ToString().ToLowerInvariant()),
+    ];
 
     /// <summary>The page's address, relative to its root.</summary>
     /// <param name="path">What stands behind <c>/web/</c>, decoded.</param>
     public static string Find(string path)
     {
         string[] parts = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        if (parts.Length > 0 && Engines.Contains(parts[0])) parts = parts[1..];
+        if (parts.Length > 0 && Engines.Contains(parts[0]))
+        {
+            parts = parts[1..];
+        }
         return parts switch
         {
             ["clusters-analysis", ..] => "problems",
@@ -21,13 +27,16 @@ internal static class OldAddresses
             ["search", var text, ..] => "search?q=" + Uri.EscapeDataString(text),
             ["search"] => "search",
             ["discover", ..] => "discover",
-            ["audit", "instance", var host, var port, ..] => "history/audit?instance=" + Uri.EscapeDataString($"{host}:{port}"),
+            ["audit", "instance", var host, var port, ..] => "history/audit?instance="
+                + Uri.EscapeDataString($"{host}:{port}"),
             ["audit", ..] => "history/audit",
             ["audit-recovery", "id" or "uid", var uid, ..] => "recoveries/" + Uri.EscapeDataString(uid),
-            ["audit-recovery", "cluster" or "alias", var name, ..] => "recoveries?cluster=" + Uri.EscapeDataString(name),
+            ["audit-recovery", "cluster" or "alias", var name, ..] => "recoveries?cluster="
+                + Uri.EscapeDataString(name),
             ["audit-recovery", ..] => "recoveries",
             ["audit-recovery-steps", var uid, ..] => "recoveries/" + Uri.EscapeDataString(uid),
-            ["audit-failure-detection", "alias", var alias, ..] => "history/detections?cluster=" + Uri.EscapeDataString(alias),
+            ["audit-failure-detection", "alias", var alias, ..] => "history/detections?cluster="
+                + Uri.EscapeDataString(alias),
             ["audit-failure-detection", ..] => "history/detections",
             ["status" or "agents" or "agent" or "seeds" or "seed-details" or "access-token", ..] => "status",
             _ => "",

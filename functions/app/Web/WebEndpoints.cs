@@ -17,20 +17,38 @@ internal sealed class WebEndpoints(WebFiles files)
     /// <summary>Maps the page and the addresses that its predecessors had.</summary>
     public void Map(IEndpointRouteBuilder endpoints)
     {
-        endpoints.MapMethods("/", Methods, (HttpContext context) => Redirect(context, "")).WithName("ToWebPage").WithSummary("Leads to the web page.");
-        endpoints.MapMethods("/web/{**path}", Methods, (HttpContext context, string? path) => Redirect(context, OldAddresses.Find(path ?? "")))
-            .WithName("FromOldWebPage").WithSummary("Leads from addresses of orchestrator's pages to ours.");
-        endpoints.MapMethods(WebPage.Root + "{**path}", Methods, (HttpContext context, string? path) => AnswerAsync(context, path ?? ""))
-            .WithName("WebPage").WithSummary("The web page.");
+        endpoints
+            .MapMethods("/", Methods, (HttpContext context) => Redirect(context, ""))
+            .WithName("ToWebPage")
+            .WithSummary("Leads to the web page.");
+        endpoints
+            .MapMethods("/web/{**path}", Methods, (HttpContext context, string? path) =>
+                Redirect(context, OldAddresses.Find(path ?? ""))
+            )
+            .WithName("FromOldWebPage")
+            .WithSummary("Leads from addresses of orchestrator's pages to ours.");
+        endpoints
+            .MapMethods(WebPage.Root + "{**path}", Methods, (HttpContext context, string? path) =>
+                AnswerAsync(context, path ?? "")
+            )
+            .WithName("WebPage")
+            .WithSummary("The web page.");
     }
 
-    private static RedirectHttpResult Redirect(HttpContext context, string address) => TypedResults.LocalRedirect(context.Request.PathBase + WebPage.Root + address);
+    private static RedirectHttpResult Redirect(HttpContext context, string address) =>
+        TypedResults.LocalRedirect(context.Request.PathBase + WebPage.Root + address);
 
     private Task AnswerAsync(HttpContext context, string path)
     {
-        if (files.Find(path) is { } file && path != "index.html") return FileAsync(context, file, path.StartsWith(Assets, StringComparison.Ordinal));
+        if (files.Find(path) is { } file && path != "index.html")
+        {
+            return FileAsync(context, file, path.StartsWith(Assets, StringComparison.Ordinal));
+        }
         // Everything else is an address of the page; but a script of an older build that is gone must not turn out to be a document.
-        if (!path.StartsWith(Assets, StringComparison.Ordinal)) return DocumentAsync(context);
+        if (!path.StartsWith(Assets, StringComparison.Ordinal))
+        {
+            return DocumentAsync(context);
+        }
         context.Response.StatusCode = StatusCodes.Status404NotFound;
         return SendAsync(context, "text/plain; charset=utf-8", "404 page not found\n"u8.ToArray());
     }
@@ -41,7 +59,10 @@ internal sealed class WebEndpoints(WebFiles files)
         var headers = context.Response.Headers;
         headers.CacheControl = isHashed ? Forever : "no-cache";
         headers.Vary = "Accept-Encoding";
-        if (encoding is not null) headers.ContentEncoding = encoding;
+        if (encoding is not null)
+        {
+            headers.ContentEncoding = encoding;
+        }
         return SendAsync(context, file.ContentType, body);
     }
 
@@ -64,6 +85,8 @@ internal sealed class WebEndpoints(WebFiles files)
     {
         context.Response.ContentType = type;
         context.Response.ContentLength = body.Length;
-        return HttpMethods.IsHead(context.Request.Method) ? Task.CompletedTask : context.Response.Body.WriteAsync(body, context.RequestAborted).AsTask();
+        return HttpMethods.IsHead(context.Request.Method)
+            ? Task.CompletedTask
+            : context.Response.Body.WriteAsync(body, context.RequestAborted).AsTask();
     }
 }

@@ -19,9 +19,14 @@ internal sealed record WebFile(string ContentType, byte[] Plain, byte[]? Brotli,
         foreach (var part in header.Split(',', StringSplitOptions.TrimEntries))
         {
             var pieces = part.Split(';', StringSplitOptions.TrimEntries);
-            if (!string.Equals(pieces[0], encoding, StringComparison.OrdinalIgnoreCase)) continue;
+            if (!string.Equals(pieces[0], encoding, StringComparison.OrdinalIgnoreCase))
+            {
+                continue;
+            }
             // A weight of nothing means that it is not wanted.
-            return !pieces.Skip(1).Any(p => p.StartsWith("q=0", StringComparison.OrdinalIgnoreCase) && p[3..].Trim('.', '0').Length == 0);
+            return !pieces
+                .Skip(1)
+                .Any(p => p.StartsWith("q=0", StringComparison.OrdinalIgnoreCase) && p[3..].Trim('.', '0').Length == 0);
         }
 
         return false;

@@ -22,13 +22,25 @@ internal sealed class WebFiles
 
     public WebFiles(Assembly assembly)
     {
-        var names = assembly.GetManifestResourceNames().Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)).ToHashSet(StringComparer.Ordinal);
+        var names = assembly
+            .GetManifestResourceNames()
+            .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
+            .ToHashSet(StringComparer.Ordinal);
         foreach (var name in names)
         {
-            if (!Types.TryGetValue(Path.GetExtension(name), out var type)) continue;
-            _files[name[Prefix.Length..]] = new WebFile(type, Read(assembly, name), Compressed(".br"), Compressed(".gz"));
+            if (!Types.TryGetValue(Path.GetExtension(name), out var type))
+            {
+                continue;
+            }
+            _files[name[Prefix.Length..]] = new WebFile(
+                type,
+                Read(assembly, name),
+                Compressed(".br"),
+                Compressed(".gz")
+            );
 
-            byte[]? Compressed(string extension) => names.Contains(name + extension) ? Read(assembly, name + extension) : null;
+            byte[]? Compressed(string extension) =>
+                names.Contains(name + extension) ? Read(assembly, name + extension) : null;
         }
     }
 

@@ -43,8 +43,11 @@ internal static class WebPage
     /// <param name="document">As it was built.</param>
     /// <param name="pathBase">Where the service lies; empty for the root.</param>
     /// <param name="nonce">The number.</param>
-    public static byte[] Make(WebFile document, string pathBase, string nonce) => Encoding.UTF8.GetBytes(
-        Encoding.UTF8.GetString(document.Plain)
-            .Replace(Base, $"<base href=\"{WebUtility.HtmlEncode(pathBase)}{Root}\" />", StringComparison.Ordinal)
-            .Replace(Nonce, $"<meta name=\"csp-nonce\" content=\"{nonce}\" />", StringComparison.Ordinal));
+    public static byte[] Make(WebFile document, string pathBase, string nonce) =>
+        Encoding.UTF8.GetBytes(
+            Encoding
+                .UTF8.GetString(document.Plain)
+                .Replace(Base, $"<base href=\"{WebUtility.HtmlEncode(pathBase)}{Root}\" />", StringComparison.Ordinal)
+                .Replace(Nonce, $"<meta name=\"csp-nonce\" content=\"{nonce}\" />", StringComparison.Ordinal)
+        );
 }

@@ -10,7 +10,13 @@ namespace Ham4Db.Functions.Webhooks;
 
 /// <summary>Asks webhooks, all at once, whether something may happen.</summary>
 public sealed class ApprovalWebhooks(
-    HookEvents hooks, WebhookSender sender, RecoveryTimeline timeline, ServiceMetrics metrics, TimeProvider time, ILogger<ApprovalWebhooks> logger)
+    HookEvents hooks,
+    WebhookSender sender,
+    RecoveryTimeline timeline,
+    ServiceMetrics metrics,
+    TimeProvider time,
+    ILogger<ApprovalWebhooks> logger
+)
 {
     private const int MaxReason = 300;
     private const int RequestTimeout = 408;
@@ -22,11 +28,18 @@ public sealed class ApprovalWebhooks(
     /// <summary>Asks. Done twice, the same id is sent twice.</summary>
     public async Task<ApprovalResult> AskAsync(HookEvent hook, FencingToken ticket, CancellationToken cancellationToken)
     {
-        var refusals = await Task.WhenAll(hooks.EndpointsOf(hook).Select(endpoint => AskAsync(endpoint, hook, ticket, cancellationToken)));
+        var refusals = await Task.WhenAll(
+            hooks.EndpointsOf(hook).Select(endpoint => AskAsync(endpoint, hook, ticket, cancellationToken))
+        );
         return new ApprovalResult(refusals.FirstOrDefault(refusal => refusal is not null));
     }
 
-    private async Task<string?> AskAsync(WebhookEndpoint endpoint, HookEvent hook, FencingToken ticket, CancellationToken cancellationToken)
+    private async Task<string?> AskAsync(
+        WebhookEndpoint endpoint,
+        HookEvent hook,
+        FencingToken ticket,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -38,12 +51,24 @@ public sealed class ApprovalWebhooks(
                 async () =>
                 {
                     var (refusal, problem) = await JudgeAsync(endpoint, hook, cancellationToken);
-                    if (refusal is not null) throw new HookRefusedException($"The webhook {endpoint.Name} refused it: {refusal}");
-                    if (problem is null) return;
-                    if (endpoint.OnError == WebhookEndpoint.Refuse) throw new HookRefusedException($"The webhook {endpoint.Name} could not be asked, and nothing is done without it: {problem}. Nothing was changed.");
+                    if (refusal is not null)
+                    {
+                        throw new HookRefusedException($"The webhook {endpoint.Name} refused it: {refusal}");
+                    }
+                    if (problem is null)
+                    {
+                        return;
+                    }
+                    if (endpoint.OnError == WebhookEndpoint.Refuse)
+                    {
+                        throw new HookRefusedException(
+                            $"The webhook {endpoint.Name} could not be asked, and nothing is done without it: {problem}. Nothing was changed."
+                        );
+                    }
                     WebhookLog.NotAsked(logger, endpoint.Name, hook.Id, problem);
                 },
-                cancellationToken);
+                cancellationToken
+            );
             return null;
         }
         catch (HookRefusedException exception)
@@ -53,7 +78,11 @@ public sealed class ApprovalWebhooks(
         }
     }
 
-    private async Task<(string? Refusal, string? Problem)> JudgeAsync(WebhookEndpoint endpoint, HookEvent hook, CancellationToken cancellationToken)
+    private async Task<(string? Refusal, string? Problem)> JudgeAsync(
+        WebhookEndpoint endpoint,
+        HookEvent hook,
+        CancellationToken cancellationToken
+    )
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -61,10 +90,26 @@ public sealed class ApprovalWebhooks(
             var answer = await sender.SendAsync(endpoint, hook, cancellationToken);
             metrics.Called(endpoint.Name, answer.IsTaken, time.GetElapsedTime(started));
             var (isAllowed, reason) = Read(answer.Text);
-            if (answer.IsTaken) return (isAllowed ? null : reason.Length > 0 ? reason : "it gave no reason", null);
-            if (answer.Status is >= 400 and < 500 and not (RequestTimeout or TooManyRequests)) return (reason.Length > 0 ? reason : answer.Problem, null);
-            var mayAskAgain = answer.Status is not null || time.GetElapsedTime(started) < TimeSpan.FromSeconds(endpoint.TimeoutSeconds) / 2;
-            if (attempt == Attempts || !mayAskAgain) return (null, answer.Problem);
+            if (answer.IsTaken)
+            {
+                return (
+                    isAllowed ? null
+                    : reason.Length > 0 ? reason
+                    : "it gave no reason",
+                    null
+                );
+            }
+            if (answer.Status is >= 400 and < 500 and not (RequestTimeout or TooManyRequests))
+            {
+                return (reason.Length > 0 ? reason : answer.Problem, null);
+            }
+            var mayAskAgain =
+                answer.Status is not null
+                || time.GetElapsedTime(started) < TimeSpan.FromSeconds(endpoint.TimeoutSeconds) / 2;
+            if (attempt == Attempts || !mayAskAgain)
+            {
+                return (null, answer.Problem);
+            }
         }
     }
 
@@ -73,9 +118,15 @@ public sealed class ApprovalWebhooks(
     {
         try
         {
-            if (JsonSerializer.Deserialize<JsonElement>(text) is not { ValueKind: JsonValueKind.Object } json) return (true, "");
+            if (JsonSerializer.Deserialize<JsonElement>(text) is not { ValueKind: JsonValueKind.Object } json)
+            {
+                return (true, "");
+            }
             var isAllowed = !json.TryGetProperty("allow", out var allow) || allow.ValueKind != JsonValueKind.False;
-            var reason = json.TryGetProperty("reason", out var given) && given.ValueKind == JsonValueKind.String ? given.GetString()! : "";
+            var reason =
+                json.TryGetProperty("reason", out var given) && given.ValueKind == JsonValueKind.String
+                    ? given.GetString()!
+                    : "";
             reason = new string([.. reason.Where(c => !char.IsControl(c)).Take(MaxReason)]);
             return (isAllowed, reason);
         }

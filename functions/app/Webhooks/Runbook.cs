@@ -10,9 +10,10 @@ internal static class Runbook
     public static string Command(AnalysisCode code) => $"ham4db runbook {FailureAnalysis.LegacyName(code)}";
 
     /// <summary>The section on the web page; empty where the service does not know its own address.</summary>
-    public static string Url(AnalysisCode code, Ham4DbOptions options) => Uri.TryCreate(options.HTTPAdvertise, UriKind.Absolute, out var own) && own.Scheme is "http" or "https"
-        ? $"{own.Scheme}://{own.Authority}{('/' + options.URLPrefix.Trim('/')).TrimEnd('/')}/ui/runbook#{code.ToString().ToLowerInvariant()}"
-        : "";
+    public static string Url(AnalysisCode code, Ham4DbOptions options) =>
+        Uri.TryCreate(options.HTTPAdvertise, UriKind.Absolute, out var own) && own.Scheme is "http" or "https"
+            ? $"{own.Scheme}://{own.Authority}{('/' + options.URLPrefix.Trim('/')).TrimEnd('/')}/ui/runbook#{code.ToString().ToLowerInvariant()}"
+            : "";
 
     /// <summary>All of it, in Markdown.</summary>
     public static string Read()
@@ -25,8 +26,19 @@ internal static class Runbook
     public static string? Section(string name)
     {
         bool Is(string word) => word.Equals(name, StringComparison.OrdinalIgnoreCase);
-        var heading = Enum.GetValues<AnalysisCode>().Where(code => Is($"{code}") || Is(FailureAnalysis.LegacyName(code))).Select(code => $"{code}").FirstOrDefault()
-            ?? (Enum.GetValues<StructureWarning>().Any(warning => Is($"{warning}") || Is(FailureAnalysis.LegacyName(warning))) ? "Weaknesses" : name.Replace('-', ' '));
-        return Read().Split("\n#").Select(section => section.TrimStart('#', ' ')).FirstOrDefault(section => section.StartsWith(heading + "\n", StringComparison.OrdinalIgnoreCase));
+        var heading = Enum.GetValues<AnalysisCode>()
+            .Where(code => Is($"{code}") || Is(FailureAnalysis.LegacyName(code)))
+            .Select(code => $"{code}")
+            .FirstOrDefault()
+            ?? (
+                Enum.GetValues<StructureWarning>()
+                    .Any(warning => Is($"{warning}") || Is(FailureAnalysis.LegacyName(warning)))
+                    ? "Weaknesses"
+                    : name.Replace('-', ' ')
+            );
+        return Read()
+            .Split("\n#")
+            .Select(section => section.TrimStart('#', ' '))
+            .FirstOrDefault(section => section.StartsWith(heading + "\n", StringComparison.OrdinalIgnoreCase));
     }
 }

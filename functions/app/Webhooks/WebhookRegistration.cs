@@ -10,12 +10,13 @@ namespace Ham4Db.Functions.Webhooks;
 internal static class WebhookRegistration
 {
     /// <summary>Registers webhooks, and what takes alerts.</summary>
-    public static IServiceCollection AddWebhooks(this IServiceCollection services) => services
-        .AddSingleton<HookEvents>()
-        .AddSingleton<ClusterOutbox>()
-        .AddSingleton<WebhookQueue>()
-        .AddSingleton<WebhookSender>()
-        .AddSingleton<WebhookDispatcher>()
-        .AddSingleton<ApprovalWebhooks>()
-        .AddSingleton<IncomingAlerts>();
+    public static IServiceCollection AddWebhooks(this IServiceCollection services) =>
+        services
+            .AddSingleton<HookEvents>()
+            .AddSingleton<ClusterOutbox>()
+            .AddSingleton<WebhookQueue>()
+            .AddSingleton<WebhookSender>()
+            .AddSingleton<WebhookDispatcher>()
+            .AddSingleton<ApprovalWebhooks>()
+            .AddSingleton<IncomingAlerts>();
 }

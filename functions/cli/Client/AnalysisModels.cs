@@ -31,15 +31,16 @@ internal sealed record FindingModel(InstanceAddress Instance, string Code, strin
     public string Action { get; init; } = "";
 
     /// <summary>The same in the words of the older interface, in which findings are shown.</summary>
-    public AnalysisModel ToAnalysis() => new()
-    {
-        AnalyzedInstanceKey = Instance,
-        Analysis = FailureAnalysis.LegacyName(Enum.Parse<AnalysisCode>(Code, ignoreCase: true)),
-        Description = Description,
-        StructureAnalysis = [.. Warnings.Select(FailureAnalysis.LegacyName)],
-        IsActionableRecovery = Action is not ("none" or "detect"),
-        SkippableDueToDowntime = IsSkippable,
-    };
+    public AnalysisModel ToAnalysis() =>
+        new()
+        {
+            AnalyzedInstanceKey = Instance,
+            Analysis = FailureAnalysis.LegacyName(Enum.Parse<AnalysisCode>(Code, ignoreCase: true)),
+            Description = Description,
+            StructureAnalysis = [.. Warnings.Select(FailureAnalysis.LegacyName)],
+            IsActionableRecovery = Action is not ("none" or "detect"),
+            SkippableDueToDowntime = IsSkippable,
+        };
 }
 
 /// <summary>A finding in a list of <c>/api/v2/analysis</c>.</summary>
@@ -49,10 +50,22 @@ internal sealed record ListedFindingModel(FindingModel Finding);
 internal sealed record ChangelogModel(InstanceAddress AnalyzedInstanceKey, IReadOnlyList<string> Changelog);
 
 /// <summary>A finding that was registered, as the older interface tells it.</summary>
-internal sealed record DetectionModel(long Id, string RecoveryStartTimestamp, bool IsActive, long RelatedRecoveryId, DetectedModel AnalysisEntry);
+internal sealed record DetectionModel(
+    long Id,
+    string RecoveryStartTimestamp,
+    bool IsActive,
+    long RelatedRecoveryId,
+    DetectedModel AnalysisEntry
+);
 
 /// <summary>What was found, and of which instance.</summary>
-internal sealed record DetectedModel(InstanceAddress AnalyzedInstanceKey, string Analysis, string Description, int CountReplicas, DetectedClusterModel ClusterDetails);
+internal sealed record DetectedModel(
+    InstanceAddress AnalyzedInstanceKey,
+    string Analysis,
+    string Description,
+    int CountReplicas,
+    DetectedClusterModel ClusterDetails
+);
 
 /// <summary>Names of the cluster in which something was found.</summary>
 internal sealed record DetectedClusterModel(string ClusterName, string ClusterAlias);

@@ -20,7 +20,11 @@ internal sealed record ApiAnswer(HttpStatusCode Status, string Text, JsonElement
         }
         catch (JsonException exception)
         {
-            throw new CliException(ExitCodes.Failed, $"The API answered something that this version does not understand: {exception.Message}", exception);
+            throw new CliException(
+                ExitCodes.Failed,
+                $"The API answered something that this version does not understand: {exception.Message}",
+                exception
+            );
         }
     }
 
@@ -31,21 +35,35 @@ internal sealed record ApiAnswer(HttpStatusCode Status, string Text, JsonElement
     public string? Uid => TextOf("uid");
 
     /// <summary>It is an operation that has ended.</summary>
-    public bool IsDone => Json.ValueKind == JsonValueKind.Object && Json.TryGetProperty("isDone", out var value) && value.ValueKind == JsonValueKind.True;
+    public bool IsDone =>
+        Json.ValueKind == JsonValueKind.Object
+        && Json.TryGetProperty("isDone", out var value)
+        && value.ValueKind == JsonValueKind.True;
 
     /// <summary>It is an operation that was accepted and then not begun; <see cref="Errors"/> say why.</summary>
     public bool WasNotBegun => IsDone && IsNull("operation") && IsNull("recovery");
 
     /// <summary>What went wrong, a sentence each.</summary>
-    public IEnumerable<string> Errors => Json.TryGetProperty("errors", out var errors) && errors.ValueKind == JsonValueKind.Array ? errors.EnumerateArray().Select(e => e.ToString()) : [];
+    public IEnumerable<string> Errors =>
+        Json.TryGetProperty("errors", out var errors) && errors.ValueKind == JsonValueKind.Array
+            ? errors.EnumerateArray().Select(e => e.ToString())
+            : [];
 
     /// <summary>It tells a failure, whatever its status.</summary>
     public bool IsError => (int)Status >= 400 || (IsEnvelope && TextOf("Code") == "ERROR");
 
-    private bool IsEnvelope => Json.ValueKind == JsonValueKind.Object && Json.TryGetProperty("Code", out _) && Json.TryGetProperty("Details", out _);
+    private bool IsEnvelope =>
+        Json.ValueKind == JsonValueKind.Object
+        && Json.TryGetProperty("Code", out _)
+        && Json.TryGetProperty("Details", out _);
 
-    private bool IsNull(string name) => !Json.TryGetProperty(name, out var value) || value.ValueKind == JsonValueKind.Null;
+    private bool IsNull(string name) =>
+        !Json.TryGetProperty(name, out var value) || value.ValueKind == JsonValueKind.Null;
 
     private string? TextOf(string name) =>
-        Json.ValueKind == JsonValueKind.Object && Json.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
+        Json.ValueKind == JsonValueKind.Object
+        && Json.TryGetProperty(name, out var value)
+        && value.ValueKind == JsonValueKind.String
+            ? value.GetString()
+            : null;
 }

@@ -19,15 +19,16 @@ internal sealed class ApiClient : IDisposable
     /// <param name="address">Where the API is, without <c>/api</c>.</param>
     /// <param name="credentials">Who asks.</param>
     public ApiClient(Uri address, ApiCredentials credentials)
-        : this([address], credentials)
-    {
-    }
+        : this([address], credentials) { }
 
     /// <param name="addresses">Where managers are that share a store; the first that answers is asked.</param>
     /// <param name="credentials">Who asks.</param>
     public ApiClient(IReadOnlyList<Uri> addresses, ApiCredentials credentials)
     {
-        _managers = new ManagerAddresses(addresses, new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(5) });
+        _managers = new ManagerAddresses(
+            addresses,
+            new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(5) }
+        );
         _http = new HttpClient(_managers)
         {
             BaseAddress = addresses[0],
@@ -45,8 +46,13 @@ internal sealed class ApiClient : IDisposable
     public static Uri? ParseAddress(string text)
     {
         var trimmed = text.Trim().TrimEnd('/');
-        if (trimmed.EndsWith("/api", StringComparison.Ordinal)) trimmed = trimmed[..^4];
-        return Uri.TryCreate(trimmed + "/", UriKind.Absolute, out var address) && address.Scheme is "http" or "https" ? address : null;
+        if (trimmed.EndsWith("/api", StringComparison.Ordinal))
+        {
+            trimmed = trimmed[..^4];
+        }
+        return Uri.TryCreate(trimmed + "/", UriKind.Absolute, out var address) && address.Scheme is "http" or "https"
+            ? address
+            : null;
     }
 
     /// <summary>Understands one address or several, with spaces or commas between them.</summary>
@@ -59,7 +65,8 @@ internal sealed class ApiClient : IDisposable
     }
 
     /// <summary>A path of the API from its parts, each encoded.</summary>
-    public static string Path(params IEnumerable<string> parts) => "api/" + string.Join('/', parts.Select(Uri.EscapeDataString));
+    public static string Path(params IEnumerable<string> parts) =>
+        "api/" + string.Join('/', parts.Select(Uri.EscapeDataString));
 
     /// <summary>Asks without changing anything.</summary>
     public async Task<ApiAnswer> GetAsync(string path, CancellationToken cancellationToken)
@@ -68,38 +75,58 @@ internal sealed class ApiClient : IDisposable
         limit.CancelAfter(ReadTimeout);
         try
         {
-            return await SendAsync(async () =>
-            {
-                using var request = new HttpRequestMessage(HttpMethod.Get, path);
-                request.Options.Set(ManagerAddresses.IsRead, value: true);
-                return await _http.SendAsync(request, limit.Token);
-            }, limit.Token);
+            return await SendAsync(
+                async () =>
+                {
+                    using var request = new HttpRequestMessage(HttpMethod.Get, path);
+                    request.Options.Set(ManagerAddresses.IsRead, value: true);
+                    return await _http.SendAsync(request, limit.Token);
+                },
+                limit.Token
+            );
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new CliException(ExitCodes.Unreachable, $"{Address} did not answer within {ReadTimeout.TotalSeconds:F0} s.", exception);
+            throw new CliException(
+                ExitCodes.Unreachable,
+                $"{Address} did not answer within {ReadTimeout.TotalSeconds:F0} s.",
+                exception
+            );
         }
     }
 
     /// <summary>Asks for a change; waits until it is done.</summary>
-    public Task<ApiAnswer> ChangeAsync(string path, CancellationToken cancellationToken) => SendAsync(() => _http.GetAsync(path, cancellationToken), cancellationToken);
+    public Task<ApiAnswer> ChangeAsync(string path, CancellationToken cancellationToken) =>
+        SendAsync(() => _http.GetAsync(path, cancellationToken), cancellationToken);
 
     /// <summary>Posts a change; waits until it is done.</summary>
     public async Task<ApiAnswer> PostAsync(string path, string json, CancellationToken cancellationToken)
     {
-        var answer = await SendAsync(async () =>
-        {
-            using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(json, Encoding.UTF8, "application/json") };
-            request.Headers.Add("Prefer", $"wait={WaitSeconds}");
-            return await _http.SendAsync(request, cancellationToken);
-        }, cancellationToken);
+        var answer = await SendAsync(
+            async () =>
+            {
+                using var request = new HttpRequestMessage(HttpMethod.Post, path)
+                {
+                    Content = new StringContent(json, Encoding.UTF8, "application/json"),
+                };
+                request.Headers.Add("Prefer", $"wait={WaitSeconds}");
+                return await _http.SendAsync(request, cancellationToken);
+            },
+            cancellationToken
+        );
         while (answer.Status == HttpStatusCode.Accepted && answer.Uid is { } uid)
-            answer = await GetAsync($"{Path("v2", "operations", uid)}?wait={WaitSeconds}", cancellationToken) is { IsDone: true } done ? done : answer;
+        {
+            answer = await GetAsync($"{Path("v2", "operations", uid)}?wait={WaitSeconds}", cancellationToken)
+                is { IsDone: true } done
+                ? done
+                : answer;
+        }
         return answer.WasNotBegun ? throw new CliException(ExitCodes.Refused, string.Join(' ', answer.Errors)) : answer;
     }
 
     /// <summary>Asks for something as a type.</summary>
-    public async Task<T> ReadAsync<T>(string path, CancellationToken cancellationToken) => (await GetAsync(path, cancellationToken)).Read<T>();
+    public async Task<T> ReadAsync<T>(string path, CancellationToken cancellationToken) =>
+        (await GetAsync(path, cancellationToken)).Read<T>();
 
     public void Dispose() => _http.Dispose();
 
@@ -117,7 +144,8 @@ internal sealed class ApiClient : IDisposable
             throw new CliException(
                 ExitCodes.Unreachable,
                 $"Nothing answers at {Address}: {Reason(exception)}. Start the service with 'ham4db up', or tell where it is with --api or HAM4DB_API.",
-                exception);
+                exception
+            );
         }
     }
 
@@ -131,18 +159,23 @@ internal sealed class ApiClient : IDisposable
         catch (JsonException exception)
         {
             // A proxy before it may answer so, in HTML.
-            if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden) throw ApiErrors.From(new ApiAnswer(response.StatusCode, text, Json: default));
+            if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
+            {
+                throw ApiErrors.From(new ApiAnswer(response.StatusCode, text, Json: default));
+            }
             throw new CliException(
                 ExitCodes.Unreachable,
                 $"{Address} is not the API of Ham4Db: it answered {(int)response.StatusCode} to /{response.RequestMessage?.RequestUri?.PathAndQuery.TrimStart('/')}, and not in JSON.",
-                exception);
+                exception
+            );
         }
     }
 
-    private static string Reason(HttpRequestException exception) => exception.InnerException switch
-    {
-        SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "connection refused",
-        { } inner => inner.Message.TrimEnd('.'),
-        null => exception.Message.TrimEnd('.'),
-    };
+    private static string Reason(HttpRequestException exception) =>
+        exception.InnerException switch
+        {
+            SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "connection refused",
+            { } inner => inner.Message.TrimEnd('.'),
+            null => exception.Message.TrimEnd('.'),
+        };
 }

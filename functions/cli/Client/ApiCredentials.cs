@@ -19,19 +19,45 @@ internal sealed record ApiCredentials(AuthenticationHeaderValue? Header)
     /// <exception cref="CliException">A file cannot be read, or a user has no password.</exception>
     public static ApiCredentials Find(string? user, string? passwordFile, string? tokenFile, CliEnvironment environment)
     {
-        if (tokenFile is not null) return Bearer(ReadSecret("--token-file", tokenFile));
+        if (tokenFile is not null)
+        {
+            return Bearer(ReadSecret("--token-file", tokenFile));
+        }
         var isByOption = user is not null || passwordFile is not null;
-        if (!isByOption && environment.Variable(TokenVariable) is { Length: > 0 } token) return Bearer(token);
+        if (!isByOption && environment.Variable(TokenVariable) is { Length: > 0 } token)
+        {
+            return Bearer(token);
+        }
         var name = user ?? environment.Variable(UserVariable) ?? "";
-        var password = passwordFile is null ? environment.Variable(PasswordVariable) ?? "" : ReadSecret("--password-file", passwordFile);
-        if (name.Length == 0 && !isByOption) return None;
-        if (name.Length == 0 || name.Contains(':')) throw new CliException(ExitCodes.Usage, $"'{name}' is not the name of a user; give one with --user or {UserVariable}.");
-        if (password.Length == 0) throw new CliException(ExitCodes.Usage, $"The user {name} has no password; give it with --password-file or {PasswordVariable}.");
+        var password = passwordFile is null
+            ? environment.Variable(PasswordVariable) ?? ""
+            : ReadSecret("--password-file", passwordFile);
+        if (name.Length == 0 && !isByOption)
+        {
+            return None;
+        }
+        if (name.Length == 0 || name.Contains(':'))
+        {
+            throw new CliException(
+                ExitCodes.Usage,
+                $"'{name}' is not the name of a user; give one with --user or {UserVariable}."
+            );
+        }
+        if (password.Length == 0)
+        {
+            throw new CliException(
+                ExitCodes.Usage,
+                $"The user {name} has no password; give it with --password-file or {PasswordVariable}."
+            );
+        }
         return Basic(name, password);
     }
 
     /// <summary>A user with a password.</summary>
-    public static ApiCredentials Basic(string user, string password) => new(new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}"))));
+    public static ApiCredentials Basic(string user, string password) =>
+        new(
+            new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")))
+        );
 
     /// <summary>Nothing that it holds.</summary>
     public override string ToString() => Header?.Scheme ?? "none";
@@ -42,11 +68,17 @@ internal sealed record ApiCredentials(AuthenticationHeaderValue? Header)
     {
         try
         {
-            return TextFile.Read(path).Trim() is { Length: > 0 } secret ? secret : throw new CliException(ExitCodes.Usage, $"{option}: '{path}' is empty.");
+            return TextFile.Read(path).Trim() is { Length: > 0 } secret
+                ? secret
+                : throw new CliException(ExitCodes.Usage, $"{option}: '{path}' is empty.");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new CliException(ExitCodes.Usage, $"{option}: '{path}' cannot be read: {exception.Message}", exception);
+            throw new CliException(
+                ExitCodes.Usage,
+                $"{option}: '{path}' cannot be read: {exception.Message}",
+                exception
+            );
         }
     }
 }

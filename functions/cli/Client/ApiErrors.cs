@@ -7,7 +7,13 @@ internal static class ApiErrors
 {
     // The older interfaces answer every error with 500; these are the beginnings of sentences that their clients rely on.
     private static readonly string[] NotFound =
-        ["Unable to determine cluster name", "Cannot read instance", "ForgetInstance(): instance", "Instance not found", "Recovery not found"];
+    [
+        "Unable to determine cluster name",
+        "Cannot read instance",
+        "ForgetInstance(): instance",
+        "Instance not found",
+        "Recovery not found",
+    ];
 
     private const string Hint =
         $"Credentials are given by {ApiCredentials.TokenVariable}, or by {ApiCredentials.UserVariable} and {ApiCredentials.PasswordVariable}, or by options; --help names them.";
@@ -20,15 +26,21 @@ internal static class ApiErrors
         return new(ExitCode(answer), answer.Status == HttpStatusCode.Unauthorized ? $"{message}\n{Hint}" : message);
     }
 
-    private static int ExitCode(ApiAnswer answer) => answer.Status switch
-    {
-        HttpStatusCode.NotFound => ExitCodes.NotFound,
-        HttpStatusCode.BadRequest => ExitCodes.Usage,
-        HttpStatusCode.Unauthorized => ExitCodes.Unauthorized,
-        HttpStatusCode.Forbidden or HttpStatusCode.Conflict or HttpStatusCode.PreconditionFailed
-            or HttpStatusCode.UnprocessableEntity or HttpStatusCode.TooManyRequests => ExitCodes.Refused,
-        _ when Array.Exists(NotFound, begin => answer.Message.Contains(begin, StringComparison.Ordinal)) => ExitCodes.NotFound,
-        _ when Array.Exists(Refused, begin => answer.Message.Contains(begin, StringComparison.Ordinal)) => ExitCodes.Refused,
-        _ => ExitCodes.Failed,
-    };
+    private static int ExitCode(ApiAnswer answer) =>
+        answer.Status switch
+        {
+            HttpStatusCode.NotFound => ExitCodes.NotFound,
+            HttpStatusCode.BadRequest => ExitCodes.Usage,
+            HttpStatusCode.Unauthorized => ExitCodes.Unauthorized,
+            HttpStatusCode.Forbidden
+            or HttpStatusCode.Conflict
+            or HttpStatusCode.PreconditionFailed
+            or HttpStatusCode.UnprocessableEntity
+            or HttpStatusCode.TooManyRequests => ExitCodes.Refused,
+            _ when Array.Exists(NotFound, begin => answer.Message.Contains(begin, StringComparison.Ordinal)) =>
+                ExitCodes.NotFound,
+            _ when Array.Exists(Refused, begin => answer.Message.Contains(begin, StringComparison.Ordinal)) =>
+                ExitCodes.Refused,
+            _ => ExitCodes.Failed,
+        };
 }

@@ -32,7 +32,11 @@ internal sealed record ClusterModel
 }
 
 /// <summary>A cluster with its instances and the decisions about it.</summary>
-internal sealed record ClusterDetailModel(ClusterModel Cluster, IReadOnlyList<InstanceModel> Members, ClusterStateModel State);
+internal sealed record ClusterDetailModel(
+    ClusterModel Cluster,
+    IReadOnlyList<InstanceModel> Members,
+    ClusterStateModel State
+);
 
 /// <summary>The decisions about a cluster; only what is shown.</summary>
 internal sealed record ClusterStateModel

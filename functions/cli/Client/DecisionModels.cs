@@ -6,7 +6,13 @@ namespace Ham4Db.Cli.Client;
 internal sealed record DowntimeModel(string Owner, string Reason, DateTimeOffset EndsAt);
 
 /// <summary>A maintenance, as the older interface tells it.</summary>
-internal sealed record MaintenanceModel(long MaintenanceId, InstanceAddress Key, string BeginTimestamp, string Owner, string Reason);
+internal sealed record MaintenanceModel(
+    long MaintenanceId,
+    InstanceAddress Key,
+    string BeginTimestamp,
+    string Owner,
+    string Reason
+);
 
 /// <summary>A registered promotion rule, as the older interface tells it.</summary>
 internal sealed record CandidateModel(string Hostname, int Port, string PromotionRule, string PromotionRuleExpiry)

@@ -26,7 +26,12 @@ internal sealed record ErrantReportModel
 }
 
 /// <summary>A transaction in a binary log.</summary>
-internal sealed record BinlogTransactionModel(string Gtid, string File, long Position, IReadOnlyList<BinlogChangeModel> Changes);
+internal sealed record BinlogTransactionModel(
+    string Gtid,
+    string File,
+    long Position,
+    IReadOnlyList<BinlogChangeModel> Changes
+);
 
 /// <summary>One change of a transaction in a binary log.</summary>
 internal sealed record BinlogChangeModel(string Kind, string Table, string Statement, int Events);

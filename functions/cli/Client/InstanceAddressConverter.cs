@@ -19,11 +19,13 @@ internal sealed class InstanceAddressConverter : JsonConverter<InstanceAddress>
 
         using var document = JsonDocument.ParseValue(ref reader);
         var json = document.RootElement;
-        return (json.TryGetProperty("host", out var host) && json.TryGetProperty("port", out var port))
+        return
+            (json.TryGetProperty("host", out var host) && json.TryGetProperty("port", out var port))
             || (json.TryGetProperty("Hostname", out host) && json.TryGetProperty("Port", out port))
             ? new InstanceAddress(host.GetString() ?? "", port.GetInt32())
             : throw new JsonException("an instance's address has no host and port");
     }
 
-    public override void Write(Utf8JsonWriter writer, InstanceAddress value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());
+    public override void Write(Utf8JsonWriter writer, InstanceAddress value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.ToString());
 }

@@ -35,15 +35,29 @@ internal sealed record InstanceModel
 
     /// <summary>It answers, and both of its replication threads run.</summary>
     [JsonIgnore]
-    public bool IsReplicating => Freshness.IsLastCheckValid && Snapshot.Replication is { Receiver: ReplicationModel.Running, Applier: ReplicationModel.Running };
+    public bool IsReplicating =>
+        Freshness.IsLastCheckValid
+        && Snapshot.Replication is { Receiver: ReplicationModel.Running, Applier: ReplicationModel.Running };
 }
 
 /// <summary>An instance of a list, as the older interface tells it; only what is shown.</summary>
 internal sealed record ListedInstanceModel(
-    InstanceAddress Key, string ClusterName, bool IsDowntimed, string DowntimeOwner, string DowntimeReason, string DowntimeEndTimestamp, IReadOnlyList<string> Problems);
+    InstanceAddress Key,
+    string ClusterName,
+    bool IsDowntimed,
+    string DowntimeOwner,
+    string DowntimeReason,
+    string DowntimeEndTimestamp,
+    IReadOnlyList<string> Problems
+);
 
 /// <summary>The instance that <c>/api/discover</c> found; only what is shown.</summary>
-internal sealed record DiscoveredModel(InstanceAddress Key, InstanceAddress? MasterKey, string FlavorName, string Version);
+internal sealed record DiscoveredModel(
+    InstanceAddress Key,
+    InstanceAddress? MasterKey,
+    string FlavorName,
+    string Version
+);
 
 /// <summary>What an instance's last good probe saw; only what is shown.</summary>
 internal sealed record SnapshotModel

@@ -23,7 +23,11 @@ internal sealed record OperationModel
 }
 
 /// <summary>An operation and what was done in it.</summary>
-internal sealed record OperationDetailModel(OperationModel Operation, double? DurationMilliseconds, IReadOnlyList<RecoveryStepModel> Steps);
+internal sealed record OperationDetailModel(
+    OperationModel Operation,
+    double? DurationMilliseconds,
+    IReadOnlyList<RecoveryStepModel> Steps
+);
 
 /// <summary>What an operation would do.</summary>
 internal sealed record OperationPlanModel

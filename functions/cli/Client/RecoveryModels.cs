@@ -35,7 +35,11 @@ internal sealed record RecoveryModel
 }
 
 /// <summary>A recovery and what was done in it.</summary>
-internal sealed record RecoveryDetailModel(RecoveryModel Recovery, double? DurationMilliseconds, IReadOnlyList<RecoveryStepModel> Steps);
+internal sealed record RecoveryDetailModel(
+    RecoveryModel Recovery,
+    double? DurationMilliseconds,
+    IReadOnlyList<RecoveryStepModel> Steps
+);
 
 /// <summary>A step of a recovery.</summary>
 internal sealed record RecoveryStepModel
@@ -66,4 +70,10 @@ internal sealed record AcknowledgementModel(string By, string Comment, DateTimeO
 /// <param name="Discarded">What it has and its successor lacks; null while unknown, empty for nothing.</param>
 /// <param name="Problem">Why it has not rejoined by itself; empty while nothing was tried.</param>
 /// <param name="IsAccepted">It is done as soon as it can be.</param>
-internal sealed record RejoinModel(InstanceAddress Instance, InstanceAddress? Source, string? Discarded, string Problem, bool IsAccepted);
+internal sealed record RejoinModel(
+    InstanceAddress Instance,
+    InstanceAddress? Source,
+    string? Discarded,
+    string Problem,
+    bool IsAccepted
+);

@@ -10,13 +10,32 @@ internal static class AliasCommand
     public static Command Create(CliEnvironment environment)
     {
         var cluster = ClusterArgument.Create("The cluster.");
-        var alias = new Argument<string>("alias") { Description = "The new alias. Leave it out to return to the detected one.", Arity = ArgumentArity.ZeroOrOne };
-        return ClientCommand.Create("alias", "Set or remove a cluster's alias.", environment, [cluster, alias], async (run, cancellationToken) =>
+        var alias = new Argument<string>("alias")
         {
-            var (name, text) = (run.Parsed.GetRequiredValue(cluster), run.Parsed.GetValue(alias) ?? "");
-            await run.ShowAsync(
-                await run.Api.ChangeAsync($"{ApiClient.Path("set-cluster-alias", name)}?alias={Uri.EscapeDataString(text)}", cancellationToken),
-                _ => run.Screen.Line(SafeText.Markup(text.Length > 0 ? $"{name} is called {text}." : $"{name} has no alias by hand any more.")));
-        });
+            Description = "The new alias. Leave it out to return to the detected one.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        return ClientCommand.Create(
+            "alias",
+            "Set or remove a cluster's alias.",
+            environment,
+            [cluster, alias],
+            async (run, cancellationToken) =>
+            {
+                var (name, text) = (run.Parsed.GetRequiredValue(cluster), run.Parsed.GetValue(alias) ?? "");
+                await run.ShowAsync(
+                    await run.Api.ChangeAsync(
+                        $"{ApiClient.Path("set-cluster-alias", name)}?alias={Uri.EscapeDataString(text)}",
+                        cancellationToken
+                    ),
+                    _ =>
+                        run.Screen.Line(
+                            SafeText.Markup(
+                                text.Length > 0 ? $"{name} is called {text}." : $"{name} has no alias by hand any more."
+                            )
+                        )
+                );
+            }
+        );
     }
 }

@@ -12,23 +12,50 @@ internal static class AnalysisCommand
     {
         var cluster = ClusterArgument.Create("Look at this cluster only.", isOptional: true);
         var snapshot = SnapshotOption.Create();
-        return ClientCommand.Create("analysis", "Show failures and weaknesses of the topology.", environment, [cluster, snapshot], async (run, cancellationToken) =>
-        {
-            if (run.Parsed.GetValue(snapshot) is { } file)
+        return ClientCommand.Create(
+            "analysis",
+            "Show failures and weaknesses of the topology.",
+            environment,
+            [cluster, snapshot],
+            async (run, cancellationToken) =>
             {
-                var told = await SnapshotOption.AnswerAsync(
-                    file, fleet => fleet.Analysis(run.Parsed.GetValue(cluster) is { } named ? fleet.Find(named) : null), cancellationToken);
-                await run.ShowAsync(told, answer => AnalysisView.Show(run.Screen, [.. answer.Read<List<ListedFindingModel>>().Select(f => f.Finding.ToAnalysis())]));
-                return;
-            }
+                if (run.Parsed.GetValue(snapshot) is { } file)
+                {
+                    var told = await SnapshotOption.AnswerAsync(
+                        file,
+                        fleet => fleet.Analysis(run.Parsed.GetValue(cluster) is { } named ? fleet.Find(named) : null),
+                        cancellationToken
+                    );
+                    await run.ShowAsync(told, answer =>
+                        AnalysisView.Show(
+                            run.Screen,
+                            [.. answer.Read<List<ListedFindingModel>>().Select(f => f.Finding.ToAnalysis())]
+                        )
+                    );
+                    return;
+                }
 
-            string[] hint = run.Parsed.GetValue(cluster) is { } given ? [given] : [];
-            await run.ShowAsync(
-                await run.Api.GetAsync(ApiClient.Path(["replication-analysis", .. hint]), cancellationToken),
-                answer => AnalysisView.Show(run.Screen, answer.Read<List<AnalysisModel>>()));
-            if (run.AsJson) return;
-            var instances = await run.Api.GetAsync(ApiClient.Path("v2", "instances") + (hint is [var one] ? "?cluster=" + Uri.EscapeDataString(one) : ""), cancellationToken);
-            RisksView.Show(run.Screen, instances.Read<List<RiskyInstanceModel>>().SelectMany(i => (i.Snapshot.Risks ?? []).Select(risk => new InstanceRiskModel(i.Key, risk))));
-        });
+                string[] hint = run.Parsed.GetValue(cluster) is { } given ? [given] : [];
+                await run.ShowAsync(
+                    await run.Api.GetAsync(ApiClient.Path(["replication-analysis", .. hint]), cancellationToken),
+                    answer => AnalysisView.Show(run.Screen, answer.Read<List<AnalysisModel>>())
+                );
+                if (run.AsJson)
+                {
+                    return;
+                }
+                var instances = await run.Api.GetAsync(
+                    ApiClient.Path("v2", "instances")
+                        + (hint is [var one] ? "?cluster=" + Uri.EscapeDataString(one) : ""),
+                    cancellationToken
+                );
+                RisksView.Show(
+                    run.Screen,
+                    instances
+                        .Read<List<RiskyInstanceModel>>()
+                        .SelectMany(i => (i.Snapshot.Risks ?? []).Select(risk => new InstanceRiskModel(i.Key, risk)))
+                );
+            }
+        );
     }
 }

@@ -9,7 +9,8 @@ internal static class ClustersCommand
 {
     public static Command Create(CliEnvironment environment) =>
         ClientCommand.Create("clusters", "Show all clusters.", environment, [], async (run, cancellationToken) =>
-            await run.ShowAsync(
-                await run.Api.GetAsync(ApiClient.Path("v2", "clusters"), cancellationToken),
-                answer => ClustersView.Show(run.Screen, answer.Read<List<ClusterModel>>())));
+            await run.ShowAsync(await run.Api.GetAsync(ApiClient.Path("v2", "clusters"), cancellationToken), answer =>
+                ClustersView.Show(run.Screen, answer.Read<List<ClusterModel>>())
+            )
+        );
 }

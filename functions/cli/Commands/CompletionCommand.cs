@@ -38,14 +38,24 @@ internal static class CompletionCommand
     {
         var shell = new Argument<string>("shell") { Description = "bash, zsh or fish.", HelpName = "shell" };
         shell.AcceptOnlyFromAmong("bash", "zsh", "fish");
-        var command = new Command("completion", "Print a script that completes commands and options in a shell.") { shell };
+        var command = new Command("completion", "Print a script that completes commands and options in a shell.")
+        {
+            shell,
+        };
         command.SetAction((parsed, _) => WriteAsync(environment, parsed.GetRequiredValue(shell)));
         return command;
     }
 
     private static async Task<int> WriteAsync(CliEnvironment environment, string shell)
     {
-        await environment.Output.WriteLineAsync(shell switch { "bash" => Bash, "zsh" => Zsh, _ => Fish });
+        await environment.Output.WriteLineAsync(
+            shell switch
+            {
+                "bash" => Bash,
+                "zsh" => Zsh,
+                _ => Fish,
+            }
+        );
         return ExitCodes.Ok;
     }
 }

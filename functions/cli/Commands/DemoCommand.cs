@@ -10,46 +10,91 @@ internal static class DemoCommand
 
     public static Command Create(CliEnvironment environment)
     {
-        var once = new Option<bool>("--once") { Description = "Stop everything at the end instead of serving on until Ctrl-C." };
-        var engine = Choice("--engine", "Database server; opengauss is a stand-in, all is one cluster of MariaDB, PostgreSQL and that each. Default: mariadb.", "mariadb", "mysql", "postgresql", "opengauss", "all");
-        var fault = Choice("--fault", "What happens to the primary: kill (SIGKILL) or hang (SIGSTOP, later SIGCONT). Default: kill.", "kill", "hang");
-        var listen = ListenOption.Create("Address to serve on. Default: 127.0.0.1:3000, or any free port where that is taken.");
-        var managers = new Option<int>("--managers") { Description = "Managers that share the work, 1 to 5. With several, the one in charge is killed together with the primary. Default: 1.", HelpName = "count", DefaultValueFactory = _ => 1 };
+        var once = new Option<bool>("--once")
+        {
+            Description = "Stop everything at the end instead of serving on until Ctrl-C.",
+        };
+        var engine = Choice(
+            "--engine",
+            "Database server; opengauss is a stand-in, all is one cluster of MariaDB, PostgreSQL and that each. Default: mariadb.",
+            "mariadb",
+            "mysql",
+            "postgresql",
+            "opengauss",
+            "all"
+        );
+        var fault = Choice(
+            "--fault",
+            "What happens to the primary: kill (SIGKILL) or hang (SIGSTOP, later SIGCONT). Default: kill.",
+            "kill",
+            "hang"
+        );
+        var listen = ListenOption.Create(
+            "Address to serve on. Default: 127.0.0.1:3000, or any free port where that is taken."
+        );
+        var managers = new Option<int>("--managers")
+        {
+            Description =
+                "Managers that share the work, 1 to 5. With several, the one in charge is killed together with the primary. Default: 1.",
+            HelpName = "count",
+            DefaultValueFactory = _ => 1,
+        };
         managers.Validators.Add(result =>
         {
-            if (result.GetValueOrDefault<int>() is < 1 or > 5) result.AddError("--managers: 1 to 5 are possible.");
+            if (result.GetValueOrDefault<int>() is < 1 or > 5)
+            {
+                result.AddError("--managers: 1 to 5 are possible.");
+            }
         });
-        var json = new Option<bool>("--json") { Description = "Print one JSON document and nothing else; the story goes to standard error." };
+        var json = new Option<bool>("--json")
+        {
+            Description = "Print one JSON document and nothing else; the story goes to standard error.",
+        };
         var verbose = new Option<bool>("--verbose") { Description = "Print the log to standard error." };
         var command = new Command(
-            "demo", "Watch a failover of five local database servers. Fetches the server from Debian if missing.")
+            "demo",
+            "Watch a failover of five local database servers. Fetches the server from Debian if missing."
+        )
         {
-            once, fault, engine, managers, listen, json, verbose,
+            once,
+            fault,
+            engine,
+            managers,
+            listen,
+            json,
+            verbose,
         };
-        command.SetAction(async (parsed, cancellationToken) =>
-        {
-            if (parsed.GetValue(managers) > 1 && parsed.GetValue(engine) is not (null or "mariadb" or "mysql"))
-                throw new CliException(ExitCodes.Usage, "--managers goes with --engine mariadb and mysql: agents report to one manager.");
-            var options = new DemoOptions
+        command.SetAction(
+            async (parsed, cancellationToken) =>
             {
-                Managers = parsed.GetValue(managers),
-                Engines = parsed.GetValue(engine) switch
+                if (parsed.GetValue(managers) > 1 && parsed.GetValue(engine) is not (null or "mariadb" or "mysql"))
                 {
-                    "mysql" => [DemoEngine.MySql],
-                    "postgresql" => [DemoEngine.PostgreSql],
-                    "opengauss" => [DemoEngine.OpenGauss],
-                    "all" => [DemoEngine.MariaDb, DemoEngine.PostgreSql, DemoEngine.OpenGauss],
-                    _ => [DemoEngine.MariaDb],
-                },
-                Fault = parsed.GetValue(fault) == "hang" ? DemoFault.Hang : DemoFault.Kill,
-                IsOnce = parsed.GetValue(once),
-                AsJson = parsed.GetValue(json),
-                Listen = parsed.GetValue(listen),
-                IsVerbose = parsed.GetValue(verbose),
-            };
-            await Load().RunAsync(environment, options, cancellationToken);
-            return ExitCodes.Ok;
-        });
+                    throw new CliException(
+                        ExitCodes.Usage,
+                        "--managers goes with --engine mariadb and mysql: agents report to one manager."
+                    );
+                }
+                var options = new DemoOptions
+                {
+                    Managers = parsed.GetValue(managers),
+                    Engines = parsed.GetValue(engine) switch
+                    {
+                        "mysql" => [DemoEngine.MySql],
+                        "postgresql" => [DemoEngine.PostgreSql],
+                        "opengauss" => [DemoEngine.OpenGauss],
+                        "all" => [DemoEngine.MariaDb, DemoEngine.PostgreSql, DemoEngine.OpenGauss],
+                        _ => [DemoEngine.MariaDb],
+                    },
+                    Fault = parsed.GetValue(fault) == "hang" ? DemoFault.Hang : DemoFault.Kill,
+                    IsOnce = parsed.GetValue(once),
+                    AsJson = parsed.GetValue(json),
+                    Listen = parsed.GetValue(listen),
+                    IsVerbose = parsed.GetValue(verbose),
+                };
+                await Load().RunAsync(environment, options, cancellationToken);
+                return ExitCodes.Ok;
+            }
+        );
         return command;
     }
 
@@ -59,8 +104,12 @@ internal static class DemoCommand
         // A single-file program runs from the folder it extracts itself to.
         string[] folders = [AppContext.BaseDirectory, Path.GetDirectoryName(Environment.ProcessPath)!];
         var file = folders.Select(folder => Path.Combine(folder, ToolFile)).FirstOrDefault(File.Exists)
-            ?? throw new CliException(ExitCodes.Failed, $"The demo is not installed: there is no {ToolFile} beside ham4db. Install the .deb, .rpm or tarball, or run './ham4db demo' in a clone of the sources.");
-        return (IDemoTool)Activator.CreateInstance(Assembly.LoadFrom(file).GetTypes().Single(typeof(IDemoTool).IsAssignableFrom))!;
+            ?? throw new CliException(
+                ExitCodes.Failed,
+                $"The demo is not installed: there is no {ToolFile} beside ham4db. Install the .deb, .rpm or tarball, or run './ham4db demo' in a clone of the sources."
+            );
+        return (IDemoTool)
+            Activator.CreateInstance(Assembly.LoadFrom(file).GetTypes().Single(typeof(IDemoTool).IsAssignableFrom))!;
     }
 
     private static Option<string> Choice(string name, string description, params string[] values)

@@ -11,9 +11,18 @@ internal static class ErrantCommand
     {
         var instance = AddressArgument.Create("The instance.");
         return ClientCommand.Create(
-            "errant", "Show an instance's errant transactions and how to fix them. Changes nothing.", environment, [instance], async (run, cancellationToken) =>
+            "errant",
+            "Show an instance's errant transactions and how to fix them. Changes nothing.",
+            environment,
+            [instance],
+            async (run, cancellationToken) =>
                 await run.ShowAsync(
-                    await run.Api.GetAsync(ApiClient.Path("v2", "instances", run.Parsed.GetRequiredValue(instance).ToString(), "errant"), cancellationToken),
-                    answer => ErrantView.Show(run.Screen, answer.Read<ErrantReportModel>())));
+                    await run.Api.GetAsync(
+                        ApiClient.Path("v2", "instances", run.Parsed.GetRequiredValue(instance).ToString(), "errant"),
+                        cancellationToken
+                    ),
+                    answer => ErrantView.Show(run.Screen, answer.Read<ErrantReportModel>())
+                )
+        );
     }
 }

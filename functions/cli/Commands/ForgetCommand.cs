@@ -11,12 +11,18 @@ internal static class ForgetCommand
     {
         var instance = AddressArgument.Create("The instance.");
         return ClientCommand.Create(
-            "forget", "Stop watching an instance. It is found again if others still replicate with it.", environment, [instance], async (run, cancellationToken) =>
+            "forget",
+            "Stop watching an instance. It is found again if others still replicate with it.",
+            environment,
+            [instance],
+            async (run, cancellationToken) =>
             {
                 var address = run.Parsed.GetRequiredValue(instance);
                 await run.ShowAsync(
                     await run.Api.ChangeAsync(ApiClient.Path(["forget", .. address.Parts]), cancellationToken),
-                    _ => run.Screen.Line(SafeText.Markup($"{address} is forgotten.")));
-            });
+                    _ => run.Screen.Line(SafeText.Markup($"{address} is forgotten."))
+                );
+            }
+        );
     }
 }

@@ -9,72 +9,145 @@ namespace Ham4Db.Cli.Commands;
 internal static class HistoryCommands
 {
     public static IEnumerable<Command> Create(CliEnvironment environment) =>
-        [History(environment), Snapshot(environment), Audit(environment), Detections(environment), Changelog(environment)];
+        [
+            History(environment),
+            Snapshot(environment),
+            Audit(environment),
+            Detections(environment),
+            Changelog(environment),
+        ];
 
     private static Command History(CliEnvironment environment)
     {
         var cluster = ClusterArgument.Create("The cluster.");
-        var size = new Option<int>("--size") { Description = "Most changes to show. Default: 100.", DefaultValueFactory = _ => 100 };
-        return ClientCommand.Create("history", "Show when a cluster changed, newest first; 'topology --at' shows it as it was.", environment, [cluster, size], async (run, cancellationToken) =>
+        var size = new Option<int>("--size")
         {
-            var query = string.Create(CultureInfo.InvariantCulture, $"?size={run.Parsed.GetValue(size)}");
-            await run.ShowAsync(
-                await run.Api.GetAsync(ApiClient.Path("v2", "clusters", run.Parsed.GetRequiredValue(cluster), "history") + query, cancellationToken),
-                answer => PastTopologyView.Show(run.Screen, answer.Read<HistoryModel>()));
-        });
+            Description = "Most changes to show. Default: 100.",
+            DefaultValueFactory = _ => 100,
+        };
+        return ClientCommand.Create(
+            "history",
+            "Show when a cluster changed, newest first; 'topology --at' shows it as it was.",
+            environment,
+            [cluster, size],
+            async (run, cancellationToken) =>
+            {
+                var query = string.Create(CultureInfo.InvariantCulture, $"?size={run.Parsed.GetValue(size)}");
+                await run.ShowAsync(
+                    await run.Api.GetAsync(
+                        ApiClient.Path("v2", "clusters", run.Parsed.GetRequiredValue(cluster), "history") + query,
+                        cancellationToken
+                    ),
+                    answer => PastTopologyView.Show(run.Screen, answer.Read<HistoryModel>())
+                );
+            }
+        );
     }
 
     private static Command Snapshot(CliEnvironment environment) =>
-        ClientCommand.Create("snapshot-topologies", "Record every topology in its history now.", environment, [], async (run, cancellationToken) =>
-            await run.ShowAsync(
-                await run.Api.ChangeAsync(ApiClient.Path("snapshot-topologies"), cancellationToken), answer => run.Screen.Line(SafeText.Markup(answer.Read<string>()))));
+        ClientCommand.Create(
+            "snapshot-topologies",
+            "Record every topology in its history now.",
+            environment,
+            [],
+            async (run, cancellationToken) =>
+                await run.ShowAsync(
+                    await run.Api.ChangeAsync(ApiClient.Path("snapshot-topologies"), cancellationToken),
+                    answer => run.Screen.Line(SafeText.Markup(answer.Read<string>()))
+                )
+        );
 
     private static Command Audit(CliEnvironment environment)
     {
         var instance = AddressArgument.Create("What is about this instance only.");
         instance.Arity = ArgumentArity.ZeroOrOne;
         var page = PageOption();
-        return ClientCommand.Create("audit", "Show what was done and by whom, newest first.", environment, [instance, page], async (run, cancellationToken) =>
-        {
-            string[] about = run.Parsed.GetValue(instance) is { } address ? ["instance", .. address.Parts] : [];
-            await run.ShowAsync(
-                await run.Api.GetAsync(ApiClient.Path(["audit", .. about, Page(run, page)]), cancellationToken),
-                answer => RowsView.Show(
-                    run.Screen,
-                    "The audit log is empty.",
-                    ["When (UTC)", "What", "Instance", "Message"],
-                    answer.Read<List<AuditModel>>().Select(a => (string?[])
-                        [a.AuditTimestamp, a.AuditType, a.AuditInstanceKey.IsGiven ? a.AuditInstanceKey.ToString() : "", a.Message])));
-        });
+        return ClientCommand.Create(
+            "audit",
+            "Show what was done and by whom, newest first.",
+            environment,
+            [instance, page],
+            async (run, cancellationToken) =>
+            {
+                string[] about = run.Parsed.GetValue(instance) is { } address ? ["instance", .. address.Parts] : [];
+                await run.ShowAsync(
+                    await run.Api.GetAsync(ApiClient.Path(["audit", .. about, Page(run, page)]), cancellationToken),
+                    answer =>
+                        RowsView.Show(
+                            run.Screen,
+                            "The audit log is empty.",
+                            ["When (UTC)", "What", "Instance", "Message"],
+                            answer
+                                .Read<List<AuditModel>>()
+                                .Select(a =>
+                                    (string?[])
+                                        [
+                                            a.AuditTimestamp,
+                                            a.AuditType,
+                                            a.AuditInstanceKey.IsGiven ? a.AuditInstanceKey.ToString() : "",
+                                            a.Message,
+                                        ]
+                                )
+                        )
+                );
+            }
+        );
     }
 
     private static Command Detections(CliEnvironment environment)
     {
         var alias = TextArgument.Create("alias", "Of the cluster with this alias only.", isOptional: true);
         var page = PageOption();
-        return ClientCommand.Create("detections", "Show detected failures, newest first.", environment, [alias, page], async (run, cancellationToken) =>
-        {
-            string[] about = run.Parsed.GetValue(alias) is { } name ? ["alias", name] : [];
-            await run.ShowAsync(
-                await run.Api.GetAsync(ApiClient.Path(["audit-failure-detection", .. about, Page(run, page)]), cancellationToken),
-                answer => RowsView.Show(
-                    run.Screen,
-                    "No failure was detected.",
-                    ["When (UTC)", "Number", "Cluster", "Instance", "What", "Replicas", "Recovery"],
-                    answer.Read<List<DetectionModel>>().Select(Row)));
-        });
+        return ClientCommand.Create(
+            "detections",
+            "Show detected failures, newest first.",
+            environment,
+            [alias, page],
+            async (run, cancellationToken) =>
+            {
+                string[] about = run.Parsed.GetValue(alias) is { } name ? ["alias", name] : [];
+                await run.ShowAsync(
+                    await run.Api.GetAsync(
+                        ApiClient.Path(["audit-failure-detection", .. about, Page(run, page)]),
+                        cancellationToken
+                    ),
+                    answer =>
+                        RowsView.Show(
+                            run.Screen,
+                            "No failure was detected.",
+                            ["When (UTC)", "Number", "Cluster", "Instance", "What", "Replicas", "Recovery"],
+                            answer.Read<List<DetectionModel>>().Select(Row)
+                        )
+                );
+            }
+        );
     }
 
     private static Command Changelog(CliEnvironment environment) =>
-        ClientCommand.Create("changelog", "Show when the analysis of an instance changed.", environment, [], async (run, cancellationToken) =>
-            await run.ShowAsync(
-                await run.Api.GetAsync(ApiClient.Path("replication-analysis-changelog"), cancellationToken),
-                answer => RowsView.Show(
-                    run.Screen,
-                    "Nothing has changed.",
-                    ["Instance", "When (UTC)", "What"],
-                    answer.Read<List<ChangelogModel>>().SelectMany(log => log.Changelog, (log, change) => (string?[])
-                        [log.AnalyzedInstanceKey.ToString(), .. change.TrimEnd(',').Split(';', 2)]))));
+        ClientCommand.Create(
+            "changelog",
+            "Show when the analysis of an instance changed.",
+            environment,
+            [],
+            async (run, cancellationToken) =>
+                await run.ShowAsync(
+                    await run.Api.GetAsync(ApiClient.Path("replication-analysis-changelog"), cancellationToken),
+                    answer =>
+                        RowsView.Show(
+                            run.Screen,
+                            "Nothing has changed.",
+                            ["Instance", "When (UTC)", "What"],
+                            answer
+                                .Read<List<ChangelogModel>>()
+                                .SelectMany(
+                                    log => log.Changelog,
+                                    (log, change) =>
+                                        (string?[])
+                                            [log.AnalyzedInstanceKey.ToString(), .. change.TrimEnd(',').Split(';', 2)]
+                                )
+                        )
+                )
+        );
 
     private static string?[] Row(DetectionModel detection)
     {
@@ -91,7 +164,9 @@ internal static class HistoryCommands
         ];
     }
 
-    private static Option<uint> PageOption() => new("--page") { Description = "Page of 20 rows, from 0.", HelpName = "number" };
+    private static Option<uint> PageOption() =>
+        new("--page") { Description = "Page of 20 rows, from 0.", HelpName = "number" };
 
-    private static string Page(CommandRun run, Option<uint> page) => run.Parsed.GetValue(page).ToString(CultureInfo.InvariantCulture);
+    private static string Page(CommandRun run, Option<uint> page) =>
+        run.Parsed.GetValue(page).ToString(CultureInfo.InvariantCulture);
 }

@@ -12,7 +12,11 @@ internal static class ListenOption
         option.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<string>() is { } text && !ListenEndpoint.TryParse(text, out _))
-                result.AddError($"--listen: '{text}' is not an address to listen on; write address:port, localhost:port, or :port for all interfaces.");
+            {
+                result.AddError(
+                    $"--listen: '{text}' is not an address to listen on; write address:port, localhost:port, or :port for all interfaces."
+                );
+            }
         });
         return option;
     }

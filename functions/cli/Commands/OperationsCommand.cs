@@ -9,20 +9,37 @@ internal static class OperationsCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var which = new Argument<string>("operation") { Description = "Id of an operation, to see its steps. Default: the latest of all.", Arity = ArgumentArity.ZeroOrOne };
-        var cluster = new Option<string>("--cluster") { Description = "Only those of this cluster: its id, name, alias, or one of its instances." };
-        return ClientCommand.Create("operations", "Show running and past topology operations.", environment, [which, cluster], async (run, cancellationToken) =>
+        var which = new Argument<string>("operation")
         {
-            if (run.Parsed.GetValue(which) is { } uid)
+            Description = "Id of an operation, to see its steps. Default: the latest of all.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var cluster = new Option<string>("--cluster")
+        {
+            Description = "Only those of this cluster: its id, name, alias, or one of its instances.",
+        };
+        return ClientCommand.Create(
+            "operations",
+            "Show running and past topology operations.",
+            environment,
+            [which, cluster],
+            async (run, cancellationToken) =>
             {
-                await run.ShowAsync(
-                    await run.Api.GetAsync(ApiClient.Path("v2", "operations", uid), cancellationToken), a => OperationView.Show(run.Screen, a.Read<OperationDetailModel>()));
-                return;
-            }
+                if (run.Parsed.GetValue(which) is { } uid)
+                {
+                    await run.ShowAsync(
+                        await run.Api.GetAsync(ApiClient.Path("v2", "operations", uid), cancellationToken),
+                        a => OperationView.Show(run.Screen, a.Read<OperationDetailModel>())
+                    );
+                    return;
+                }
 
-            var query = run.Parsed.GetValue(cluster) is { } hint ? "?cluster=" + Uri.EscapeDataString(hint) : "";
-            await run.ShowAsync(
-                await run.Api.GetAsync(ApiClient.Path("v2", "operations") + query, cancellationToken), a => OperationView.ShowList(run.Screen, a.Read<IReadOnlyList<OperationModel>>()));
-        });
+                var query = run.Parsed.GetValue(cluster) is { } hint ? "?cluster=" + Uri.EscapeDataString(hint) : "";
+                await run.ShowAsync(
+                    await run.Api.GetAsync(ApiClient.Path("v2", "operations") + query, cancellationToken),
+                    a => OperationView.ShowList(run.Screen, a.Read<IReadOnlyList<OperationModel>>())
+                );
+            }
+        );
     }
 }

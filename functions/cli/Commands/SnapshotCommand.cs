@@ -13,16 +13,21 @@ internal static class SnapshotCommand
         var cluster = ClusterArgument.Create("Of this cluster only.", isOptional: true);
         var hide = new Option<bool>("--anonymize")
         {
-            Description = "Replace hosts, aliases, owners, reasons and errors; versions, GTIDs, server ids and data centres stay.",
+            Description =
+                "Replace hosts, aliases, owners, reasons and errors; versions, GTIDs, server ids and data centres stay.",
         };
         return ClientCommand.Create(
-            "snapshot", "Export the fleet's state, without credentials, for use with --snapshot.",
-            environment, [cluster, hide], async (run, cancellationToken) =>
+            "snapshot",
+            "Export the fleet's state, without credentials, for use with --snapshot.",
+            environment,
+            [cluster, hide],
+            async (run, cancellationToken) =>
             {
                 var query = run.Parsed.GetValue(cluster) is { } hint ? "?cluster=" + Uri.EscapeDataString(hint) : "";
                 var answer = await run.Api.GetAsync(ApiClient.Path("v2", "snapshot") + query, cancellationToken);
                 await environment.Output.WriteLineAsync(run.Parsed.GetValue(hide) ? Hide(answer.Text) : answer.Text);
-            });
+            }
+        );
     }
 
     private static string Hide(string text)

@@ -40,11 +40,20 @@ internal sealed class AppHost : IAsyncDisposable
     /// <param name="log">Sets its log up.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="CliException">It cannot start; a sentence says why.</exception>
-    public static async Task<AppHost> StartAsync(ConfigurationState configuration, Action<ILoggingBuilder> log, CancellationToken cancellationToken)
+    public static async Task<AppHost> StartAsync(
+        ConfigurationState configuration,
+        Action<ILoggingBuilder> log,
+        CancellationToken cancellationToken
+    )
     {
         var options = configuration.Options;
         if (!ListenEndpoint.TryParse(options.ListenAddress, out var endpoint))
-            throw new CliException(ExitCodes.Configuration, $"ListenAddress '{options.ListenAddress}' is not an address to listen on.");
+        {
+            throw new CliException(
+                ExitCodes.Configuration,
+                $"ListenAddress '{options.ListenAddress}' is not an address to listen on."
+            );
+        }
         WritableFolder.Ensure(options.DataFolder);
         var builder = FunctionsApplication.CreateBuilder([]);
         builder.ConfigureFunctionsWebApplication();
@@ -66,13 +75,21 @@ internal sealed class AppHost : IAsyncDisposable
         {
             // Before anybody is served: a file that is damaged is told now, and not by each request.
             if (await StoreCopy.IsUnfinishedAsync(host.Services.GetRequiredService<ITableStore>(), cancellationToken))
-                throw new CliException(ExitCodes.DataFolder, "The tables are a copy that is not whole. Run 'ham4db storage copy' again as it was given; it goes on where it ended.");
+            {
+                throw new CliException(
+                    ExitCodes.DataFolder,
+                    "The tables are a copy that is not whole. Run 'ham4db storage copy' again as it was given; it goes on where it ended."
+                );
+            }
             await host.StartAsync(cancellationToken);
         }
         catch (Exception exception)
         {
             await DisposeAsync(host);
-            if (StartupErrors.Explain(exception) is { } explained) throw explained;
+            if (StartupErrors.Explain(exception) is { } explained)
+            {
+                throw explained;
+            }
             throw;
         }
 
@@ -93,17 +110,29 @@ internal sealed class AppHost : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (!_isRunning) return;
+        if (!_isRunning)
+        {
+            return;
+        }
         _isRunning = false;
         await _host.StopAsync(CancellationToken.None);
-        using (var limit = new CancellationTokenSource(LongestLeave)) await _host.Services.GetRequiredService<ManagerHeartbeats>().LeaveAsync(limit.Token);
+        using (var limit = new CancellationTokenSource(LongestLeave))
+        {
+            await _host.Services.GetRequiredService<ManagerHeartbeats>().LeaveAsync(limit.Token);
+        }
         await DisposeAsync(_host);
     }
 
     private static async ValueTask DisposeAsync(IHost host)
     {
-        if (host is IAsyncDisposable disposable) await disposable.DisposeAsync();
-        else host.Dispose();
+        if (host is IAsyncDisposable disposable)
+        {
+            await disposable.DisposeAsync();
+        }
+        else
+        {
+            host.Dispose();
+        }
     }
 
     private static Action<HttpsConnectionAdapterOptions>? Tls(Ham4DbOptions options)
@@ -120,8 +149,16 @@ internal sealed class AppHost : IAsyncDisposable
 
     private static string AddressForOthers(Ham4DbOptions options, Uri address, ListenEndpoint endpoint)
     {
-        if (Uri.TryCreate(options.HTTPAdvertise, UriKind.Absolute, out var advertised) && advertised.Scheme is "http" or "https") return advertised.ToString().TrimEnd('/');
-        return (endpoint.Host is "*" ? new UriBuilder(address) { Host = Environment.MachineName }.Uri : address).ToString().TrimEnd('/');
+        if (
+            Uri.TryCreate(options.HTTPAdvertise, UriKind.Absolute, out var advertised)
+            && advertised.Scheme is "http" or "https"
+        )
+        {
+            return advertised.ToString().TrimEnd('/');
+        }
+        return (endpoint.Host is "*" ? new UriBuilder(address) { Host = Environment.MachineName }.Uri : address)
+            .ToString()
+            .TrimEnd('/');
     }
 
     // An address for all interfaces is none that a client can use.
@@ -129,6 +166,8 @@ internal sealed class AppHost : IAsyncDisposable
     {
         var url = host.ListeningUrls()[0];
         var port = url[(url.LastIndexOf(':') + 1)..].TrimEnd('/');
-        return new Uri($"{url[..url.IndexOf(':', StringComparison.Ordinal)]}://{(endpoint.Host is "*" ? "localhost" : endpoint.Host)}:{port}/");
+        return new Uri(
+            $"{url[..url.IndexOf(':', StringComparison.Ordinal)]}://{(endpoint.Host is "*" ? "localhost" : endpoint.Host)}:{port}/"
+        );
     }
 }

@@ -6,5 +6,6 @@ namespace Ham4Db.Cli.Hosting;
 /// <summary>Queues of the embedded host.</summary>
 internal sealed class EmbeddedQueues(RuntimeQueues queues) : IHostQueues
 {
-    public IReadOnlyList<WorkQueue> Read() => [.. queues.Read().Select(queue => new WorkQueue(queue.Name, queue.Waiting, queue.Later, queue.Oldest))];
+    public IReadOnlyList<WorkQueue> Read() =>
+        [.. queues.Read().Select(queue => new WorkQueue(queue.Name, queue.Waiting, queue.Later, queue.Oldest))];
 }

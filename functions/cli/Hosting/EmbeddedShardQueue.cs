@@ -8,5 +8,10 @@ namespace Ham4Db.Cli.Hosting;
 internal sealed class EmbeddedShardQueue(IQueueSender sender) : IShardQueue
 {
     public Task SendAsync(ShardMessage message, TimeSpan after, CancellationToken cancellationToken) =>
-        sender.SendAsync(IShardQueue.Name, FleetJson.Write(message), after > TimeSpan.Zero ? after : null, cancellationToken);
+        sender.SendAsync(
+            IShardQueue.Name,
+            FleetJson.Write(message),
+            after > TimeSpan.Zero ? after : null,
+            cancellationToken
+        );
 }

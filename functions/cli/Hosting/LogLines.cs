@@ -27,27 +27,37 @@ internal sealed class LogLines(TextWriter writer, TimeProvider time) : ILoggerPr
 
     public ILogger CreateLogger(string categoryName) => new Category(this, categoryName);
 
-    public void Dispose()
-    {
-    }
+    public void Dispose() { }
 
     private void Write(LogLevel level, string text, Exception? exception)
     {
         var line = $"{time.GetUtcNow():yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {Word(level)} {SafeText.Clean(text)}";
         // What was foreseen is told by its message; a stack trace helps with the rest only.
-        if (exception is not null && level < LogLevel.Error) line += ": " + SafeText.Clean(exception.Message);
+        if (exception is not null && level < LogLevel.Error)
+        {
+            line += ": " + SafeText.Clean(exception.Message);
+        }
         // Its message may have line ends, and none of them begins an entry.
-        else if (exception is not null) line += "\n  " + SafeText.Clean(exception.ToString(), keepLines: true).Replace("\n", "\n  ", StringComparison.Ordinal);
-        lock (_lock) writer.WriteLine(line);
+        else if (exception is not null)
+        {
+            line +=
+                "\n  "
+                + SafeText.Clean(exception.ToString(), keepLines: true).Replace("\n", "\n  ", StringComparison.Ordinal);
+        }
+        lock (_lock)
+        {
+            writer.WriteLine(line);
+        }
     }
 
-    private static string Word(LogLevel level) => level switch
-    {
-        LogLevel.Trace or LogLevel.Debug => "debug",
-        LogLevel.Information => "info ",
-        LogLevel.Warning => "warn ",
-        _ => "error",
-    };
+    private static string Word(LogLevel level) =>
+        level switch
+        {
+            LogLevel.Trace or LogLevel.Debug => "debug",
+            LogLevel.Information => "info ",
+            LogLevel.Warning => "warn ",
+            _ => "error",
+        };
 
     private sealed class Category(LogLines lines, string name) : ILogger
     {
@@ -56,10 +66,19 @@ internal sealed class LogLines(TextWriter writer, TimeProvider time) : ILoggerPr
 
         public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter
+        )
         {
             // A failed start is told by the command, in one sentence.
-            if (name != HostCategory || eventId.Id != StartFailed) lines.Write(logLevel, formatter(state, exception), exception);
+            if (name != HostCategory || eventId.Id != StartFailed)
+            {
+                lines.Write(logLevel, formatter(state, exception), exception);
+            }
         }
     }
 }

@@ -9,13 +9,12 @@ namespace Ham4Db.Cli.Hosting;
 internal static class ReloadSignal
 {
     /// <summary>Listens until it is disposed.</summary>
-    public static IDisposable? Listen(ConfigurationState configuration, CliEnvironment environment) => Console.IsInputRedirected
-        ? PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
-        {
-            signal.Cancel = true;
-            environment.Error.WriteLine(SafeText.Clean(Reload(configuration)));
-        })
-        : null;
+    public static IDisposable? Listen(ConfigurationState configuration, CliEnvironment environment) =>
+        Console.IsInputRedirected ? PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
+            {
+                signal.Cancel = true;
+                environment.Error.WriteLine(SafeText.Clean(Reload(configuration)));
+            }) : null;
 
     private static string Reload(ConfigurationState configuration)
     {

@@ -10,8 +10,14 @@ internal static class WritableFolder
         try
         {
             // One that is there keeps its permissions: somebody may read it on purpose.
-            if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
-            else Directory.CreateDirectory(folder, Own);
+            if (OperatingSystem.IsWindows())
+            {
+                Directory.CreateDirectory(folder);
+            }
+            else
+            {
+                Directory.CreateDirectory(folder, Own);
+            }
             var probe = Path.Combine(folder, $".write-test-{Environment.ProcessId}");
             File.WriteAllText(probe, "");
             File.Delete(probe);
@@ -19,7 +25,10 @@ internal static class WritableFolder
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             throw new CliException(
-                ExitCodes.DataFolder, $"The data folder '{folder}' cannot be written: {exception.Message} Choose another one with --data.", exception);
+                ExitCodes.DataFolder,
+                $"The data folder '{folder}' cannot be written: {exception.Message} Choose another one with --data.",
+                exception
+            );
         }
     }
 }

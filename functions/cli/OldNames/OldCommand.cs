@@ -8,7 +8,5 @@ namespace Ham4Db.Cli.OldNames;
 internal sealed record OldCommand(string Path, Func<OldResult, IEnumerable<string>> Print)
 {
     public OldCommand(string path, Func<JsonElement, string> print)
-        : this(path, result => [print(result.Value)])
-    {
-    }
+        : this(path, result => [print(result.Value)]) { }
 }

@@ -23,23 +23,39 @@ internal static class AnalysisView
             table.AddRow(
                 SafeText.Markup(finding.AnalyzedInstanceKey.ToString()),
                 SafeText.Markup(finding.Analysis, Style(finding)),
-                string.Join("; ", Words(finding).Concat(warnings.Select(w => SafeText.Markup(w, "yellow")))));
+                string.Join("; ", Words(finding).Concat(warnings.Select(w => SafeText.Markup(w, "yellow"))))
+            );
         }
 
         screen.Write(table);
-        var names = findings.Select(f => f.Analysis).Where(name => name != NoProblem).Concat(findings.Where(f => f.StructureAnalysis is { Count: > 0 }).Select(_ => "weaknesses"));
-        foreach (var name in names.Distinct()) screen.Line($"What to do: ham4db runbook {SafeText.Markup(name)}");
+        var names = findings
+            .Select(f => f.Analysis)
+            .Where(name => name != NoProblem)
+            .Concat(findings.Where(f => f.StructureAnalysis is { Count: > 0 }).Select(_ => "weaknesses"));
+        foreach (var name in names.Distinct())
+        {
+            screen.Line($"What to do: ham4db runbook {SafeText.Markup(name)}");
+        }
     }
 
     private static IEnumerable<string> Words(AnalysisModel finding)
     {
-        if (finding.Analysis != NoProblem) yield return SafeText.Markup(finding.Description);
-        if (finding.SkippableDueToDowntime) yield return "downtimed, so nothing is done about it";
+        if (finding.Analysis != NoProblem)
+        {
+            yield return SafeText.Markup(finding.Description);
+        }
+        if (finding.SkippableDueToDowntime)
+        {
+            yield return "downtimed, so nothing is done about it";
+        }
     }
 
     private static string Style(AnalysisModel finding)
     {
-        if (finding.Analysis == NoProblem) return "green";
+        if (finding.Analysis == NoProblem)
+        {
+            return "green";
+        }
         return finding is { IsActionableRecovery: true, SkippableDueToDowntime: false } ? "red bold" : "yellow";
     }
 }

@@ -18,7 +18,9 @@ internal static class ClustersView
             return;
         }
 
-        var table = new Table().SimpleBorder().AddColumns("Cluster", "Alias", "Primary", "Instances", "Replication", "If it died now", "State");
+        var table = new Table()
+            .SimpleBorder()
+            .AddColumns("Cluster", "Alias", "Primary", "Instances", "Replication", "If it died now", "State");
         foreach (var cluster in clusters)
         {
             table.AddRow(
@@ -28,28 +30,49 @@ internal static class ClustersView
                 $"{cluster.Instances}",
                 Words.Spaced(cluster.Durability, "-"),
                 Outlook(cluster),
-                State(cluster));
+                State(cluster)
+            );
         }
 
         screen.Write(table);
     }
 
-    private static string Outlook(ClusterModel cluster) => cluster.Outlook switch
-    {
-        null => "",
-        { Candidate: { } candidate, Blockers: [{ Code: NotAutomatic }] } => $"{SafeText.Markup(candidate.ToString())} [red]by hand only[/]",
-        { Blockers: { Count: > 0 } blockers } => SafeText.Markup("blocked: " + string.Join(", ", blockers.Select(b => b.Code)), "red"),
-        { Candidate: { } candidate } => SafeText.Markup(candidate.ToString()),
-        _ => "[red]nobody[/]",
-    };
+    private static string Outlook(ClusterModel cluster) =>
+        cluster.Outlook switch
+        {
+            null => "",
+            { Candidate: { } candidate, Blockers: [{ Code: NotAutomatic }] } =>
+                $"{SafeText.Markup(candidate.ToString())} [red]by hand only[/]",
+            { Blockers: { Count: > 0 } blockers } => SafeText.Markup(
+                "blocked: " + string.Join(", ", blockers.Select(b => b.Code)),
+                "red"
+            ),
+            { Candidate: { } candidate } => SafeText.Markup(candidate.ToString()),
+            _ => "[red]nobody[/]",
+        };
 
     private static string State(ClusterModel cluster)
     {
-        if (cluster.IsRecovering) return "[yellow bold]recovering[/]";
-        if (cluster.IsStale && cluster.Findings.All(f => f.Code == FindingModel.NoProblem)) return "[yellow]not monitored[/]";
-        var codes = cluster.Findings.Select(f => f.Code).Where(code => code != FindingModel.NoProblem).Distinct().Select(Words.Code);
+        if (cluster.IsRecovering)
+        {
+            return "[yellow bold]recovering[/]";
+        }
+        if (cluster.IsStale && cluster.Findings.All(f => f.Code == FindingModel.NoProblem))
+        {
+            return "[yellow]not monitored[/]";
+        }
+        var codes = cluster
+            .Findings.Select(f => f.Code)
+            .Where(code => code != FindingModel.NoProblem)
+            .Distinct()
+            .Select(Words.Code);
         var text = string.Join(", ", codes);
-        if (text.Length > 0) return $"[red]{SafeText.Markup(text)}[/]";
-        return cluster.InstancesWithProblems == 0 ? "[green]ok[/]" : $"[yellow]{cluster.InstancesWithProblems} with problems[/]";
+        if (text.Length > 0)
+        {
+            return $"[red]{SafeText.Markup(text)}[/]";
+        }
+        return cluster.InstancesWithProblems == 0
+            ? "[green]ok[/]"
+            : $"[yellow]{cluster.InstancesWithProblems} with problems[/]";
     }
 }

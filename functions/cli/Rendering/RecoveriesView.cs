@@ -14,7 +14,9 @@ internal static class RecoveriesView
             return;
         }
 
-        var table = new Table().SimpleBorder().AddColumns("Started (UTC)", "Uid", "Why", "Old primary", "New primary", "Took", "Status", "Acknowledged");
+        var table = new Table()
+            .SimpleBorder()
+            .AddColumns("Started (UTC)", "Uid", "Why", "Old primary", "New primary", "Took", "Status", "Acknowledged");
         foreach (var recovery in recoveries)
         {
             table.AddRow(
@@ -25,7 +27,8 @@ internal static class RecoveriesView
                 SafeText.Markup(recovery.Successor?.ToString()),
                 recovery.EndedAt is { } end ? Milliseconds.Text(end - recovery.StartedAt) : "",
                 RecoveryView.Status(recovery),
-                recovery.Acknowledgement is { } ack ? SafeText.Markup($"{ack.By}: {ack.Comment}") : "no");
+                recovery.Acknowledgement is { } ack ? SafeText.Markup($"{ack.By}: {ack.Comment}") : "no"
+            );
         }
 
         screen.Write(table);

@@ -12,8 +12,12 @@ internal static class RisksView
         foreach (var same in risks.GroupBy(r => r.Setting))
         {
             var (risk, on) = (same.Key, same.Select(r => r.Instance.ToString()).ToList());
-            var named = string.Join(", ", on.Take(MostNamed)) + (on.Count > MostNamed ? $" and {on.Count - MostNamed} more" : "");
-            screen.Line($"{SafeText.Markup($"{risk.Setting}={risk.Value}", "yellow")} on {SafeText.Markup(named)}: {SafeText.Markup(risk.Risk)} Better: {SafeText.Markup(risk.Advice)}");
+            var named =
+                string.Join(", ", on.Take(MostNamed))
+                + (on.Count > MostNamed ? $" and {on.Count - MostNamed} more" : "");
+            screen.Line(
+                $"{SafeText.Markup($"{risk.Setting}={risk.Value}", "yellow")} on {SafeText.Markup(named)}: {SafeText.Markup(risk.Risk)} Better: {SafeText.Markup(risk.Advice)}"
+            );
         }
     }
 }

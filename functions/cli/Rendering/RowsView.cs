@@ -13,14 +13,26 @@ internal static class RowsView
     public static void Show(Screen screen, string nothing, string[] columns, IEnumerable<string?[]> rows)
     {
         var table = new Table().SimpleBorder().AddColumns(columns);
-        foreach (var row in rows) table.AddRow([.. row.Select(SafeText.Markup)]);
-        if (table.Rows.Count == 0) screen.Line(SafeText.Markup(nothing));
-        else screen.Write(table);
+        foreach (var row in rows)
+        {
+            table.AddRow([.. row.Select(SafeText.Markup)]);
+        }
+        if (table.Rows.Count == 0)
+        {
+            screen.Line(SafeText.Markup(nothing));
+        }
+        else
+        {
+            screen.Write(table);
+        }
     }
 
     /// <summary>Shows one text a line, for scripts as well as for people.</summary>
     public static void Lines(Screen screen, IEnumerable<string> lines)
     {
-        foreach (var line in lines) screen.Line(SafeText.Markup(line));
+        foreach (var line in lines)
+        {
+            screen.Line(SafeText.Markup(line));
+        }
     }
 }

@@ -13,5 +13,6 @@ internal static class SafeText
     public static string Markup(string? text) => Clean(text).EscapeMarkup();
 
     /// <summary>The text as markup in a style.</summary>
-    public static string Markup(string? text, string style) => string.IsNullOrEmpty(text) ? "" : $"[{style}]{Markup(text)}[/]";
+    public static string Markup(string? text, string style) =>
+        string.IsNullOrEmpty(text) ? "" : $"[{style}]{Markup(text)}[/]";
 }

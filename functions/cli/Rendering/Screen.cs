@@ -13,21 +13,21 @@ internal sealed class Screen
     {
         _isTerminal = isTerminal;
         var isColoured = isTerminal && string.IsNullOrEmpty(variable("NO_COLOR"));
-        _console = AnsiConsole.Create(new AnsiConsoleSettings
-        {
-            Out = isTerminal ? new AnsiConsoleOutput(writer) : new WideOutput(writer),
-            Ansi = isTerminal ? AnsiSupport.Yes : AnsiSupport.No,
-            ColorSystem = isColoured ? ColorSystemSupport.Standard : ColorSystemSupport.NoColors,
-            Interactive = isTerminal ? InteractionSupport.Yes : InteractionSupport.No,
-        });
+        _console = AnsiConsole.Create(
+            new AnsiConsoleSettings
+            {
+                Out = isTerminal ? new AnsiConsoleOutput(writer) : new WideOutput(writer),
+                Ansi = isTerminal ? AnsiSupport.Yes : AnsiSupport.No,
+                ColorSystem = isColoured ? ColorSystemSupport.Standard : ColorSystemSupport.NoColors,
+                Interactive = isTerminal ? InteractionSupport.Yes : InteractionSupport.No,
+            }
+        );
         // Boxes and branches are drawn on any terminal of today, whatever is found out about its encoding.
         _console.Profile.Capabilities.Unicode = true;
     }
 
     public Screen(CliEnvironment environment)
-        : this(environment.Output, environment.IsTerminal, environment.Variable)
-    {
-    }
+        : this(environment.Output, environment.IsTerminal, environment.Variable) { }
 
     /// <summary>One line of markup.</summary>
     public void Line(string markup = "") => _console.MarkupLine(markup);
@@ -44,16 +44,20 @@ internal sealed class Screen
             return await work(lines);
         }
 
-        return await _console.Status().Spinner(Spinner.Known.Dots).StartAsync(
-            SafeText.Markup(remark), status => work(new Remarks(text => status.Status(SafeText.Markup(text)))));
+        return await _console
+            .Status()
+            .Spinner(Spinner.Known.Dots)
+            .StartAsync(SafeText.Markup(remark), status =>
+                work(new Remarks(text => status.Status(SafeText.Markup(text))))
+            );
     }
 
     /// <summary>The same without a word where there is no terminal.</summary>
-    public Task<T> SpinAsync<T>(string remark, Func<Task<T>> work) => _isTerminal ? BusyAsync(remark, _ => work()) : work();
+    public Task<T> SpinAsync<T>(string remark, Func<Task<T>> work) =>
+        _isTerminal ? BusyAsync(remark, _ => work()) : work();
 
     /// <inheritdoc cref="BusyAsync{T}"/>
-    public Task BusyAsync(string remark, Func<IProgress<string>, Task> work) =>
-        BusyAsync(remark, async progress =>
+    public Task BusyAsync(string remark, Func<IProgress<string>, Task> work) => BusyAsync(remark, async progress =>
         {
             await work(progress);
             return true;

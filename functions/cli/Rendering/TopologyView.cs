@@ -10,7 +10,8 @@ internal static class TopologyView
     private const int Columns = 6;
 
     /// <summary>Shows a cluster.</summary>
-    public static void Show(Screen screen, ClusterDetailModel cluster) => Show(screen, cluster.Members, cluster.State.Demoted);
+    public static void Show(Screen screen, ClusterDetailModel cluster) =>
+        Show(screen, cluster.Members, cluster.State.Demoted);
 
     /// <summary>Shows clusters one below the other.</summary>
     /// <param name="screen">Where.</param>
@@ -18,7 +19,11 @@ internal static class TopologyView
     /// <param name="demoted">What is known of primaries that lost their role.</param>
     public static void Show(Screen screen, IReadOnlyList<InstanceModel> instances, IReadOnlyList<DemotedModel> demoted)
     {
-        foreach (var cluster in instances.GroupBy(instance => instance.ClusterId).OrderBy(cluster => cluster.Key, StringComparer.Ordinal))
+        foreach (
+            var cluster in instances
+                .GroupBy(instance => instance.ClusterId)
+                .OrderBy(cluster => cluster.Key, StringComparer.Ordinal)
+        )
         {
             screen.Line(Title(cluster.Key, [.. cluster]));
             screen.Write(Tree([.. cluster], demoted));
@@ -36,18 +41,30 @@ internal static class TopologyView
     private static Table Tree(IReadOnlyList<InstanceModel> instances, IReadOnlyList<DemotedModel> demoted)
     {
         var table = new Table().NoBorder().HideHeaders();
-        for (var i = 0; i < Columns; i++) table.AddColumn(new TableColumn("") { NoWrap = i < Columns - 1, Padding = new Padding(0, 0, 2, 0) });
+        for (var i = 0; i < Columns; i++)
+        {
+            table.AddColumn(new TableColumn("") { NoWrap = i < Columns - 1, Padding = new Padding(0, 0, 2, 0) });
+        }
         var ordered = instances.OrderBy(i => i.Key.Host, StringComparer.Ordinal).ThenBy(i => i.Key.Port).ToList();
         var known = instances.Select(i => i.Key).ToHashSet();
         var shown = new HashSet<InstanceAddress>();
-        foreach (var root in ordered.Where(i => i.Source is null || !known.Contains(i.Source))) Add(root, "", "");
+        foreach (var root in ordered.Where(i => i.Source is null || !known.Contains(i.Source)))
+        {
+            Add(root, "", "");
+        }
         // Instances that replicate in a ring have no root.
-        foreach (var member in ordered) Add(member, "", "");
+        foreach (var member in ordered)
+        {
+            Add(member, "", "");
+        }
         return table;
 
         void Add(InstanceModel instance, string branch, string below)
         {
-            if (!shown.Add(instance.Key)) return;
+            if (!shown.Add(instance.Key))
+            {
+                return;
+            }
             AddRow(table, instance, branch, demoted.FirstOrDefault(d => d.Key == instance.Key));
             var replicas = ordered.Where(i => i.Source == instance.Key).ToList();
             for (var i = 0; i < replicas.Count; i++)
@@ -66,25 +83,46 @@ internal static class TopologyView
             Words.Role(instance.Role),
             Writability(instance),
             Replication(instance),
-            SafeText.Markup($"{Words.Product(instance.Snapshot.Flavor)} {Words.ShortVersion(instance.Snapshot.Version)}"),
-            string.Join(", ", Remarks(instance, demoted).Where(remark => remark.Length > 0)));
+            SafeText.Markup(
+                $"{Words.Product(instance.Snapshot.Flavor)} {Words.ShortVersion(instance.Snapshot.Version)}"
+            ),
+            string.Join(", ", Remarks(instance, demoted).Where(remark => remark.Length > 0))
+        );
     }
 
     private static string Writability(InstanceModel instance)
     {
-        if (!instance.Freshness.IsLastCheckValid) return "[grey]?[/]";
-        if (instance.Snapshot.IsReadOnly) return "ro";
+        if (!instance.Freshness.IsLastCheckValid)
+        {
+            return "[grey]?[/]";
+        }
+        if (instance.Snapshot.IsReadOnly)
+        {
+            return "ro";
+        }
         return instance.Role is "primary" or "coPrimary" ? "[green bold]rw[/]" : "[red bold]rw[/]";
     }
 
     private static string Replication(InstanceModel instance)
     {
-        if (!instance.Freshness.IsLastCheckValid) return "[red]no answer[/]";
-        if (!instance.Freshness.IsRecentlyChecked) return "[yellow]not checked[/]";
+        if (!instance.Freshness.IsLastCheckValid)
+        {
+            return "[red]no answer[/]";
+        }
+        if (!instance.Freshness.IsRecentlyChecked)
+        {
+            return "[yellow]not checked[/]";
+        }
         if (instance.Snapshot.Replication is not { Source.IsGiven: true } replication)
+        {
             return instance.Role is "primary" or "coPrimary" ? "[green]ok[/]" : "[yellow]apart[/]";
+        }
         if (!instance.IsReplicating)
-            return ReplicationModel.Running == replication.Receiver || ReplicationModel.Running == replication.Applier ? "[red]broken[/]" : "[red]stopped[/]";
+        {
+            return ReplicationModel.Running == replication.Receiver || ReplicationModel.Running == replication.Applier
+                ? "[red]broken[/]"
+                : "[red]stopped[/]";
+        }
         return instance.Snapshot.LagSeconds switch
         {
             null => "[yellow]lag ?[/]",
@@ -97,16 +135,53 @@ internal static class TopologyView
     {
         var (snapshot, replication) = (instance.Snapshot, instance.Snapshot.Replication);
         if (snapshot.SemiSync.SourceEnabled && instance.Role == "primary")
+        {
             yield return snapshot.SemiSync.SourceActive ? "semi-sync" : "[yellow]semi-sync waits for nobody[/]";
-        if (!instance.Freshness.IsLastCheckValid) yield return SafeText.Markup(instance.LastCheckError, "red");
+        }
+        if (!instance.Freshness.IsLastCheckValid)
+        {
+            yield return SafeText.Markup(instance.LastCheckError, "red");
+        }
         else if (replication is { Source.IsGiven: true } && !instance.IsReplicating)
-            yield return SafeText.Markup(replication.ReceiverError.Length > 0 ? replication.ReceiverError : replication.ApplierError, "red");
-        if (instance.IsDemoted) yield return "[yellow]demoted[/]";
-        if (!string.IsNullOrEmpty(demoted?.ErrantGtidSet)) yield return SafeText.Markup($"only it has {demoted.ErrantGtidSet}", "red");
-        else if (!string.IsNullOrEmpty(instance.ErrantGtidSet)) yield return SafeText.Markup($"errant GTID {instance.ErrantGtidSet}", "red");
-        if (demoted is { OwnLog.Length: > 0 }) yield return SafeText.Markup($"only it has {demoted.OwnLog}", "red");
-        if (instance.PromotionRule is not ("" or "neutral")) yield return SafeText.Markup(Words.Spaced(instance.PromotionRule));
-        if (instance.Maintenance is { } work) yield return SafeText.Markup($"under maintenance by {work.Owner} until {work.EndsAt:u}: {work.Reason}", "blue");
-        if (instance.Downtime is { } downtime) yield return SafeText.Markup($"downtimed by {downtime.Owner} until {downtime.EndsAt:u}: {downtime.Reason}", "blue");
+        {
+            yield return SafeText.Markup(
+                replication.ReceiverError.Length > 0 ? replication.ReceiverError : replication.ApplierError,
+                "red"
+            );
+        }
+        if (instance.IsDemoted)
+        {
+            yield return "[yellow]demoted[/]";
+        }
+        if (!string.IsNullOrEmpty(demoted?.ErrantGtidSet))
+        {
+            yield return SafeText.Markup($"only it has {demoted.ErrantGtidSet}", "red");
+        }
+        else if (!string.IsNullOrEmpty(instance.ErrantGtidSet))
+        {
+            yield return SafeText.Markup($"errant GTID {instance.ErrantGtidSet}", "red");
+        }
+        if (demoted is { OwnLog.Length: > 0 })
+        {
+            yield return SafeText.Markup($"only it has {demoted.OwnLog}", "red");
+        }
+        if (instance.PromotionRule is not ("" or "neutral"))
+        {
+            yield return SafeText.Markup(Words.Spaced(instance.PromotionRule));
+        }
+        if (instance.Maintenance is { } work)
+        {
+            yield return SafeText.Markup(
+                $"under maintenance by {work.Owner} until {work.EndsAt:u}: {work.Reason}",
+                "blue"
+            );
+        }
+        if (instance.Downtime is { } downtime)
+        {
+            yield return SafeText.Markup(
+                $"downtimed by {downtime.Owner} until {downtime.EndsAt:u}: {downtime.Reason}",
+                "blue"
+            );
+        }
     }
 }

@@ -11,7 +11,10 @@ internal sealed class TrimmingWriter(TextWriter inner) : TextWriter
 
     public override void Write(char value)
     {
-        if (value == '\r') return;
+        if (value == '\r')
+        {
+            return;
+        }
         if (value != '\n')
         {
             _line.Append(value);

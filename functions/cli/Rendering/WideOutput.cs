@@ -14,7 +14,5 @@ internal sealed class WideOutput(TextWriter writer) : IAnsiConsoleOutput
 
     public int Height => 24;
 
-    public void SetEncoding(Encoding encoding)
-    {
-    }
+    public void SetEncoding(Encoding encoding) { }
 }

@@ -11,19 +11,27 @@ namespace Ham4Db.Cli.Snapshots;
 /// <summary>The option <c>--snapshot</c>: a command answers of a file and asks no service.</summary>
 internal static class SnapshotOption
 {
-    public static Option<string> Create() => new("--snapshot")
-    {
-        Description = "Answer of this file, which 'ham4db snapshot' wrote, and ask no service. --json prints it as /api/v2 would.",
-        HelpName = "file",
-    };
+    public static Option<string> Create() =>
+        new("--snapshot")
+        {
+            Description =
+                "Answer of this file, which 'ham4db snapshot' wrote, and ask no service. --json prints it as /api/v2 would.",
+            HelpName = "file",
+        };
 
     /// <summary>Reads the file and answers of it.</summary>
     /// <exception cref="CliException">It cannot be read, or has no answer.</exception>
-    public static async Task<ApiAnswer> AnswerAsync(string path, Func<SnapshotFleet, string> answer, CancellationToken cancellationToken)
+    public static async Task<ApiAnswer> AnswerAsync(
+        string path,
+        Func<SnapshotFleet, string> answer,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            var text = answer(new SnapshotFleet(SnapshotText.Read(await Task.Run(() => TextFile.Read(path), cancellationToken))));
+            var text = answer(
+                new SnapshotFleet(SnapshotText.Read(await Task.Run(() => TextFile.Read(path), cancellationToken)))
+            );
             using var document = JsonDocument.Parse(text);
             return new ApiAnswer(HttpStatusCode.OK, text, document.RootElement.Clone());
         }
@@ -41,10 +49,11 @@ internal static class SnapshotOption
         }
     }
 
-    private static int CodeOf(OperationError error) => error switch
-    {
-        OperationError.NotFound => ExitCodes.NotFound,
-        OperationError.Invalid => ExitCodes.Usage,
-        _ => ExitCodes.Refused,
-    };
+    private static int CodeOf(OperationError error) =>
+        error switch
+        {
+            OperationError.NotFound => ExitCodes.NotFound,
+            OperationError.Invalid => ExitCodes.Usage,
+            _ => ExitCodes.Refused,
+        };
 }

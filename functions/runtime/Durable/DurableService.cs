@@ -15,7 +15,9 @@ namespace Ham4Db.Runtime.Durable;
 /// The place where DurableTask.Core keeps its work. One process owns the store, so that there are no leases: what is to be done is in memory, and what has been
 /// done is one unit of work, which deletes what it took and adds what it sends.
 /// </summary>
-internal sealed class DurableService(DurableStore store, ILogger<DurableService> logger) : IEntityOrchestrationService, IDisposable
+internal sealed class DurableService(DurableStore store, ILogger<DurableService> logger)
+    : IEntityOrchestrationService,
+        IDisposable
 {
     private readonly ConcurrentDictionary<string, Mailbox> mailboxes = new(StringComparer.Ordinal);
     private readonly Channel<Mailbox> orchestrations = Channel.CreateUnbounded<Mailbox>();
@@ -37,16 +39,17 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
 
     public EntityBackendQueries? EntityBackendQueries => null;
 
-    public EntityBackendProperties EntityBackendProperties { get; } = new()
-    {
-        // Messages come once and in their order; what an operation does is stored before the next one runs.
-        EntityMessageReorderWindow = TimeSpan.Zero,
-        MaxEntityOperationBatchSize = 1,
-        MaxConcurrentTaskEntityWorkItems = 64,
-        MaximumSignalDelayTime = TimeSpan.MaxValue,
-        SupportsImplicitEntityDeletion = true,
-        UseSeparateQueueForEntityWorkItems = true,
-    };
+    public EntityBackendProperties EntityBackendProperties { get; } =
+        new()
+        {
+            // Messages come once and in their order; what an operation does is stored before the next one runs.
+            EntityMessageReorderWindow = TimeSpan.Zero,
+            MaxEntityOperationBatchSize = 1,
+            MaxConcurrentTaskEntityWorkItems = 64,
+            MaximumSignalDelayTime = TimeSpan.MaxValue,
+            SupportsImplicitEntityDeletion = true,
+            UseSeparateQueueForEntityWorkItems = true,
+        };
 
     public void Deliver(WorkMessage message)
     {
@@ -63,10 +66,14 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
             {
                 // Removed in between: it is not looked at any more.
                 if (mailboxes.GetValueOrDefault(message.InstanceId) != mailbox)
+                {
                     continue;
+                }
                 mailbox.Waiting.Add(message);
                 if (mailbox.IsBusy)
+                {
                     return;
+                }
                 mailbox.IsBusy = true;
             }
 
@@ -85,15 +92,25 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
 
     public void Dispose() => closing.Dispose();
 
-    public Task<TaskOrchestrationWorkItem> LockNextOrchestrationWorkItemAsync(TimeSpan receiveTimeout, CancellationToken cancellationToken)
-        => FetchAsync(stop => NextAsync(orchestrations.Reader, stop), cancellationToken);
+    public Task<TaskOrchestrationWorkItem> LockNextOrchestrationWorkItemAsync(
+        TimeSpan receiveTimeout,
+        CancellationToken cancellationToken
+    ) => FetchAsync(stop => NextAsync(orchestrations.Reader, stop), cancellationToken);
 
-    public Task<TaskOrchestrationWorkItem> LockNextEntityWorkItemAsync(TimeSpan receiveTimeout, CancellationToken cancellationToken)
-        => FetchAsync(stop => NextAsync(entities.Reader, stop), cancellationToken);
+    public Task<TaskOrchestrationWorkItem> LockNextEntityWorkItemAsync(
+        TimeSpan receiveTimeout,
+        CancellationToken cancellationToken
+    ) => FetchAsync(stop => NextAsync(entities.Reader, stop), cancellationToken);
 
     public async Task CompleteTaskOrchestrationWorkItemAsync(
-        TaskOrchestrationWorkItem workItem, OrchestrationRuntimeState newOrchestrationRuntimeState, IList<TaskMessage> outboundMessages,
-        IList<TaskMessage> orchestratorMessages, IList<TaskMessage> timerMessages, TaskMessage continuedAsNewMessage, OrchestrationState? orchestrationState)
+        TaskOrchestrationWorkItem workItem,
+        OrchestrationRuntimeState newOrchestrationRuntimeState,
+        IList<TaskMessage> outboundMessages,
+        IList<TaskMessage> orchestratorMessages,
+        IList<TaskMessage> timerMessages,
+        TaskMessage continuedAsNewMessage,
+        OrchestrationState? orchestrationState
+    )
     {
         var (turn, state) = ((Turn)workItem, newOrchestrationRuntimeState);
         var mailbox = turn.Mailbox;
@@ -101,24 +118,44 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
         {
             InstanceTable.Settle(work.Sql, turn.Taken);
             if (orchestrationState is null)
+            {
                 return;
+            }
             if (mailbox.Kind == WorkKind.Entity)
+            {
                 InstanceTable.SaveEntity(work, mailbox.Id, state);
+            }
             else
+            {
                 InstanceTable.SaveTurn(work, mailbox, state, orchestrationState);
+            }
             foreach (var message in outboundMessages)
+            {
                 work.Send(message, WorkKind.Activity);
+            }
             foreach (var message in timerMessages)
+            {
                 work.Send(message);
+            }
             foreach (var message in orchestratorMessages)
-                work.Send(message.Event is ExecutionStartedEvent child && InstanceTable.TryStart(work, child) is { } existing ? Refusals.Of(child, existing) : Refusals.Explained(message, mailbox.Id));
+            {
+                work.Send(
+                    message.Event is ExecutionStartedEvent child && InstanceTable.TryStart(work, child) is { } existing
+                        ? Refusals.Of(child, existing)
+                        : Refusals.Explained(message, mailbox.Id)
+                );
+            }
         });
 
         // Only the one turn that runs sees this.
         if (orchestrationState is null)
+        {
             return;
+        }
         if (orchestrationState is { OrchestrationStatus: OrchestrationStatus.Failed, FailureDetails: { } failure })
+        {
             RuntimeLog.OrchestrationFailed(logger, state.Name, mailbox.Id, failure.ErrorMessage);
+        }
         mailbox.Turns = mailbox.ExecutionId == state.OrchestrationInstance!.ExecutionId ? mailbox.Turns + 1 : 1;
         mailbox.ExecutionId = state.OrchestrationInstance.ExecutionId;
         mailbox.History = InstanceTable.HasEnded(orchestrationState.OrchestrationStatus) ? null : [.. state.Events];
@@ -136,18 +173,32 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
     {
         var turn = (Turn)workItem;
         lock (turn.Mailbox)
+        {
             turn.Mailbox.Waiting.InsertRange(0, turn.Taken);
+        }
         return Task.CompletedTask;
     }
 
-    public Task<TaskActivityWorkItem> LockNextTaskActivityWorkItem(TimeSpan receiveTimeout, CancellationToken cancellationToken) => FetchAsync(
-        async stop =>
-        {
-            var next = await activities.Reader.ReadAsync(stop);
-            Interlocked.Increment(ref unfinished);
-            return (TaskActivityWorkItem)new ActivityWork { Id = next.Id.ToString(CultureInfo.InvariantCulture), TaskMessage = next.Message, LockedUntilUtc = DateTime.MaxValue, Taken = next };
-        },
-        cancellationToken);
+    public Task<TaskActivityWorkItem> LockNextTaskActivityWorkItem(
+        TimeSpan receiveTimeout,
+        CancellationToken cancellationToken
+    ) =>
+        FetchAsync(
+            async stop =>
+            {
+                var next = await activities.Reader.ReadAsync(stop);
+                Interlocked.Increment(ref unfinished);
+                return (TaskActivityWorkItem)
+                    new ActivityWork
+                    {
+                        Id = next.Id.ToString(CultureInfo.InvariantCulture),
+                        TaskMessage = next.Message,
+                        LockedUntilUtc = DateTime.MaxValue,
+                        Taken = next,
+                    };
+            },
+            cancellationToken
+        );
 
     public async Task CompleteTaskActivityWorkItemAsync(TaskActivityWorkItem workItem, TaskMessage responseMessage)
     {
@@ -170,11 +221,13 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
 
     public int GetDelayInSecondsAfterOnFetchException(Exception exception) => 0;
 
-    public int GetDelayInSecondsAfterOnProcessException(Exception exception) => exception is OperationCanceledException ? 0 : 1;
+    public int GetDelayInSecondsAfterOnProcessException(Exception exception) =>
+        exception is OperationCanceledException ? 0 : 1;
 
     public Task RenewTaskOrchestrationWorkItemLockAsync(TaskOrchestrationWorkItem workItem) => Task.CompletedTask;
 
-    public Task<TaskActivityWorkItem> RenewTaskActivityWorkItemLockAsync(TaskActivityWorkItem workItem) => Task.FromResult(workItem);
+    public Task<TaskActivityWorkItem> RenewTaskActivityWorkItemLockAsync(TaskActivityWorkItem workItem) =>
+        Task.FromResult(workItem);
 
     public Task StartAsync() => Task.CompletedTask;
 
@@ -192,15 +245,20 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
 
     public Task DeleteAsync(bool deleteInstanceStore) => throw new NotSupportedException();
 
-    public Task<TaskOrchestrationWorkItem> LockNextTaskOrchestrationWorkItemAsync(TimeSpan receiveTimeout, CancellationToken cancellationToken)
-        => throw new NotSupportedException("Orchestrations and entities have queues of their own.");
+    public Task<TaskOrchestrationWorkItem> LockNextTaskOrchestrationWorkItemAsync(
+        TimeSpan receiveTimeout,
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException("Orchestrations and entities have queues of their own.");
 
-    private ChannelWriter<Mailbox> Ready(Mailbox mailbox) => (mailbox.Kind == WorkKind.Entity ? entities : orchestrations).Writer;
+    private ChannelWriter<Mailbox> Ready(Mailbox mailbox) =>
+        (mailbox.Kind == WorkKind.Entity ? entities : orchestrations).Writer;
 
     private void Finished()
     {
         if (Interlocked.Decrement(ref unfinished) == 0)
+        {
             idle.TrySetResult();
+        }
     }
 
     /// <summary>Gives nothing once this closes, and not before the engine stops: it would ask again at once.</summary>
@@ -213,12 +271,16 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
         }
         catch (OperationCanceledException)
         {
-            await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Timeout.Infinite, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return default!;
         }
     }
 
-    private async Task<TaskOrchestrationWorkItem> NextAsync(ChannelReader<Mailbox> ready, CancellationToken cancellationToken)
+    private async Task<TaskOrchestrationWorkItem> NextAsync(
+        ChannelReader<Mailbox> ready,
+        CancellationToken cancellationToken
+    )
     {
         while (true)
         {
@@ -231,7 +293,9 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
 
             var messages = taken.ConvertAll(m => m.Message);
             if (mailbox.History!.Count == 0)
+            {
                 Entities.AutoStart(mailbox.Id, messages);
+            }
             Interlocked.Increment(ref unfinished);
             return new Turn
             {
@@ -250,10 +314,16 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
     {
         List<WorkMessage> taken;
         lock (mailbox)
+        {
             (taken, mailbox.Waiting) = (mailbox.Waiting, []);
+        }
         if (mailbox.History is null)
+        {
             store.Read(sql => InstanceTable.Load(sql, mailbox));
-        var stale = taken.FindAll(m => mailbox.History is null || (m.ExecutionId is not null && m.ExecutionId != mailbox.ExecutionId));
+        }
+        var stale = taken.FindAll(m =>
+            mailbox.History is null || (m.ExecutionId is not null && m.ExecutionId != mailbox.ExecutionId)
+        );
         if (stale.Count > 0)
         {
             taken.RemoveAll(stale.Contains);
@@ -261,9 +331,13 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
         }
 
         if (taken.Count == 0 || mailbox.Kind == WorkKind.Entity || mailbox.History!.Count > 0)
+        {
             return taken;
+        }
         if (taken.Find(m => m.Event is ExecutionStartedEvent) is { } start)
+        {
             return [start, .. taken.Where(m => m != start)];
+        }
         if (taken.Find(m => m.Event is ExecutionTerminatedEvent)?.Event is ExecutionTerminatedEvent terminated)
         {
             await store.CommitAsync(work => InstanceTable.EndBeforeStart(work, mailbox.Id, terminated.Input));
@@ -272,7 +346,9 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
         }
 
         lock (mailbox)
+        {
             mailbox.Waiting.InsertRange(0, taken);
+        }
         return [];
     }
 
@@ -281,12 +357,18 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
         lock (mailbox)
         {
             // Before the start there is nothing to do but wait for it.
-            var waits = mailbox is { Kind: WorkKind.Orchestration, History.Count: 0 } && !mailbox.Waiting.Exists(m => m.Event is ExecutionStartedEvent or ExecutionTerminatedEvent);
+            var waits =
+                mailbox is { Kind: WorkKind.Orchestration, History.Count: 0 }
+                && !mailbox.Waiting.Exists(m => m.Event is ExecutionStartedEvent or ExecutionTerminatedEvent);
             mailbox.IsBusy = mailbox.Waiting.Count > 0 && !waits;
             if (mailbox.IsBusy)
+            {
                 Ready(mailbox).TryWrite(mailbox);
+            }
             else if (mailbox.Waiting.Count == 0 && (mailbox.History is null || mailbox.Kind == WorkKind.Entity))
+            {
                 mailboxes.TryRemove(mailbox.Id, out _);
+            }
         }
     }
 }

@@ -8,16 +8,19 @@ namespace Ham4Db.Runtime.Durable;
 /// <summary>Events of DurableTask.Core as JSON. They have private constructors and setters, which Newtonsoft.Json (that Core needs anyway) can use.</summary>
 internal static class EventJson
 {
-    static readonly Dictionary<int, Type> Types = HistoryEvent.KnownTypes()
+    static readonly Dictionary<int, Type> Types = HistoryEvent
+        .KnownTypes()
         .ToDictionary(t => (int)((HistoryEvent)RuntimeHelpers.GetUninitializedObject(t)).EventType);
 
-    static readonly JsonSerializer Serializer = JsonSerializer.Create(new()
-    {
-        NullValueHandling = NullValueHandling.Ignore,
-        ConstructorHandling = ConstructorHandling.AllowNonPublicDefaultConstructor,
-        DateParseHandling = DateParseHandling.None, // or an input that looks like a time is changed
-        Converters = { new Polymorphic() },
-    });
+    static readonly JsonSerializer Serializer = JsonSerializer.Create(
+        new()
+        {
+            NullValueHandling = NullValueHandling.Ignore,
+            ConstructorHandling = ConstructorHandling.AllowNonPublicDefaultConstructor,
+            DateParseHandling = DateParseHandling.None, // or an input that looks like a time is changed
+            Converters = { new Polymorphic() },
+        }
+    );
 
     public static string Write(object value)
     {
@@ -40,6 +43,7 @@ internal static class EventJson
             return json.ToObject(Types[(int)json["EventType"]!], serializer)!;
         }
 
-        public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) => throw new NotSupportedException();
+        public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) =>
+            throw new NotSupportedException();
     }
 }

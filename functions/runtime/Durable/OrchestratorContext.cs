@@ -18,7 +18,8 @@ internal sealed class OrchestratorContext(TaskOrchestrationContext inner) : Task
 
     public override string InstanceId => inner.InstanceId;
 
-    public override ParentOrchestrationInstance? Parent { get; } = state?.ParentInstance is { } parent ? new(parent.Name, parent.OrchestrationInstance.InstanceId) : null;
+    public override ParentOrchestrationInstance? Parent { get; } =
+        state?.ParentInstance is { } parent ? new(parent.Name, parent.OrchestrationInstance.InstanceId) : null;
 
     public override DateTime CurrentUtcDateTime => inner.CurrentUtcDateTime;
 
@@ -39,28 +40,42 @@ internal sealed class OrchestratorContext(TaskOrchestrationContext inner) : Task
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            var failed = new OrchestrationCompleteOrchestratorAction { Id = lastId, OrchestrationStatus = OrchestrationStatus.Failed, FailureDetails = new(e) };
+            var failed = new OrchestrationCompleteOrchestratorAction
+            {
+                Id = lastId,
+                OrchestrationStatus = OrchestrationStatus.Failed,
+                FailureDetails = new(e),
+            };
             turn.SetProperty(new OrchestratorExecutionResult { Actions = [failed] });
         }
     }
 
     public override T? GetInput<T>()
-        where T : default => inner.GetInput<object>() is JsonElement json ? json.Deserialize<T>(DurableJson.Options) : default;
+        where T : default =>
+        inner.GetInput<object>() is JsonElement json ? json.Deserialize<T>(DurableJson.Options) : default;
 
-    public override Task<T> CallActivityAsync<T>(TaskName name, object? input = null, TaskOptions? options = null) => inner.CallActivityAsync<T>(name, input, options);
+    public override Task<T> CallActivityAsync<T>(TaskName name, object? input = null, TaskOptions? options = null) =>
+        inner.CallActivityAsync<T>(name, input, options);
 
-    public override Task<T> CallSubOrchestratorAsync<T>(TaskName orchestratorName, object? input = null, TaskOptions? options = null)
-        => inner.CallSubOrchestratorAsync<T>(orchestratorName, input, options);
+    public override Task<T> CallSubOrchestratorAsync<T>(
+        TaskName orchestratorName,
+        object? input = null,
+        TaskOptions? options = null
+    ) => inner.CallSubOrchestratorAsync<T>(orchestratorName, input, options);
 
-    public override Task CreateTimer(DateTime fireAt, CancellationToken cancellationToken) => inner.CreateTimer(fireAt, cancellationToken);
+    public override Task CreateTimer(DateTime fireAt, CancellationToken cancellationToken) =>
+        inner.CreateTimer(fireAt, cancellationToken);
 
-    public override Task<T> WaitForExternalEvent<T>(string eventName, CancellationToken cancellationToken = default) => inner.WaitForExternalEvent<T>(eventName, cancellationToken);
+    public override Task<T> WaitForExternalEvent<T>(string eventName, CancellationToken cancellationToken = default) =>
+        inner.WaitForExternalEvent<T>(eventName, cancellationToken);
 
-    public override void SendEvent(string instanceId, string eventName, object payload) => inner.SendEvent(instanceId, eventName, payload);
+    public override void SendEvent(string instanceId, string eventName, object payload) =>
+        inner.SendEvent(instanceId, eventName, payload);
 
     public override void SetCustomStatus(object? customStatus) => inner.SetCustomStatus(customStatus);
 
-    public override void ContinueAsNew(object? newInput = null, bool preserveUnprocessedEvents = true) => inner.ContinueAsNew(newInput, preserveUnprocessedEvents);
+    public override void ContinueAsNew(object? newInput = null, bool preserveUnprocessedEvents = true) =>
+        inner.ContinueAsNew(newInput, preserveUnprocessedEvents);
 
     public override Guid NewGuid() => inner.NewGuid();
 }

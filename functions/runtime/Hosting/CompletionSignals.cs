@@ -8,11 +8,14 @@ internal sealed class CompletionSignals
     private readonly ConcurrentDictionary<string, TaskCompletionSource> waits = new(StringComparer.Ordinal);
 
     /// <summary>Ends when the orchestration ends next; to be taken before its state is read.</summary>
-    public Task Next(string instanceId) => waits.GetOrAdd(instanceId, static _ => new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+    public Task Next(string instanceId) =>
+        waits.GetOrAdd(instanceId, static _ => new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
     public void Signal(string instanceId)
     {
         if (waits.TryRemove(instanceId, out var source))
+        {
             source.SetResult();
+        }
     }
 }

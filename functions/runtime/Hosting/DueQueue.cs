@@ -32,14 +32,18 @@ internal sealed class DueQueue : IDisposable
         {
             waiting.Enqueue(action, due);
             if (waiting.TryPeek(out _, out var earliest) && earliest == due)
+            {
                 SetTimer(due);
+            }
         }
     }
 
     public void Dispose()
     {
         lock (gate)
+        {
             disposed = true;
+        }
         timer.Dispose();
     }
 
@@ -52,22 +56,32 @@ internal sealed class DueQueue : IDisposable
         lock (gate)
         {
             if (disposed)
+            {
                 return;
+            }
             var now = Now;
             while (waiting.TryPeek(out _, out var due) && due <= now)
+            {
                 ready.Add(waiting.Dequeue());
+            }
             if (waiting.TryPeek(out _, out var next))
+            {
                 SetTimer(next);
+            }
         }
 
         foreach (var action in ready)
+        {
             action();
+        }
     }
 
     private void SetTimer(DateTime due)
     {
         if (disposed)
+        {
             return;
+        }
 
         // Rounded up: system timers count whole milliseconds, and one that is early would have to be set again.
         var wait = TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, (due - Now).TotalMilliseconds)));

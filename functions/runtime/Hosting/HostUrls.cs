@@ -14,6 +14,9 @@ public static class HostUrls
     public static IReadOnlyList<string> ListeningUrls(this IHost host)
     {
         ArgumentNullException.ThrowIfNull(host);
-        return [.. host.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()?.Addresses ?? []];
+        return
+        [
+            .. host.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()?.Addresses ?? [],
+        ];
     }
 }

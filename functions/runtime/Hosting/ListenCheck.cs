@@ -14,7 +14,9 @@ internal static class ListenCheck
         {
             var address = Parse(url);
             if (address is { IsUnixPipe: false, IsNamedPipe: false, Port: > 0 })
+            {
                 Bind(url, new(Host(address.Host), address.Port));
+            }
         }
     }
 
@@ -26,14 +28,19 @@ internal static class ListenCheck
         }
         catch (FormatException e)
         {
-            throw new RuntimeStartupException($"Cannot listen on '{url}': it is not an address such as http://127.0.0.1:7071.", e);
+            throw new RuntimeStartupException(
+                $"Cannot listen on '{url}': it is not an address such as http://127.0.0.1:7071.",
+                e
+            );
         }
     }
 
     private static IPAddress Host(string host)
     {
         if (string.Equals(host, "localhost", StringComparison.OrdinalIgnoreCase))
+        {
             return IPAddress.Loopback;
+        }
         return IPAddress.TryParse(host, out var ip) ? ip : IPAddress.Any;
     }
 
@@ -46,13 +53,18 @@ internal static class ListenCheck
         }
         catch (SocketException e)
         {
-            throw new RuntimeStartupException($"Cannot listen on {url}: " + e.SocketErrorCode switch
-            {
-                SocketError.AddressAlreadyInUse => "another process uses this port. Stop that process or choose another port.",
-                SocketError.AccessDenied => "this user may not use that port. Choose a port above 1023.",
-                SocketError.AddressNotAvailable => "this machine does not have that address.",
-                _ => e.Message,
-            }, e);
+            throw new RuntimeStartupException(
+                $"Cannot listen on {url}: "
+                    + e.SocketErrorCode switch
+                    {
+                        SocketError.AddressAlreadyInUse =>
+                            "another process uses this port. Stop that process or choose another port.",
+                        SocketError.AccessDenied => "this user may not use that port. Choose a port above 1023.",
+                        SocketError.AddressNotAvailable => "this machine does not have that address.",
+                        _ => e.Message,
+                    },
+                e
+            );
         }
     }
 }

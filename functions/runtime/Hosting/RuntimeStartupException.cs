@@ -7,7 +7,5 @@ public class RuntimeStartupException : Exception
     /// <param name="message">What is wrong and, where known, what to do.</param>
     /// <param name="innerException">What caused it.</param>
     public RuntimeStartupException(string message, Exception? innerException = null)
-        : base(message, innerException)
-    {
-    }
+        : base(message, innerException) { }
 }

@@ -8,8 +8,13 @@ internal sealed class Settings(IConfiguration configuration)
     public string Resolve(string text, FunctionDescriptor function)
     {
         if (text.Length < 3 || text[0] != '%' || text[^1] != '%')
+        {
             return text;
+        }
         var name = text[1..^1];
-        return configuration[name] ?? throw new RuntimeStartupException($"Function '{function.Name}' needs the setting '{name}', which is not configured.");
+        return configuration[name]
+            ?? throw new RuntimeStartupException(
+                $"Function '{function.Name}' needs the setting '{name}', which is not configured."
+            );
     }
 }

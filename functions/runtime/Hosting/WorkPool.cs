@@ -26,7 +26,9 @@ internal sealed class WorkPool(int degree)
         await foreach (var item in items.Reader.ReadAllAsync())
         {
             if (closed)
+            {
                 return;
+            }
             await item();
         }
     }

@@ -27,7 +27,10 @@ internal static class DataFolderLock
         }
         catch (IOException e) when (IsHeldByAnother(path))
         {
-            throw new RuntimeStartupException($"The data folder '{folder}' is in use by another process; stop that one or choose another folder.", e);
+            throw new RuntimeStartupException(
+                $"The data folder '{folder}' is in use by another process; stop that one or choose another folder.",
+                e
+            );
         }
         catch (IOException e)
         {
@@ -39,7 +42,10 @@ internal static class DataFolderLock
     public static void MakeOwn(string path)
     {
         // One that is there is not even opened: to close it would end the locks that SQLite has on it.
-        if (File.Exists(path)) return;
+        if (File.Exists(path))
+        {
+            return;
+        }
         try
         {
             using var made = Open(path, FileMode.CreateNew);
@@ -52,8 +58,16 @@ internal static class DataFolderLock
 
     private static FileStream Open(string path, FileMode mode)
     {
-        var options = new FileStreamOptions { Mode = mode, Access = FileAccess.ReadWrite, Share = FileShare.None };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        var options = new FileStreamOptions
+        {
+            Mode = mode,
+            Access = FileAccess.ReadWrite,
+            Share = FileShare.None,
+        };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
         return new FileStream(path, options);
     }
 
@@ -62,7 +76,12 @@ internal static class DataFolderLock
         // A lock refuses readers too; a read-only disk does not.
         try
         {
-            using var shared = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var shared = new FileStream(
+                path,
+                FileMode.Open,
+                FileAccess.Read,
+                FileShare.ReadWrite | FileShare.Delete
+            );
             return false;
         }
         catch (IOException)

@@ -7,7 +7,9 @@ internal static class DurableJson
 {
     public static readonly JsonSerializerOptions Options = new() { IncludeFields = true };
 
-    public static string? Serialize(object? value) => value is null ? null : JsonSerializer.Serialize(value, value.GetType(), Options);
+    public static string? Serialize(object? value) =>
+        value is null ? null : JsonSerializer.Serialize(value, value.GetType(), Options);
 
-    public static object? Deserialize(string? json, Type type) => json is null ? null : JsonSerializer.Deserialize(json, type, Options);
+    public static object? Deserialize(string? json, Type type) =>
+        json is null ? null : JsonSerializer.Deserialize(json, type, Options);
 }

@@ -14,17 +14,21 @@ internal sealed class SqlSession(SqliteConnection connection) : IDisposable
         using var reader = Prepare(sql, arguments).ExecuteReader();
         var rows = new List<T>();
         while (reader.Read())
+        {
             rows.Add(map(reader));
+        }
         return rows;
     }
 
-    public long Scalar(string sql, params ReadOnlySpan<object?> arguments)
-        => Prepare(sql, arguments).ExecuteScalar() is long value ? value : 0;
+    public long Scalar(string sql, params ReadOnlySpan<object?> arguments) =>
+        Prepare(sql, arguments).ExecuteScalar() is long value ? value : 0;
 
     public void Dispose()
     {
         foreach (var command in commands.Values)
+        {
             command.Dispose();
+        }
         connection.Dispose();
     }
 
@@ -37,12 +41,16 @@ internal sealed class SqlSession(SqliteConnection connection) : IDisposable
             command.CommandText = sql;
 #pragma warning restore CA2100
             for (var i = 0; i < arguments.Length; i++)
+            {
                 command.Parameters.Add(new SqliteParameter { ParameterName = $"${i}" });
+            }
             commands.Add(sql, command);
         }
 
         for (var i = 0; i < arguments.Length; i++)
+        {
             command.Parameters[i].Value = arguments[i] ?? DBNull.Value;
+        }
         return command;
     }
 }

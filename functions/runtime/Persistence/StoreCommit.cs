@@ -20,7 +20,9 @@ internal sealed class StoreCommit(Action<WorkTransaction> apply)
         }
 
         if (Sent is { IsEmpty: false } sent)
+        {
             dispatch(sent);
+        }
         Done.SetResult();
     }
 }

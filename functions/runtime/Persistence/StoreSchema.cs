@@ -5,8 +5,7 @@ internal static class StoreSchema
 {
     public const int Version = 2;
 
-    public const string Create =
-        """
+    public const string Create = """
         CREATE TABLE IF NOT EXISTS instances (
             instance_id TEXT PRIMARY KEY, execution_id TEXT NOT NULL, name TEXT NOT NULL, status INTEGER NOT NULL,
             created_at INTEGER NOT NULL, updated_at INTEGER NOT NULL,

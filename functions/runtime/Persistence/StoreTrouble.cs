@@ -12,18 +12,27 @@ internal sealed class StoreTrouble(string folder, TimeProvider clock, ILogger lo
     /// <summary>Errors that end when somebody makes room, or gives the rights or the device back.</summary>
     private static readonly int[] Passing =
     [
-        SQLitePCL.raw.SQLITE_FULL, SQLitePCL.raw.SQLITE_IOERR, SQLitePCL.raw.SQLITE_READONLY, SQLitePCL.raw.SQLITE_CANTOPEN, SQLitePCL.raw.SQLITE_PERM,
-        SQLitePCL.raw.SQLITE_BUSY, SQLitePCL.raw.SQLITE_LOCKED,
+        SQLitePCL.raw.SQLITE_FULL,
+        SQLitePCL.raw.SQLITE_IOERR,
+        SQLitePCL.raw.SQLITE_READONLY,
+        SQLitePCL.raw.SQLITE_CANTOPEN,
+        SQLitePCL.raw.SQLITE_PERM,
+        SQLitePCL.raw.SQLITE_BUSY,
+        SQLitePCL.raw.SQLITE_LOCKED,
     ];
 
     private long? since;
     private long told;
 
-    public static bool MayPass(Exception error) => error is SqliteException { SqliteErrorCode: var code } && Passing.Contains(code);
+    public static bool MayPass(Exception error) =>
+        error is SqliteException { SqliteErrorCode: var code } && Passing.Contains(code);
 
     public void Holds(Exception error)
     {
-        if (since is not null && clock.GetElapsedTime(told) < TellEvery) return;
+        if (since is not null && clock.GetElapsedTime(told) < TellEvery)
+        {
+            return;
+        }
         told = clock.GetTimestamp();
         since ??= told;
         RuntimeLog.StoreHeld(logger, folder, error.Message);
@@ -31,7 +40,10 @@ internal sealed class StoreTrouble(string folder, TimeProvider clock, ILogger lo
 
     public void Ends()
     {
-        if (since is { } began) RuntimeLog.StoreGoesOn(logger, folder, clock.GetElapsedTime(began));
+        if (since is { } began)
+        {
+            RuntimeLog.StoreGoesOn(logger, folder, clock.GetElapsedTime(began));
+        }
         since = null;
     }
 }

@@ -10,7 +10,13 @@ internal sealed class TimerService
 {
     private readonly List<TimerLoop> loops = [];
 
-    public TimerService(FunctionCatalog catalog, FunctionInvoker invoker, Settings settings, TimeProvider clock, ILogger<TimerService> logger)
+    public TimerService(
+        FunctionCatalog catalog,
+        FunctionInvoker invoker,
+        Settings settings,
+        TimeProvider clock,
+        ILogger<TimerService> logger
+    )
     {
         foreach (var function in catalog.Of(TriggerKind.Timer))
         {
@@ -24,8 +30,8 @@ internal sealed class TimerService
     /// <param name="store">Keeps the monitored schedules.</param>
     /// <param name="stopping">No further run begins.</param>
     /// <param name="abandoned">Nobody waits for the running ones.</param>
-    public Task RunAsync(DurableStore store, CancellationToken stopping, CancellationToken abandoned)
-        => Task.WhenAll(loops.Select(loop => Task.Run(() => loop.RunAsync(store, stopping, abandoned))));
+    public Task RunAsync(DurableStore store, CancellationToken stopping, CancellationToken abandoned) =>
+        Task.WhenAll(loops.Select(loop => Task.Run(() => loop.RunAsync(store, stopping, abandoned))));
 
     private static CronExpression Parse(string text, FunctionDescriptor function)
     {
@@ -36,7 +42,9 @@ internal sealed class TimerService
         catch (CronFormatException e)
         {
             throw new RuntimeStartupException(
-                $"Function '{function.Name}' has the schedule '{text}', which is not a cron expression of six fields (seconds first): {e.Message}", e);
+                $"Function '{function.Name}' has the schedule '{text}', which is not a cron expression of six fields (seconds first): {e.Message}",
+                e
+            );
         }
     }
 }

@@ -16,13 +16,31 @@ public sealed class OperationTests : IDisposable
     [Fact]
     public async Task The_same_id_is_done_once_also_by_the_next_agent()
     {
-        var request = new ActRequest { OperationId = "build-1", Action = Action.Build, Role = Role.CascadeStandby, BuildMode = BuildMode.BuildFull, Epoch = 3 };
+        var request = new ActRequest
+        {
+            OperationId = "build-1",
+            Action = Action.Build,
+            Role = Role.CascadeStandby,
+            BuildMode = BuildMode.BuildFull,
+            Epoch = 3,
+        };
         for (var i = 0; i < 2; i++)
         {
             await using var agent = await RunningAgent.StartAsync(RunningAgent.OptionsFor(_programs));
             for (var j = 0; j < 2; j++)
+            {
                 Assert.Equal(OperationStatus.OperationSucceeded, (await agent.ActAsync(request.Clone())).Status);
-            var error = await Assert.ThrowsAsync<RpcException>(() => agent.ActAsync(new() { OperationId = "build-1", Action = Action.Stop, Epoch = 3 }));
+            }
+            var error = await Assert.ThrowsAsync<RpcException>(() =>
+                agent.ActAsync(
+                    new()
+                    {
+                        OperationId = "build-1",
+                        Action = Action.Stop,
+                        Epoch = 3,
+                    }
+                )
+            );
             Assert.Equal(StatusCode.AlreadyExists, error.StatusCode);
         }
 
@@ -36,27 +54,42 @@ public sealed class OperationTests : IDisposable
         {
             await using var agent = await RunningAgent.StartAsync(RunningAgent.OptionsFor(_programs));
             if (i == 0)
+            {
                 await agent.ActAsync(new() { Action = Action.SetReadOnly, Epoch = 7 });
-            var error = await Assert.ThrowsAsync<RpcException>(() => agent.ActAsync(new() { Action = Action.SetWritable, Epoch = 6 }));
+            }
+            var error = await Assert.ThrowsAsync<RpcException>(() =>
+                agent.ActAsync(new() { Action = Action.SetWritable, Epoch = 6 })
+            );
             Assert.Equal(StatusCode.FailedPrecondition, error.StatusCode);
             Assert.Contains("'epoch' is 6, older than 7", error.Status.Detail, StringComparison.Ordinal);
             Assert.Equal(7UL, (await agent.DescribeAsync()).Epoch);
         }
 
-        Assert.Equal([$"gs_guc|reload|-D|{_programs.DataFolder}|-c|default_transaction_read_only=on"], _programs.Changes);
+        Assert.Equal(
+            [$"gs_guc|reload|-D|{_programs.DataFolder}|-c|default_transaction_read_only=on"],
+            _programs.Changes
+        );
     }
 
     [Fact]
     public async Task One_action_at_a_time_and_progress_as_it_goes()
     {
         var gate = Path.Combine(_programs.BinFolder, "go");
-        _programs.Write("gs_ctl", $"[ \"$1\" = build ] || exit 0\necho 'copied 1/2 (50%)'\nwhile [ ! -e {gate} ]; do sleep 0.05; done\necho 'copied 2/2 (100%)'");
+        _programs.Write(
+            "gs_ctl",
+            $"[ \"$1\" = build ] || exit 0\necho 'copied 1/2 (50%)'\nwhile [ ! -e {gate} ]; do sleep 0.05; done\necho 'copied 2/2 (100%)'"
+        );
         await using var agent = await RunningAgent.StartAsync(RunningAgent.OptionsFor(_programs));
-        var begun = await agent.Client.ActAsync(new() { OperationId = "b", Action = Action.Build }, cancellationToken: Token);
+        var begun = await agent.Client.ActAsync(
+            new() { OperationId = "b", Action = Action.Build },
+            cancellationToken: Token
+        );
         Assert.Equal(OperationStatus.OperationRunning, begun.Status);
         using var watch = agent.Client.WatchOperation(new() { OperationId = "b" }, cancellationToken: Token);
         while (await watch.ResponseStream.MoveNext(Token) && watch.ResponseStream.Current.Percent != 50)
+        {
             Assert.Equal(OperationStatus.OperationRunning, watch.ResponseStream.Current.Status);
+        }
         Assert.Equal("copied 1/2 (50%)", watch.ResponseStream.Current.Message);
         Assert.Equal("b", (await agent.DescribeAsync()).RunningOperation);
 
@@ -65,7 +98,9 @@ public sealed class OperationTests : IDisposable
         await File.WriteAllTextAsync(gate, "", Token);
         var last = watch.ResponseStream.Current;
         while (await watch.ResponseStream.MoveNext(Token))
+        {
             last = watch.ResponseStream.Current;
+        }
         Assert.Equal(OperationStatus.OperationSucceeded, last.Status);
         Assert.Single(_programs.Changes);
     }
@@ -75,10 +110,16 @@ public sealed class OperationTests : IDisposable
     {
         await using var agent = await RunningAgent.StartAsync(RunningAgent.OptionsFor(_programs));
         _programs.Write("gs_ctl", "echo 'only a warning' >&2");
-        Assert.Equal(OperationStatus.OperationSucceeded, (await agent.ActAsync(new() { Action = Action.Restart })).Status);
+        Assert.Equal(
+            OperationStatus.OperationSucceeded,
+            (await agent.ActAsync(new() { Action = Action.Restart })).Status
+        );
         _programs.Write("gs_ctl", "echo 'all is well'; exit 3");
         var failed = await agent.ActAsync(new() { Action = Action.Restart });
-        Assert.Equal((OperationStatus.OperationFailed, "gs_ctl failed with exit code 3: all is well"), (failed.Status, failed.Message));
+        Assert.Equal(
+            (OperationStatus.OperationFailed, "gs_ctl failed with exit code 3: all is well"),
+            (failed.Status, failed.Message)
+        );
     }
 
     [Fact]
@@ -95,7 +136,16 @@ public sealed class OperationTests : IDisposable
     {
         _programs.Write("gs_ctl", "[ \"$1\" = restart ] && exec sleep 1000\nexec yes 'HA state'");
         var options = RunningAgent.OptionsFor(_programs);
-        await using var agent = await RunningAgent.StartAsync(options with { Database = options.Database with { ActionTimeout = TimeSpan.FromMilliseconds(300), QueryTimeout = TimeSpan.FromMilliseconds(500) } });
+        await using var agent = await RunningAgent.StartAsync(
+            options with
+            {
+                Database = options.Database with
+                {
+                    ActionTimeout = TimeSpan.FromMilliseconds(300),
+                    QueryTimeout = TimeSpan.FromMilliseconds(500),
+                },
+            }
+        );
         var failed = await agent.ActAsync(new() { Action = Action.Restart });
         Assert.Equal(OperationStatus.OperationFailed, failed.Status);
         Assert.Contains("timed out", failed.Message, StringComparison.Ordinal);
@@ -112,11 +162,17 @@ public sealed class OperationTests : IDisposable
         _programs.Write("gs_ctl", "exit 1");
         Assert.Equal(OperationStatus.OperationFailed, (await agent.ActAsync(new() { Action = Action.Build })).Status);
         Assert.True((await agent.DescribeAsync()).HalfBuilt);
-        Assert.Equal(StatusCode.FailedPrecondition, (await Assert.ThrowsAsync<RpcException>(() => agent.ActAsync(new() { Action = Action.Start }))).StatusCode);
+        Assert.Equal(
+            StatusCode.FailedPrecondition,
+            (await Assert.ThrowsAsync<RpcException>(() => agent.ActAsync(new() { Action = Action.Start }))).StatusCode
+        );
         _programs.Write("gs_ctl", "");
         await agent.ActAsync(new() { Action = Action.Build });
         Assert.False((await agent.DescribeAsync()).HalfBuilt);
-        Assert.Equal(OperationStatus.OperationSucceeded, (await agent.ActAsync(new() { Action = Action.Start })).Status);
+        Assert.Equal(
+            OperationStatus.OperationSucceeded,
+            (await agent.ActAsync(new() { Action = Action.Start })).Status
+        );
     }
 
     [Fact]
@@ -126,10 +182,29 @@ public sealed class OperationTests : IDisposable
         await agent.ActAsync(new() { Action = Action.Fence, Reason = "another was promoted" });
         var instance = await agent.DescribeAsync();
         Assert.Equal((true, "another was promoted"), (instance.Fenced, instance.FenceReason));
-        foreach (var request in new ActRequest[] { new() { Action = Action.Start }, new() { Action = Action.Start, Role = Role.Primary }, new() { Action = Action.Failover }, new() { Action = Action.Restart } })
-            Assert.Equal(StatusCode.FailedPrecondition, (await Assert.ThrowsAsync<RpcException>(() => agent.ActAsync(request))).StatusCode);
-        Assert.Equal(OperationStatus.OperationSucceeded, (await agent.ActAsync(new() { Action = Action.Start, Role = Role.Standby })).Status);
+        foreach (
+            var request in new ActRequest[]
+            {
+                new() { Action = Action.Start },
+                new() { Action = Action.Start, Role = Role.Primary },
+                new() { Action = Action.Failover },
+                new() { Action = Action.Restart },
+            }
+        )
+        {
+            Assert.Equal(
+                StatusCode.FailedPrecondition,
+                (await Assert.ThrowsAsync<RpcException>(() => agent.ActAsync(request))).StatusCode
+            );
+        }
+        Assert.Equal(
+            OperationStatus.OperationSucceeded,
+            (await agent.ActAsync(new() { Action = Action.Start, Role = Role.Standby })).Status
+        );
         await agent.ActAsync(new() { Action = Action.Unfence });
-        Assert.Equal(OperationStatus.OperationSucceeded, (await agent.ActAsync(new() { Action = Action.Start })).Status);
+        Assert.Equal(
+            OperationStatus.OperationSucceeded,
+            (await agent.ActAsync(new() { Action = Action.Start })).Status
+        );
     }
 }

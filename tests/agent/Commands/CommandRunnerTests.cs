@@ -12,8 +12,16 @@ public sealed class CommandRunnerTests
         {
             OnProcess = pid => SpinWait.SpinUntil(() => !Directory.Exists($"/proc/{pid}"), TimeSpan.FromSeconds(1)),
         };
-        var options = new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = TestContext.Current.CancellationToken };
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = 4,
+            CancellationToken = TestContext.Current.CancellationToken,
+        };
         await Parallel.ForAsync(0, 3000, options, async (_, cancellationToken) =>
-            Assert.Equal(new CommandResult(0, "", "", TimedOut: false), await new CommandRunner().RunAsync(command, cancellationToken)));
+            Assert.Equal(
+                new CommandResult(0, "", "", TimedOut: false),
+                await new CommandRunner().RunAsync(command, cancellationToken)
+            )
+        );
     }
 }

@@ -16,7 +16,10 @@ public sealed class OptionsTests
     public void What_is_needed_is_enough()
     {
         var options = Read([]);
-        Assert.Equal(("/var/lib/og/dn", "127.0.0.1", 15000), (options.Database.DataFolder, options.AdvertisedAddress, options.Port));
+        Assert.Equal(
+            ("/var/lib/og/dn", "127.0.0.1", 15000),
+            (options.Database.DataFolder, options.AdvertisedAddress, options.Port)
+        );
     }
 
     [Theory]
@@ -43,7 +46,11 @@ public sealed class OptionsTests
     [InlineData("Fencing:Enabled", "maybe", "true or false")]
     [InlineData("Fencing:Enabled", "true", "Fencing:ServerPromotesAfterSeconds is needed")]
     public void Each_error_names_the_key_and_what_is_allowed(string key, string value, string message) =>
-        Assert.Contains(message, Assert.Throws<ConfigurationException>(() => Read(new() { [key] = value })).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            message,
+            Assert.Throws<ConfigurationException>(() => Read(new() { [key] = value })).Message,
+            StringComparison.Ordinal
+        );
 
     [Theory]
     // 10 + 2 x 1 + 5 = 17 must be shorter than what the manager waits.
@@ -63,13 +70,27 @@ public sealed class OptionsTests
             ["Server:IntervalSeconds"] = "2",
         };
         if (message is null)
+        {
             Assert.Equal(17, Read(values).Fencing.Longest.TotalSeconds);
+        }
         else
-            Assert.Contains(message, Assert.Throws<ConfigurationException>(() => Read(values)).Message, StringComparison.Ordinal);
+        {
+            Assert.Contains(
+                message,
+                Assert.Throws<ConfigurationException>(() => Read(values)).Message,
+                StringComparison.Ordinal
+            );
+        }
         values["Server:IntervalSeconds"] = "5";
-        Assert.Contains("one lost heartbeat", Assert.Throws<ConfigurationException>(() => Read(values)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "one lost heartbeat",
+            Assert.Throws<ConfigurationException>(() => Read(values)).Message,
+            StringComparison.Ordinal
+        );
     }
 
     private static AgentOptions Read(Dictionary<string, string?> more) =>
-        AgentOptionsReader.Read(new ConfigurationBuilder().AddInMemoryCollection(Good).AddInMemoryCollection(more).Build());
+        AgentOptionsReader.Read(
+            new ConfigurationBuilder().AddInMemoryCollection(Good).AddInMemoryCollection(more).Build()
+        );
 }

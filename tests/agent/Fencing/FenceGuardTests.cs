@@ -13,8 +13,16 @@ public sealed class FenceGuardTests
     public async Task A_primary_is_stopped_and_the_standby_that_starts_after_it_is_not()
     {
         using var programs = new ScriptedPrograms();
-        programs.Write("gs_ctl", @"printf 'HA state:\nlocal_role : Primary\ndb_state : Normal\nSenders info:\nReceiver info:\n'");
-        await using var agent = await RunningAgent.StartAsync(RunningAgent.OptionsFor(programs) with { Fencing = new() { Interval = TimeSpan.FromMinutes(5) } });
+        programs.Write(
+            "gs_ctl",
+            @"printf 'HA state:\nlocal_role : Primary\ndb_state : Normal\nSenders info:\nReceiver info:\n'"
+        );
+        await using var agent = await RunningAgent.StartAsync(
+            RunningAgent.OptionsFor(programs) with
+            {
+                Fencing = new() { Interval = TimeSpan.FromMinutes(5) },
+            }
+        );
         var guard = agent.Part<IEnumerable<IHostedService>>().OfType<FenceGuard>().Single();
         agent.Part<OperationDesk>().SetFence("a test");
         using var primary = programs.StartServer();

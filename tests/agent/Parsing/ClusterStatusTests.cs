@@ -5,9 +5,12 @@ namespace Ham4Db.OpenGaussAgent.Tests.Parsing;
 
 public sealed class ClusterStatusTests
 {
-    private const string Begin = "[   Cluster State   ]\n\ncluster_state   : Degraded\nredistributing  : No\ncurrent_az      : AZ_ALL\n\n[  Datanode State   ]\n\n";
-    private const string Plain = "node                 node_ip         instance                state\n-----------------------------------------\n";
-    private const string WithPort = "    node         node_ip         port      instance            state\n-----------------------------------------\n";
+    private const string Begin =
+        "[   Cluster State   ]\n\ncluster_state   : Degraded\nredistributing  : No\ncurrent_az      : AZ_ALL\n\n[  Datanode State   ]\n\n";
+    private const string Plain =
+        "node                 node_ip         instance                state\n-----------------------------------------\n";
+    private const string WithPort =
+        "    node         node_ip         port      instance            state\n-----------------------------------------\n";
 
     [Theory]
     [InlineData("Primary Normal", Role.Primary, State.Normal, Detail.Unknown)]
@@ -41,32 +44,49 @@ public sealed class ClusterStatusTests
     [InlineData("Standby Need repair(Mode not matched)", Role.Standby, State.NeedRepair, Detail.ModeNotMatched)]
     [InlineData("Standby Need repair(System)", Role.Standby, State.NeedRepair, Detail.SystemIdNotMatched)]
     [InlineData("Standby Need repair(Timeline)", Role.Standby, State.NeedRepair, Detail.TimelineNotMatched)]
-    [InlineData("Standby Need repair(User/Password invalid)", Role.Standby, State.NeedRepair, Detail.CredentialsInvalid)]
+    [InlineData(
+        "Standby Need repair(User/Password invalid)",
+        Role.Standby,
+        State.NeedRepair,
+        Detail.CredentialsInvalid
+    )]
     [InlineData("Wizard Sleeping", Role.Unknown, State.Unknown, Detail.Unknown)]
     internal void Every_state_stands_in_every_table(string words, Role role, State state, Detail detail)
     {
-        foreach (var (heading, row, port) in new[]
-        {
-            (Plain, $"1  Db-One.example  10.1.0.1    6001 /Data/DB1 P {words} | ", 0),
-            (Plain, $"1  Db-One.example  10.1.0.1    6001 26000  /Data/DB1 P {words}", 26000),
-            (WithPort, $"1  Db-One.example  10.1.0.1    26000      6001 /Data/DB1 P {words}", 26000),
-            (WithPort, $"1  Db-One.example  2001:db8::5    26000      6001 /Data/DB1 P {words}", 26000),
-        })
+        foreach (
+            var (heading, row, port) in new[]
+            {
+                (Plain, $"1  Db-One.example  10.1.0.1    6001 /Data/DB1 P {words} | ", 0),
+                (Plain, $"1  Db-One.example  10.1.0.1    6001 26000  /Data/DB1 P {words}", 26000),
+                (WithPort, $"1  Db-One.example  10.1.0.1    26000      6001 /Data/DB1 P {words}", 26000),
+                (WithPort, $"1  Db-One.example  2001:db8::5    26000      6001 /Data/DB1 P {words}", 26000),
+            }
+        )
         {
             var report = ClusterStatus.Parse(Begin + heading + row + "\n");
             Assert.Empty(report.Notes);
             Assert.Equal("Degraded", report.State);
             var member = Assert.Single(report.Members);
-            Assert.Equal((1, "Db-One.example", 6001, port, "/Data/DB1", "P"), (member.Node, member.Name, member.InstanceId, member.Port, member.DataFolder, member.ConfiguredRole));
+            Assert.Equal(
+                (1, "Db-One.example", 6001, port, "/Data/DB1", "P"),
+                (member.Node, member.Name, member.InstanceId, member.Port, member.DataFolder, member.ConfiguredRole)
+            );
             Assert.Equal((role, state, detail), (member.Role, member.State, member.Detail));
-            Assert.Equal(words.Replace(" ", "", StringComparison.Ordinal), (member.RoleText + member.StateText).Replace(" ", "", StringComparison.Ordinal));
+            Assert.Equal(
+                words.Replace(" ", "", StringComparison.Ordinal),
+                (member.RoleText + member.StateText).Replace(" ", "", StringComparison.Ordinal)
+            );
         }
     }
 
     [Fact]
     public void Nodes_on_one_line_are_several()
     {
-        var report = ClusterStatus.Parse(Begin + Plain + "1  a 10.0.0.1 6001 /d P Primary Normal | 2  b 10.0.0.2 6002 /d S Standby Need repair(WAL) | 3  c 10.0.0.3 6003 /d C Cascade Normal\n");
+        var report = ClusterStatus.Parse(
+            Begin
+                + Plain
+                + "1  a 10.0.0.1 6001 /d P Primary Normal | 2  b 10.0.0.2 6002 /d S Standby Need repair(WAL) | 3  c 10.0.0.3 6003 /d C Cascade Normal\n"
+        );
         Assert.Equal([Role.Primary, Role.Standby, Role.CascadeStandby], report.Members.Select(member => member.Role));
         Assert.False(report.HasManager);
     }
@@ -76,7 +96,10 @@ public sealed class ClusterStatusTests
     {
         var report = ClusterStatus.Parse(
             "[  CMServer State   ]\n\nnode node_ip instance state\n---\n1  a 10.0.0.1 1 /cm/cm_server Primary\n\n[ Defined Resource State ]\n\nnode node_ip res_name instance state\n---\n1  a 10.0.0.1 dms_res 6001 OnLine\n\n"
-            + Begin + Plain + "1  a 10.0.0.1 6001 20128 /d P Primary Normal\n");
+                + Begin
+                + Plain
+                + "1  a 10.0.0.1 6001 20128 /d P Primary Normal\n"
+        );
         Assert.True(report.HasManager);
         Assert.Single(report.Members);
     }
@@ -84,7 +107,9 @@ public sealed class ClusterStatusTests
     [Fact]
     public void A_cm_that_does_not_answer_is_said_to()
     {
-        var report = ClusterStatus.Parse("cm_ctl: can't connect to cm_server.\nMaybe cm_server is not running, or timeout expired. Please try again.\n");
+        var report = ClusterStatus.Parse(
+            "cm_ctl: can't connect to cm_server.\nMaybe cm_server is not running, or timeout expired. Please try again.\n"
+        );
         Assert.True(report.ManagerUnreachable);
         Assert.Empty(report.Members);
     }

@@ -15,7 +15,10 @@ public sealed class OpenGaussFactTests
     private const string Lsn = "[0-9A-F]+/[0-9A-F]+";
 
     private static readonly string Locations = string.Concat(
-        "sender_sent sender_write sender_flush sender_replay receiver_received receiver_write receiver_flush receiver_replay".Split(' ').Select(name => $"{name}_location={Lsn};"));
+        "sender_sent sender_write sender_flush sender_replay receiver_received receiver_write receiver_flush receiver_replay"
+            .Split(' ')
+            .Select(name => $"{name}_location={Lsn};")
+    );
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -27,7 +30,10 @@ public sealed class OpenGaussFactTests
         await HasFormsAsync(topology, 1, "Standby", from: "Primary", to: "Cascade Standby");
         await HasFormsAsync(topology, 2, "Cascade Standby", from: "Standby", to: null);
         await topology.Nodes[2].StopAsync(Token);
-        Assert.Matches("(?s)exit code 1.*Is server running", (await Assert.ThrowsAsync<TopologyException>(() => ControlAsync(topology, 2, "query"))).Message);
+        Assert.Matches(
+            "(?s)exit code 1.*Is server running",
+            (await Assert.ThrowsAsync<TopologyException>(() => ControlAsync(topology, 2, "query"))).Message
+        );
 
         topology.Primary.Hang();
         Assert.Equal(GsCtlOutcome.FromFile, GsCtlQuery.Parse(await ControlAsync(topology, 0, "query")).Outcome);
@@ -45,12 +51,27 @@ public sealed class OpenGaussFactTests
         await using var topology = await StartAsync(-1, 0);
         topology.CallItself(release);
         await using var agent = await RunningAgent.StartAsync(NodeAgents.OptionsFor(topology, topology.Nodes[1]));
-        await QueryAsync(topology, 1, topology.IsReal ? "SELECT pg_xlog_replay_pause()" : "SELECT pg_wal_replay_pause()");
+        await QueryAsync(
+            topology,
+            1,
+            topology.IsReal ? "SELECT pg_xlog_replay_pause()" : "SELECT pg_wal_replay_pause()"
+        );
         await QueryAsync(topology, 0, "INSERT INTO writes SELECT g, 'x' FROM generate_series(1, 1000) g");
-        var written = WalPosition.Parse((await topology.Primary.QueryAsync<string>($"SELECT {(topology.IsReal ? "" : "opengauss.")}pg_current_xlog_location()", Token))!)!.Value;
+        var written = WalPosition
+            .Parse(
+                (
+                    await topology.Primary.QueryAsync<string>(
+                        $"SELECT {(topology.IsReal ? "" : "opengauss.")}pg_current_xlog_location()",
+                        Token
+                    )
+                )!
+            )!
+            .Value;
         await QueryAsync(topology, 0, "INSERT INTO writes VALUES (0, 'x')");
         topology.Primary.Kill();
-        await RunningAgent.EventuallyAsync("it is cut off", async () => await agent.DescribeAsync() is { State: State.NeedRepair, Receiver: null });
+        await RunningAgent.EventuallyAsync("it is cut off", async () =>
+            await agent.DescribeAsync() is { State: State.NeedRepair, Receiver: null }
+        );
         var standby = await agent.DescribeAsync();
         Assert.EndsWith(way, standby.Dialect, StringComparison.Ordinal);
         Assert.InRange(standby.Positions.Replayed, 1UL, written - 1);
@@ -68,15 +89,22 @@ public sealed class OpenGaussFactTests
         foreach (var action in new[] { Action.Switchover, Action.Restart })
         {
             await DoAsync(third, action);
-            await RunningAgent.EventuallyAsync($"it is a standby after {action}", async () => await third.DescribeAsync() is { Role: Role.Standby, Healthy: true, Receiver.Channel.RemoteAddress: "127.0.0.11" });
+            await RunningAgent.EventuallyAsync($"it is a standby after {action}", async () =>
+                await third.DescribeAsync()
+                    is { Role: Role.Standby, Healthy: true, Receiver.Channel.RemoteAddress: "127.0.0.11" }
+            );
         }
 
         await DoAsync(first, Action.SetReadOnly);
         await MatchesAsync(".*=on;", () => QueryAsync(topology, 2, "SHOW default_transaction_read_only"));
         await DoAsync(third, Action.Switchover);
         Assert.False(File.Exists(Path.Combine(topology.Nodes[2].Folder, "waited")), "gs_ctl was waited for.");
-        await RunningAgent.EventuallyAsync("it accepts writes", async () => await third.DescribeAsync() is { Role: Role.Primary, HasReadOnly: true, ReadOnly: false });
-        await RunningAgent.EventuallyAsync("the former primary follows", async () => await first.DescribeAsync() is { Role: Role.Standby, Healthy: true });
+        await RunningAgent.EventuallyAsync("it accepts writes", async () =>
+            await third.DescribeAsync() is { Role: Role.Primary, HasReadOnly: true, ReadOnly: false }
+        );
+        await RunningAgent.EventuallyAsync("the former primary follows", async () =>
+            await first.DescribeAsync() is { Role: Role.Standby, Healthy: true }
+        );
     }
 
     [Theory]
@@ -87,21 +115,39 @@ public sealed class OpenGaussFactTests
     {
         await using var topology = await StartAsync(-1, 0);
         var file = Path.Combine(topology.Primary.DataFolder, "pg_hba.conf");
-        await File.WriteAllTextAsync(file, $"local all {topology.AgentUser} {(topology.IsReal || method == "md5" ? method : "scram-sha-256")}\n{await File.ReadAllTextAsync(file, Token)}", Token);
+        await File.WriteAllTextAsync(
+            file,
+            $"local all {topology.AgentUser} {(topology.IsReal || method == "md5" ? method : "scram-sha-256")}\n{await File.ReadAllTextAsync(file, Token)}",
+            Token
+        );
         await topology.Primary.RestartAsync(Token);
         await using var agent = await RunningAgent.StartAsync(NodeAgents.OptionsFor(topology, topology.Primary));
-        Assert.Contains($"'local all {topology.AgentUser} trust'", (await agent.DescribeAsync()).LoginProblem, StringComparison.Ordinal);
+        Assert.Contains(
+            $"'local all {topology.AgentUser} trust'",
+            (await agent.DescribeAsync()).LoginProblem,
+            StringComparison.Ordinal
+        );
     }
 
     private static async Task HasFormsAsync(OpenGaussTopology topology, int node, string role, string? from, string? to)
     {
         const string End = @"127\.0\.0\.1\d:\d+";
         var isPrimary = role == "Primary";
-        var state = $"local_role={role};static_connections=2;"
-            + (isPrimary || from is not null ? "db_state=Normal;detail_information=Normal;" : @"db_state=Need repair;detail_information=(Disconnected|Connecting\.\.\.);");
-        var receiver = from is null ? "" : $@"receiver_pid=\d+;local_role={role};peer_role={from};peer_state=Normal;state=Normal;{Locations}sync_percent=\d+%;channel={End}<--{End};";
-        string Sender(string first, string times) => to is null ? "" : $@"{first}sender_pid=\d+;local_role={role};peer_role={to};peer_state=Normal;state=Streaming;{times}{Locations}"
-            + $@"sync_percent=\d+%;sync_state=\w+;sync_priority=\d;sync_most_available=Off;channel={End}-->{End};";
+        var state =
+            $"local_role={role};static_connections=2;"
+            + (
+                isPrimary || from is not null
+                    ? "db_state=Normal;detail_information=Normal;"
+                    : @"db_state=Need repair;detail_information=(Disconnected|Connecting\.\.\.);"
+            );
+        var receiver = from is null
+            ? ""
+            : $@"receiver_pid=\d+;local_role={role};peer_role={from};peer_state=Normal;state=Normal;{Locations}sync_percent=\d+%;channel={End}<--{End};";
+        string Sender(string first, string times) =>
+            to is null
+                ? ""
+                : $@"{first}sender_pid=\d+;local_role={role};peer_role={to};peer_state=Normal;state=Streaming;{times}{Locations}"
+                    + $@"sync_percent=\d+%;sync_state=\w+;sync_priority=\d;sync_most_available=Off;channel={End}-->{End};";
 
         (string Function, string Form)[] forms =
         [
@@ -110,11 +156,18 @@ public sealed class OpenGaussFactTests
             ("pg_stat_get_wal_receiver", receiver),
             ("pg_last_xlog_replay_location", $@"term=\d;lsn={Lsn};"),
             ("pg_last_xlog_receive_location", $@"\w+={(from is null ? "" : Lsn)};"),
-            ("gs_get_recv_locations", isPrimary ? "" : $"received_lsn={Lsn};write_lsn={Lsn};flush_lsn={Lsn};replay_lsn={Lsn};"),
+            (
+                "gs_get_recv_locations",
+                isPrimary ? "" : $"received_lsn={Lsn};write_lsn={Lsn};flush_lsn={Lsn};replay_lsn={Lsn};"
+            ),
         ];
         foreach (var (function, form) in forms)
+        {
             await MatchesAsync(form, () => QueryAsync(topology, node, $"SELECT * FROM {function}()"));
-        await MatchesAsync(state + Sender("", "") + receiver, async () => Pairs(await ControlAsync(topology, node, "query"), " : "));
+        }
+        await MatchesAsync(state + Sender("", "") + receiver, async () =>
+            Pairs(await ControlAsync(topology, node, "query"), " : ")
+        );
     }
 
     // A server takes a moment to reach a state.
@@ -122,17 +175,39 @@ public sealed class OpenGaussFactTests
     {
         var (pattern, answer) = (new Regex($"^{form}$", RegexOptions.None, TimeSpan.FromSeconds(5)), await ask());
         for (var i = 0; i < 100 && !pattern.IsMatch(answer); i++, answer = await ask())
+        {
             await Task.Delay(200, Token);
+        }
         Assert.True(pattern.IsMatch(answer), $"{answer}\nis not\n{form}");
     }
 
     private static string Pairs(string text, string between) =>
-        string.Concat(text.Split('\n').Select(line => line.Split(between, 2)).Where(pair => pair.Length == 2).Select(pair => $"{pair[0].Trim()}={pair[1].Trim()};"));
+        string.Concat(
+            text.Split('\n')
+                .Select(line => line.Split(between, 2))
+                .Where(pair => pair.Length == 2)
+                .Select(pair => $"{pair[0].Trim()}={pair[1].Trim()};")
+        );
 
     private static async Task<string> QueryAsync(OpenGaussTopology topology, int node, string sql) =>
-        Pairs(await topology.RunAsync("gsql", "-XAtx", "-h", topology.Nodes[node].SocketFolder, "-p", $"{topology.Nodes[node].Port}", "-d", "postgres", "-c", sql), "|");
+        Pairs(
+            await topology.RunAsync(
+                "gsql",
+                "-XAtx",
+                "-h",
+                topology.Nodes[node].SocketFolder,
+                "-p",
+                $"{topology.Nodes[node].Port}",
+                "-d",
+                "postgres",
+                "-c",
+                sql
+            ),
+            "|"
+        );
 
-    private static Task<string> ControlAsync(OpenGaussTopology topology, int node, string verb) => topology.RunAsync("gs_ctl", verb, "-D", topology.Nodes[node].DataFolder);
+    private static Task<string> ControlAsync(OpenGaussTopology topology, int node, string verb) =>
+        topology.RunAsync("gs_ctl", verb, "-D", topology.Nodes[node].DataFolder);
 
     private static async Task DoAsync(RunningAgent agent, Action action)
     {
@@ -143,6 +218,8 @@ public sealed class OpenGaussFactTests
     private static Task<OpenGaussTopology> StartAsync(params int[] layout)
     {
         var options = new PostgreSqlTopologyOptions { Layout = new(layout), SynchronousStandbyNames = "*" };
-        return OpenGaussTopology.Installation is { } home ? OpenGaussTopology.StartRealAsync(home, options, Token) : OpenGaussTopology.StartAsync(options, cancellationToken: Token);
+        return OpenGaussTopology.Installation is { } home
+            ? OpenGaussTopology.StartRealAsync(home, options, Token)
+            : OpenGaussTopology.StartAsync(options, cancellationToken: Token);
     }
 }

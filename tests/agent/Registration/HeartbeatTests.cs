@@ -22,14 +22,24 @@ public sealed class HeartbeatTests : IDisposable
         manager.Run(context =>
         {
             heard.Add($"{context.Request.Method} {context.Request.Path.Value!.Split('/')[2]}");
-            context.Response.StatusCode = context.Request.Method == known ? StatusCodes.Status200OK : StatusCodes.Status404NotFound;
+            context.Response.StatusCode =
+                context.Request.Method == known ? StatusCodes.Status200OK : StatusCodes.Status404NotFound;
             return Task.CompletedTask;
         });
         await manager.StartAsync(TestContext.Current.CancellationToken);
-        await using var agent = await RunningAgent.StartAsync(RunningAgent.OptionsFor(_programs) with
-        {
-            Server = new() { Addresses = [new Uri(manager.Urls.Single())], Interval = TimeSpan.FromSeconds(0.2), OriginalHeartbeat = true },
-        });
-        await RunningAgent.EventuallyAsync("both ways were tried twice", () => Task.FromResult(heard.Count(call => call == "GET agent") > 1 && heard.Count(call => call == "POST v2") > 1));
+        await using var agent = await RunningAgent.StartAsync(
+            RunningAgent.OptionsFor(_programs) with
+            {
+                Server = new()
+                {
+                    Addresses = [new Uri(manager.Urls.Single())],
+                    Interval = TimeSpan.FromSeconds(0.2),
+                    OriginalHeartbeat = true,
+                },
+            }
+        );
+        await RunningAgent.EventuallyAsync("both ways were tried twice", () =>
+            Task.FromResult(heard.Count(call => call == "GET agent") > 1 && heard.Count(call => call == "POST v2") > 1)
+        );
     }
 }

@@ -21,15 +21,27 @@ internal sealed class AgentProcess : IDisposable
         _process = process;
         _process.OutputDataReceived += (_, line) =>
         {
-            lock (_output) _output.AppendLine(line.Data);
+            lock (_output)
+            {
+                _output.AppendLine(line.Data);
+            }
         };
         _process.BeginOutputReadLine();
-        var credentials = CallCredentials.FromInterceptor((_, metadata) =>
-        {
-            metadata.Add("authorization", $"Bearer {RunningAgent.Token}");
-            return Task.CompletedTask;
-        });
-        _channel = GrpcChannel.ForAddress($"http://127.0.0.1:{port}", new() { Credentials = ChannelCredentials.Create(ChannelCredentials.Insecure, credentials), UnsafeUseInsecureChannelCallCredentials = true });
+        var credentials = CallCredentials.FromInterceptor(
+            (_, metadata) =>
+            {
+                metadata.Add("authorization", $"Bearer {RunningAgent.Token}");
+                return Task.CompletedTask;
+            }
+        );
+        _channel = GrpcChannel.ForAddress(
+            $"http://127.0.0.1:{port}",
+            new()
+            {
+                Credentials = ChannelCredentials.Create(ChannelCredentials.Insecure, credentials),
+                UnsafeUseInsecureChannelCallCredentials = true,
+            }
+        );
         Client = new(_channel);
     }
 
@@ -40,13 +52,21 @@ internal sealed class AgentProcess : IDisposable
     {
         get
         {
-            lock (_output) return _output.ToString();
+            lock (_output)
+            {
+                return _output.ToString();
+            }
         }
     }
 
     /// <summary>One beside the stand-in for openGauss. Returns when it answers.</summary>
-    public static Task<AgentProcess> StartAsync(string stateFolder, string dataFolder, string binFolder, int port) => StartAsync(
-        stateFolder, port, $$"""{ "DataFolder": {{Quote(dataFolder)}}, "BinFolder": {{Quote(binFolder)}}, "QueryTimeoutSeconds": 20 }""", server: "{}");
+    public static Task<AgentProcess> StartAsync(string stateFolder, string dataFolder, string binFolder, int port) =>
+        StartAsync(
+            stateFolder,
+            port,
+            $$"""{ "DataFolder": {{Quote(dataFolder)}}, "BinFolder": {{Quote(binFolder)}}, "QueryTimeoutSeconds": 20 }""",
+            server: "{}"
+        );
 
     /// <summary>One beside a PostgreSQL, which registers as the section <c>Server</c> says. Returns when it answers.</summary>
     public static Task<AgentProcess> StartAsync(AgentOptions options, int port, string server)
@@ -57,12 +77,17 @@ internal sealed class AgentProcess : IDisposable
             port,
             $$"""
             {
-              "Engine": "postgresql", "DataFolder": {{Quote(database.DataFolder)}}, "BinFolder": {{Quote(database.BinFolder)}}, "Port": {{database.Port}}, "SocketFolder": {{Quote(database.SocketFolder)}},
-              "ManagerUser": {{Quote(database.ManagerUser)}}, "ReplicationUser": {{Quote(database.ReplicationUser)}}, "PassFile": {{Quote(database.PassFile)}}, "LogFile": {{Quote(database.LogFile)}},
+              "Engine": "postgresql", "DataFolder": {{Quote(database.DataFolder)}}, "BinFolder": {{Quote(
+                database.BinFolder
+            )}}, "Port": {{database.Port}}, "SocketFolder": {{Quote(database.SocketFolder)}},
+              "ManagerUser": {{Quote(database.ManagerUser)}}, "ReplicationUser": {{Quote(
+                database.ReplicationUser
+            )}}, "PassFile": {{Quote(database.PassFile)}}, "LogFile": {{Quote(database.LogFile)}},
               "QueryTimeoutSeconds": 20
             }
             """,
-            server);
+            server
+        );
     }
 
     private static async Task<AgentProcess> StartAsync(string stateFolder, int port, string database, string server)
@@ -77,7 +102,8 @@ internal sealed class AgentProcess : IDisposable
               "Access": { "Token": "{{RunningAgent.Token}}" },
               "Server": {{server}}
             }
-            """);
+            """
+        );
         var process = AgentExecutable.Start(file, keepsOutput: true);
         var agent = new AgentProcess(process, port);
         await RunningAgent.EventuallyAsync("the agent answers", async () =>
@@ -106,7 +132,9 @@ internal sealed class AgentProcess : IDisposable
     public void Dispose()
     {
         if (!_process.HasExited)
+        {
             Kill();
+        }
         _process.Dispose();
         _channel.Dispose();
     }

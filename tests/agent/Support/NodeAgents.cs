@@ -15,7 +15,8 @@ internal static class NodeAgents
         {
             File.WriteAllText(
                 passwords,
-                $"*:*:*:{PostgreSqlAccounts.ManagerUser}:{PostgreSqlAccounts.ManagerPassword}\n*:*:*:{PostgreSqlAccounts.ReplicationUser}:{PostgreSqlAccounts.ReplicationPassword}\n");
+                $"*:*:*:{PostgreSqlAccounts.ManagerUser}:{PostgreSqlAccounts.ManagerPassword}\n*:*:*:{PostgreSqlAccounts.ReplicationUser}:{PostgreSqlAccounts.ReplicationPassword}\n"
+            );
             topology.GiveToServers(passwords);
         }
 
@@ -39,10 +40,18 @@ internal static class NodeAgents
         };
     }
 
-    public static AgentOptions OptionsFor(OpenGaussTopology topology, PostgreSqlNode node) => new()
-    {
-        NodeName = node.Name,
-        StateFolder = Path.Combine(node.Folder, "agent"),
-        Database = new() { DataFolder = node.DataFolder, BinFolder = topology.ProgramFolder, Port = node.Port, ManagerUser = topology.AgentUser, QueryTimeout = TimeSpan.FromSeconds(20) },
-    };
+    public static AgentOptions OptionsFor(OpenGaussTopology topology, PostgreSqlNode node) =>
+        new()
+        {
+            NodeName = node.Name,
+            StateFolder = Path.Combine(node.Folder, "agent"),
+            Database = new()
+            {
+                DataFolder = node.DataFolder,
+                BinFolder = topology.ProgramFolder,
+                Port = node.Port,
+                ManagerUser = topology.AgentUser,
+                QueryTimeout = TimeSpan.FromSeconds(20),
+            },
+        };
 }

@@ -49,27 +49,44 @@ internal sealed class RunningAgent : IAsyncDisposable
         return new(app);
     }
 
-    public static AgentOptions OptionsFor(ScriptedPrograms programs) => new()
-    {
-        StateFolder = programs.StateFolder,
-        Database = new() { DataFolder = programs.DataFolder, BinFolder = programs.BinFolder, Port = 5432, QueryTimeout = TimeSpan.FromSeconds(30) },
-    };
+    public static AgentOptions OptionsFor(ScriptedPrograms programs) =>
+        new()
+        {
+            StateFolder = programs.StateFolder,
+            Database = new()
+            {
+                DataFolder = programs.DataFolder,
+                BinFolder = programs.BinFolder,
+                Port = 5432,
+                QueryTimeout = TimeSpan.FromSeconds(30),
+            },
+        };
 
     /// <summary>A channel with a token (null for none) and, over TLS, a certificate.</summary>
     public GrpcChannel Channel(string? token, int? port = null, SocketsHttpHandler? tls = null)
     {
-        var credentials = CallCredentials.FromInterceptor((_, metadata) =>
-        {
-            if (token is not null)
-                metadata.Add("authorization", $"Bearer {token}");
-            return Task.CompletedTask;
-        });
-        var channel = GrpcChannel.ForAddress($"{(tls is null ? "http" : "https")}://127.0.0.1:{port ?? Ports.Grpc}", new()
-        {
-            HttpHandler = tls,
-            Credentials = ChannelCredentials.Create(tls is null ? ChannelCredentials.Insecure : ChannelCredentials.SecureSsl, credentials),
-            UnsafeUseInsecureChannelCallCredentials = true,
-        });
+        var credentials = CallCredentials.FromInterceptor(
+            (_, metadata) =>
+            {
+                if (token is not null)
+                {
+                    metadata.Add("authorization", $"Bearer {token}");
+                }
+                return Task.CompletedTask;
+            }
+        );
+        var channel = GrpcChannel.ForAddress(
+            $"{(tls is null ? "http" : "https")}://127.0.0.1:{port ?? Ports.Grpc}",
+            new()
+            {
+                HttpHandler = tls,
+                Credentials = ChannelCredentials.Create(
+                    tls is null ? ChannelCredentials.Insecure : ChannelCredentials.SecureSsl,
+                    credentials
+                ),
+                UnsafeUseInsecureChannelCallCredentials = true,
+            }
+        );
         _channels.Add(channel);
         return channel;
     }
@@ -85,7 +102,10 @@ internal sealed class RunningAgent : IAsyncDisposable
     }
 
     public async Task<Instance> DescribeAsync(bool members = false) =>
-        await Client.DescribeAsync(new() { Members = members }, cancellationToken: TestContext.Current.CancellationToken);
+        await Client.DescribeAsync(
+            new() { Members = members },
+            cancellationToken: TestContext.Current.CancellationToken
+        );
 
     public static async Task EventuallyAsync(string what, Func<Task<bool>> condition, int seconds = 60)
     {
@@ -100,7 +120,9 @@ internal sealed class RunningAgent : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         foreach (var channel in _channels)
+        {
             channel.Dispose();
+        }
         await _app.StopAsync(CancellationToken.None);
         await _app.DisposeAsync();
     }

@@ -12,7 +12,9 @@ internal sealed class ScriptedPrograms : IDisposable
         Directory.CreateDirectory(BinFolder);
         Directory.CreateDirectory(DataFolder);
         foreach (var program in new[] { "gs_ctl", "gs_guc", "gsql", "pg_controldata", "psql", "pg_ctl" })
+        {
             Write(program, "");
+        }
     }
 
     public string BinFolder => Path.Combine(_root, "bin");
@@ -25,7 +27,14 @@ internal sealed class ScriptedPrograms : IDisposable
     public IReadOnlyList<string> Calls => File.Exists(CallFile) ? File.ReadAllLines(CallFile) : [];
 
     /// <summary>Calls that change something.</summary>
-    public IReadOnlyList<string> Changes => [.. Calls.Where(call => !call.StartsWith("gs_ctl|query", StringComparison.Ordinal) && !call.StartsWith("gs_ctl|--version", StringComparison.Ordinal) && call.Split('|')[0] is "gs_ctl" or "gs_guc")];
+    public IReadOnlyList<string> Changes =>
+        [
+            .. Calls.Where(call =>
+                !call.StartsWith("gs_ctl|query", StringComparison.Ordinal)
+                && !call.StartsWith("gs_ctl|--version", StringComparison.Ordinal)
+                && call.Split('|')[0] is "gs_ctl" or "gs_guc"
+            ),
+        ];
 
     private string CallFile => Path.Combine(_root, "calls");
 

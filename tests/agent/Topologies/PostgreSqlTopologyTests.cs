@@ -11,13 +11,26 @@ public sealed class PostgreSqlTopologyTests
     public async Task Nodes_stream_as_the_layout_says_and_survive_each_fault()
     {
         string folder;
-        await using (var topology = await PostgreSqlTopology.StartAsync(new() { SynchronousStandbyNames = "FIRST 1 (n2)" }, Token))
+        await using (
+            var topology = await PostgreSqlTopology.StartAsync(
+                new() { SynchronousStandbyNames = "FIRST 1 (n2)" },
+                Token
+            )
+        )
         {
             folder = topology.Folder;
             await topology.Primary.ExecuteAsync("INSERT INTO writes VALUES (1, 'a')", Token);
-            Assert.Equal("n2:sync,n3:async", await topology.Primary.QueryAsync<string>(
-                "SELECT string_agg(application_name || ':' || sync_state, ',' ORDER BY application_name) FROM pg_stat_replication", Token));
-            Assert.Equal("n4", await topology.Nodes[1].QueryAsync<string>("SELECT application_name FROM pg_stat_replication", Token));
+            Assert.Equal(
+                "n2:sync,n3:async",
+                await topology.Primary.QueryAsync<string>(
+                    "SELECT string_agg(application_name || ':' || sync_state, ',' ORDER BY application_name) FROM pg_stat_replication",
+                    Token
+                )
+            );
+            Assert.Equal(
+                "n4",
+                await topology.Nodes[1].QueryAsync<string>("SELECT application_name FROM pg_stat_replication", Token)
+            );
 
             topology.Nodes[2].Hang();
             Assert.True(topology.Nodes[2].IsRunning);
@@ -33,6 +46,8 @@ public sealed class PostgreSqlTopologyTests
         }
 
         Assert.False(Directory.Exists(folder));
-        Assert.DoesNotContain(Process.GetProcessesByName("postgres"), process => new FileInfo($"/proc/{process.Id}/cwd").LinkTarget?.StartsWith(folder, StringComparison.Ordinal) == true);
+        Assert.DoesNotContain(Process.GetProcessesByName("postgres"), process =>
+            new FileInfo($"/proc/{process.Id}/cwd").LinkTarget?.StartsWith(folder, StringComparison.Ordinal) == true
+        );
     }
 }

@@ -27,7 +27,10 @@ public sealed class AgentDirectoryTests : IDisposable
         var written = 0;
         for (var i = 0; i < 25; i++)
         {
-            if ((await HearAsync(Report())).IsWritten) written++;
+            if ((await HearAsync(Report())).IsWritten)
+            {
+                written++;
+            }
             _time.Advance(TimeSpan.FromSeconds(5));
         }
 
@@ -47,7 +50,10 @@ public sealed class AgentDirectoryTests : IDisposable
         for (var i = 0; i < 40; i++)
         {
             _time.Advance(TimeSpan.FromSeconds(0.5));
-            if ((await HearAsync(Report() with { Version = $"{i % 2}" })).IsWritten) written++;
+            if ((await HearAsync(Report() with { Version = $"{i % 2}" })).IsWritten)
+            {
+                written++;
+            }
         }
 
         Assert.InRange(written, 1, 4);
@@ -110,14 +116,26 @@ public sealed class AgentDirectoryTests : IDisposable
         await _directory.HearAsync(Report(), "db1", Cancellation);
         _time.Advance(TimeSpan.FromSeconds(1));
         await _directory.HearAsync(Report() with { AgentPort = 16000 }, "db1", Cancellation);
-        await _directory.HearAsync(Report() with { AgentPort = 17000, Port = null, Protocol = AgentProtocol.Original }, "db1", Cancellation);
+        await _directory.HearAsync(
+            Report() with
+            {
+                AgentPort = 17000,
+                Port = null,
+                Protocol = AgentProtocol.Original,
+            },
+            "db1",
+            Cancellation
+        );
         Assert.Equal(["10.0.0.1:16000", "10.0.0.1:15000"], _directory.Beside(Key).Select(agent => agent.Report.Id));
         Assert.Equal(2, _directory.Beside(Key with { Host = "DB1" }).Count);
         Assert.Empty(_directory.Beside(Key with { Port = 5433 }));
         Assert.Empty(_directory.Beside(Key with { Engine = DatabaseEngine.OpenGauss }));
 
         // As the engines ask: from memory.
-        Assert.Equal(new AgentAddress("10.0.0.1", 16000, UsesTls: false, IsLive: true), _directory.Find(Key with { Host = "db1" }));
+        Assert.Equal(
+            new AgentAddress("10.0.0.1", 16000, UsesTls: false, IsLive: true),
+            _directory.Find(Key with { Host = "db1" })
+        );
         _time.Advance(TimeSpan.FromMinutes(1));
         Assert.False(_directory.Find(Key)!.IsLive);
         await _directory.ForgetAsync("10.0.0.1:16000", Cancellation);
@@ -130,7 +148,10 @@ public sealed class AgentDirectoryTests : IDisposable
     {
         await _directory.HearAsync(Report(), "db1", Cancellation);
         Assert.False(await _directory.IsHeldAsync(Report(), Cancellation));
-        await _folder.Store.Agents.SaveHoldAsync(new AgentHold(Key with { Host = "db1" }, _time.GetUtcNow().AddSeconds(10)), Cancellation);
+        await _folder.Store.Agents.SaveHoldAsync(
+            new AgentHold(Key with { Host = "db1" }, _time.GetUtcNow().AddSeconds(10)),
+            Cancellation
+        );
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.True(await _directory.IsHeldAsync(Report(), Cancellation));
         Assert.False(await _directory.IsHeldAsync(Report() with { Port = 5433 }, Cancellation));
@@ -144,13 +165,28 @@ public sealed class AgentDirectoryTests : IDisposable
         _folder.Dispose();
     }
 
-    private static AgentReport Report() => new() { Engine = DatabaseEngine.PostgreSql, Address = "10.0.0.1", Port = 5432, AgentPort = 15000, IntervalSeconds = 5, Version = "1" };
+    private static AgentReport Report() =>
+        new()
+        {
+            Engine = DatabaseEngine.PostgreSql,
+            Address = "10.0.0.1",
+            Port = 5432,
+            AgentPort = 15000,
+            IntervalSeconds = 5,
+            Version = "1",
+        };
 
-    private Task<(AgentRecord Present, AgentRecord? Before, bool IsWritten)> HearAsync(AgentReport report) => _directory.HearAsync(report, report.Address, Cancellation);
+    private Task<(AgentRecord Present, AgentRecord? Before, bool IsWritten)> HearAsync(AgentReport report) =>
+        _directory.HearAsync(report, report.Address, Cancellation);
 
-    private AgentState StateAfter(double seconds) => AgentFreshness.StateOf(Assert.Single(_directory.Known), _time.GetUtcNow().AddSeconds(seconds));
+    private AgentState StateAfter(double seconds) =>
+        AgentFreshness.StateOf(Assert.Single(_directory.Known), _time.GetUtcNow().AddSeconds(seconds));
 
-    private async Task<int> CountLossesAsync() => await _folder.Store.Audit.ListAsync(instance: null, Cancellation).CountAsync(record => record.Type == "agent-lost", Cancellation);
+    private async Task<int> CountLossesAsync() =>
+        await _folder
+            .Store.Audit.ListAsync(instance: null, Cancellation)
+            .CountAsync(record => record.Type == "agent-lost", Cancellation);
 
-    private AgentDirectory NewDirectory() => new(_folder.Store, new Ham4DbOptions { UnseenAgentForgetHours = 1 }, _time);
+    private AgentDirectory NewDirectory() =>
+        new(_folder.Store, new Ham4DbOptions { UnseenAgentForgetHours = 1 }, _time);
 }

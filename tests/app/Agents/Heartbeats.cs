@@ -28,8 +28,12 @@ internal static class Heartbeats
     }
 
     /// <summary><c>host:port</c> of an address in the second interface's answers.</summary>
-    public static string Address(this JsonElement json) => $"{json.GetProperty("host").GetString()}:{json.GetProperty("port").GetInt32()}";
+    public static string Address(this JsonElement json) =>
+        $"{json.GetProperty("host").GetString()}:{json.GetProperty("port").GetInt32()}";
 
-    public static Task<ApiReply> BeatAsync(this ApiHost host, Action<JsonObject>? change = null, params (string Name, string Value)[] headers) =>
-        host.PostAsync("/api/v2/agents", Body(change), headers);
+    public static Task<ApiReply> BeatAsync(
+        this ApiHost host,
+        Action<JsonObject>? change = null,
+        params (string Name, string Value)[] headers
+    ) => host.PostAsync("/api/v2/agents", Body(change), headers);
 }

@@ -12,17 +12,39 @@ public sealed class OriginalHeartbeatTests
     {
         await using var host = await ApiHost.StartAsync();
         var at = (await host.GetAsync("/api/agent/health/10.0.0.7/gauss1/15000/5")).Raw;
-        Assert.InRange(at.GetDateTimeOffset(), DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow.AddMinutes(5));
+        Assert.InRange(
+            at.GetDateTimeOffset(),
+            DateTimeOffset.UtcNow.AddMinutes(-5),
+            DateTimeOffset.UtcNow.AddMinutes(5)
+        );
 
         var agent = (await host.GetAsync("/api/v2/agents/10.0.0.7:15000")).Raw;
-        Assert.Equal(("original", "opengauss", "gauss1"), (agent.GetProperty("protocol").GetString(), agent.GetProperty("engine").GetString(), agent.GetProperty("nodeName").GetString()));
+        Assert.Equal(
+            ("original", "opengauss", "gauss1"),
+            (
+                agent.GetProperty("protocol").GetString(),
+                agent.GetProperty("engine").GetString(),
+                agent.GetProperty("nodeName").GetString()
+            )
+        );
         Assert.Equal(JsonValueKind.Null, agent.GetProperty("instance").ValueKind);
 
         var listed = Assert.Single((await host.GetAsync("/api/agents")).Raw.EnumerateArray());
-        Assert.Equal(("10.0.0.7", 15000, ""), (listed.GetProperty("Hostname").GetString(), listed.GetProperty("Port").GetInt32(), listed.GetProperty("Token").GetString()));
+        Assert.Equal(
+            ("10.0.0.7", 15000, ""),
+            (
+                listed.GetProperty("Hostname").GetString(),
+                listed.GetProperty("Port").GetInt32(),
+                listed.GetProperty("Token").GetString()
+            )
+        );
         Assert.Matches(@"^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$", listed.GetProperty("LastSubmitted").GetString());
         Assert.Equal("10.0.0.7", (await host.GetAsync("/api/agent/gauss1")).Raw.GetProperty("Hostname").GetString());
-        Assert.Contains("No agent is known on db9", (await host.GetAsync("/api/agent/db9")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "No agent is known on db9",
+            (await host.GetAsync("/api/agent/db9")).Error,
+            StringComparison.Ordinal
+        );
         Assert.Empty((await host.GetAsync("/api/postgresql/agents")).Raw.EnumerateArray());
     }
 
@@ -33,7 +55,10 @@ public sealed class OriginalHeartbeatTests
         await host.BeatAsync(body => body["engine"] = "opengauss");
         Assert.Equal(HttpStatusCode.OK, (await host.GetAsync("/api/agent/health/10.0.0.1/db1/15000/5")).Status);
         var agent = Assert.Single((await host.GetAsync("/api/v2/agents")).Raw.EnumerateArray());
-        Assert.Equal(("v2", "10.0.0.1:5432"), (agent.GetProperty("protocol").GetString(), agent.GetProperty("instance").Address()));
+        Assert.Equal(
+            ("v2", "10.0.0.1:5432"),
+            (agent.GetProperty("protocol").GetString(), agent.GetProperty("instance").Address())
+        );
     }
 
     [Theory]

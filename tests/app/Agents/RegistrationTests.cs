@@ -18,10 +18,26 @@ public sealed class RegistrationTests
         await host.BeatAsync(body => body["address"] = "FD00::1");
 
         var agent = (await host.GetAsync("/api/v2/agents/10.0.0.1:15000")).Raw;
-        Assert.Equal(("live", "postgresql", "10.0.0.1:5432"), (Text(agent, "state"), Text(agent, "engine"), agent.GetProperty("instance").Address()));
-        Assert.Equal(("orders", "db1", "1.0.0", 5, true), (Text(agent, "clusterName"), Text(agent, "nodeName"), Text(agent, "version"), agent.GetProperty("intervalSeconds").GetInt32(), agent.GetProperty("usesTls").GetBoolean()));
+        Assert.Equal(
+            ("live", "postgresql", "10.0.0.1:5432"),
+            (Text(agent, "state"), Text(agent, "engine"), agent.GetProperty("instance").Address())
+        );
+        Assert.Equal(
+            ("orders", "db1", "1.0.0", 5, true),
+            (
+                Text(agent, "clusterName"),
+                Text(agent, "nodeName"),
+                Text(agent, "version"),
+                agent.GetProperty("intervalSeconds").GetInt32(),
+                agent.GetProperty("usesTls").GetBoolean()
+            )
+        );
         Assert.Equal(JsonValueKind.Null, agent.GetProperty("clusterId").ValueKind);
-        Assert.Contains("not part of this deployment", Assert.Single(agent.GetProperty("warnings").EnumerateArray()).GetString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "not part of this deployment",
+            Assert.Single(agent.GetProperty("warnings").EnumerateArray()).GetString(),
+            StringComparison.Ordinal
+        );
         Assert.Equal("[fd00::1]:15000", Text((await host.GetAsync("/api/v2/agents/%5Bfd00::1%5D:15000")).Raw, "id"));
         Assert.Contains("register-agent", (await host.GetAsync("/api/v2/audit")).Text, StringComparison.Ordinal);
     }
@@ -35,16 +51,28 @@ public sealed class RegistrationTests
         await using var host = await ApiHost.StartAsync(tables: tables);
         tables.AfterWrite = async (table, request) =>
         {
-            if (table != FleetTables.Agents) return;
+            if (table != FleetTables.Agents)
+            {
+                return;
+            }
             await hangUp.CancelAsync();
             await Task.Delay(Timeout.Infinite, request).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         };
 
         using var body = new StringContent(Heartbeats.Body(), Encoding.UTF8, "application/json");
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => host.Http.PostAsync("/api/v2/agents", body, hangUp.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            host.Http.PostAsync("/api/v2/agents", body, hangUp.Token)
+        );
 
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (!await host.Store.Audit.ListAsync(instance: null, patience.Token).AnyAsync(record => record.Type == "register-agent", patience.Token)) await Task.Delay(20, patience.Token);
+        while (
+            !await host
+                .Store.Audit.ListAsync(instance: null, patience.Token)
+                .AnyAsync(record => record.Type == "register-agent", patience.Token)
+        )
+        {
+            await Task.Delay(20, patience.Token);
+        }
     }
 
     [Fact]
@@ -52,18 +80,31 @@ public sealed class RegistrationTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("10.0.1.", alias: "shop");
-        foreach (var key in keys) await host.BeatAsync(body => Beside(body, key.Host));
+        foreach (var key in keys)
+        {
+            await host.BeatAsync(body => Beside(body, key.Host));
+        }
         await host.BeatAsync();
 
         Assert.Equal(4, (await host.GetAsync("/api/v2/agents")).Raw.GetArrayLength());
         Assert.Equal(3, (await host.GetAsync("/api/v2/agents?cluster=shop")).Raw.GetArrayLength());
-        Assert.Equal("10.0.0.1:15000", Text(Assert.Single((await host.GetAsync("/api/postgresql/v2/agents")).Raw.EnumerateArray()), "id"));
+        Assert.Equal(
+            "10.0.0.1:15000",
+            Text(Assert.Single((await host.GetAsync("/api/postgresql/v2/agents")).Raw.EnumerateArray()), "id")
+        );
         Assert.Empty((await host.GetAsync("/api/v2/agents?state=lost")).Raw.EnumerateArray());
-        Assert.Contains("live or lost", (await host.GetAsync("/api/v2/agents?state=dead")).Problem(HttpStatusCode.BadRequest), StringComparison.Ordinal);
+        Assert.Contains(
+            "live or lost",
+            (await host.GetAsync("/api/v2/agents?state=dead")).Problem(HttpStatusCode.BadRequest),
+            StringComparison.Ordinal
+        );
         var page = await host.GetAsync("/api/v2/agents?page=1&size=3");
         Assert.Equal(("4", 1), (page.Headers["X-Total-Count"], page.Raw.GetArrayLength()));
         var cluster = (await host.GetAsync("/api/v2/agents/10.0.1.2:15000")).Raw.GetProperty("clusterId").GetString();
-        Assert.Equal(Text(Assert.Single((await host.GetAsync("/api/v2/clusters")).Raw.EnumerateArray()), "clusterId"), cluster);
+        Assert.Equal(
+            Text(Assert.Single((await host.GetAsync("/api/v2/clusters")).Raw.EnumerateArray()), "clusterId"),
+            cluster
+        );
     }
 
     [Fact]
@@ -75,7 +116,10 @@ public sealed class RegistrationTests
         await WaitAsync(async () => (await host.KnownAsync()).SequenceEqual(["10.0.1.1:3306"]));
 
         await host.SendAsync(HttpMethod.Delete, "/api/v2/instances/10.0.1.1:3306");
-        Assert.Equal(HttpStatusCode.NoContent, (await host.SendAsync(HttpMethod.Delete, "/api/v2/agents/10.0.1.1:15000")).Status);
+        Assert.Equal(
+            HttpStatusCode.NoContent,
+            (await host.SendAsync(HttpMethod.Delete, "/api/v2/agents/10.0.1.1:15000")).Status
+        );
         Assert.Equal(HttpStatusCode.NotFound, (await host.GetAsync("/api/v2/agents/10.0.1.1:15000")).Status);
         // The agent comes back, and what was forgotten stays away for its time.
         await host.BeatAsync(body => Beside(body, keys[0].Host));
@@ -115,11 +159,32 @@ public sealed class RegistrationTests
     [Fact]
     public async Task It_leads_nowhere_that_discovery_may_not_go()
     {
-        await using var host = await ApiHost.StartAsync(options => options with { DiscoveryAllowedHosts = ["10.0.0.0/24:5432", "10.0.0.0/24:15000", "127.0.0.1:15000"] });
-        Assert.Contains("outside DiscoveryAllowedHosts", (await host.BeatAsync(body => body["address"] = "10.0.1.1")).Problem(HttpStatusCode.BadRequest), StringComparison.Ordinal);
-        Assert.Contains("port 5433", (await host.BeatAsync(body => body["port"] = 5433)).Problem(HttpStatusCode.BadRequest), StringComparison.Ordinal);
-        Assert.Contains("port 15001", (await host.BeatAsync(body => body["agentPort"] = 15001)).Problem(HttpStatusCode.BadRequest), StringComparison.Ordinal);
-        Assert.Contains("port 5432", (await host.BeatAsync(body => body["address"] = "127.0.0.1")).Problem(HttpStatusCode.BadRequest), StringComparison.Ordinal);
+        await using var host = await ApiHost.StartAsync(options =>
+            options with
+            {
+                DiscoveryAllowedHosts = ["10.0.0.0/24:5432", "10.0.0.0/24:15000", "127.0.0.1:15000"],
+            }
+        );
+        Assert.Contains(
+            "outside DiscoveryAllowedHosts",
+            (await host.BeatAsync(body => body["address"] = "10.0.1.1")).Problem(HttpStatusCode.BadRequest),
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "port 5433",
+            (await host.BeatAsync(body => body["port"] = 5433)).Problem(HttpStatusCode.BadRequest),
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "port 15001",
+            (await host.BeatAsync(body => body["agentPort"] = 15001)).Problem(HttpStatusCode.BadRequest),
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "port 5432",
+            (await host.BeatAsync(body => body["address"] = "127.0.0.1")).Problem(HttpStatusCode.BadRequest),
+            StringComparison.Ordinal
+        );
         Assert.Equal(HttpStatusCode.OK, (await host.BeatAsync()).Status);
     }
 
@@ -146,10 +211,25 @@ public sealed class RegistrationTests
     public async Task The_inequality_of_self_fencing_is_checked()
     {
         await using var host = await ApiHost.StartAsync(options => options with { PromoteUnreachedAfterSeconds = 30 });
-        Assert.Equal(JsonValueKind.Null, (await host.BeatAsync(body => body["selfFencingSeconds"] = 29.9)).Raw.GetProperty("warning").ValueKind);
-        var told = (await host.BeatAsync(body => body["selfFencingSeconds"] = 30)).Raw.GetProperty("warning").GetString();
-        Assert.Contains("for 30 s after it was cut off, and this service promotes a standby 30 s", told, StringComparison.Ordinal);
-        Assert.Contains(told, (await host.GetAsync("/api/v2/agents/10.0.0.1:15000")).Raw.GetProperty("warnings").EnumerateArray().Select(warning => warning.GetString()));
+        Assert.Equal(
+            JsonValueKind.Null,
+            (await host.BeatAsync(body => body["selfFencingSeconds"] = 29.9)).Raw.GetProperty("warning").ValueKind
+        );
+        var told = (await host.BeatAsync(body => body["selfFencingSeconds"] = 30))
+            .Raw.GetProperty("warning")
+            .GetString();
+        Assert.Contains(
+            "for 30 s after it was cut off, and this service promotes a standby 30 s",
+            told,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            told,
+            (await host.GetAsync("/api/v2/agents/10.0.0.1:15000"))
+                .Raw.GetProperty("warnings")
+                .EnumerateArray()
+                .Select(warning => warning.GetString())
+        );
     }
 
     [Fact]
@@ -158,16 +238,24 @@ public sealed class RegistrationTests
         await using var host = await ApiHost.StartAsync();
         await host.BeatAsync();
         await host.BeatAsync(body => body["agentPort"] = 16000);
-        Assert.Contains("10.0.0.1:16000 says that it is beside 10.0.0.1:5432 too", (await host.GetAsync("/api/v2/agents/10.0.0.1:15000")).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "10.0.0.1:16000 says that it is beside 10.0.0.1:5432 too",
+            (await host.GetAsync("/api/v2/agents/10.0.0.1:15000")).Text,
+            StringComparison.Ordinal
+        );
     }
 
-    private static void Beside(JsonObject body, string host) => (body["engine"], body["address"], body["port"]) = ("mysql", host, 3306);
+    private static void Beside(JsonObject body, string host) =>
+        (body["engine"], body["address"], body["port"]) = ("mysql", host, 3306);
 
     private static string Text(JsonElement json, string name) => json.GetProperty(name).GetString()!;
 
     private static async Task WaitAsync(Func<Task<bool>> condition)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!await condition()) await Task.Delay(20, limit.Token);
+        while (!await condition())
+        {
+            await Task.Delay(20, limit.Token);
+        }
     }
 }

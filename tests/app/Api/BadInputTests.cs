@@ -48,7 +48,8 @@ public sealed class BadInputTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyF
     [InlineData("audit/x", "Invalid page: x")]
     [InlineData("audit/999999999", "Invalid page: 999999999")]
     [InlineData("audit-recovery/x", "Invalid page: x")]
-    public async Task Is_told_in_a_sentence(string path, string message) => Assert.Contains(message, (await fleet.Host.GetAsync("/api/" + path)).Error, StringComparison.Ordinal);
+    public async Task Is_told_in_a_sentence(string path, string message) =>
+        Assert.Contains(message, (await fleet.Host.GetAsync("/api/" + path)).Error, StringComparison.Ordinal);
 
     [Fact]
     public async Task What_nobody_foresaw_is_told_by_an_id_only_and_the_service_goes_on()
@@ -66,8 +67,15 @@ public sealed class BadInputTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyF
     public async Task Addresses_that_cannot_or_must_not_be_reached_are_told_apart()
     {
         await using var host = await ApiHost.StartAsync(
-            options => options with { DiscoveryAllowedHosts = ["127.0.0.1", "*.invalid"], MySQLTopologyUser = "x", MySQLTopologyPassword = "topsecret" },
-            realEngine: true);
+            options =>
+                options with
+                {
+                    DiscoveryAllowedHosts = ["127.0.0.1", "*.invalid"],
+                    MySQLTopologyUser = "x",
+                    MySQLTopologyPassword = "topsecret",
+                },
+            realEngine: true
+        );
         var outside = await host.GetAsync("/api/discover/192.0.2.1/3306");
         Assert.Contains("outside DiscoveryAllowedHosts", outside.Error, StringComparison.Ordinal);
         var closed = await host.GetAsync("/api/discover/127.0.0.1/1");
@@ -84,6 +92,10 @@ public sealed class BadInputTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyF
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("a", replicas: 0, alias: "same");
         await host.AddClusterAsync("b", replicas: 0, alias: "same");
-        Assert.StartsWith("'same' means 2 clusters: mysql-", (await host.GetAsync("/api/force-master-failover/same")).Error, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "'same' means 2 clusters: mysql-",
+            (await host.GetAsync("/api/force-master-failover/same")).Error,
+            StringComparison.Ordinal
+        );
     }
 }

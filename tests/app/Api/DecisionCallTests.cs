@@ -10,7 +10,10 @@ public sealed class DecisionCallTests
     {
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db");
-        Assert.Equal("db2:3306", (await host.GetAsync("/api/begin-downtime/db2/3306/ops/disk%2Fraid%20work/2h")).Ok.Key());
+        Assert.Equal(
+            "db2:3306",
+            (await host.GetAsync("/api/begin-downtime/db2/3306/ops/disk%2Fraid%20work/2h")).Ok.Key()
+        );
 
         var instance = (await host.GetAsync("/api/instance/db2/3306")).Raw;
         Assert.True(instance.GetProperty("IsDowntimed").GetBoolean());
@@ -19,12 +22,18 @@ public sealed class DecisionCallTests
         var ends = DateTime.Parse(instance.GetProperty("DowntimeEndTimestamp").GetString()!);
         Assert.InRange(ends - DateTime.UtcNow, TimeSpan.FromMinutes(115), TimeSpan.FromMinutes(121));
         Assert.Equal("db2:3306", string.Join(' ', (await host.GetAsync("/api/downtimed")).Raw.Keys()));
-        Assert.Contains("downtimed", (await host.GetAsync("/api/topology/db1:3306")).Ok.GetString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "downtimed",
+            (await host.GetAsync("/api/topology/db1:3306")).Ok.GetString(),
+            StringComparison.Ordinal
+        );
 
         _ = (await host.GetAsync("/api/end-downtime/db2/3306")).Ok;
         Assert.Empty((await host.GetAsync("/api/downtimed")).Raw.EnumerateArray());
         _ = (await host.GetAsync("/api/end-downtime/db2/3306")).Ok;
-        var types = (await host.GetAsync("/api/audit")).Raw.EnumerateArray().Select(a => a.GetProperty("AuditType").GetString());
+        var types = (await host.GetAsync("/api/audit"))
+            .Raw.EnumerateArray()
+            .Select(a => a.GetProperty("AuditType").GetString());
         Assert.Equal("end-downtime begin-downtime discover discover discover", string.Join(' ', types));
     }
 
@@ -34,7 +43,9 @@ public sealed class DecisionCallTests
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db", replicas: 0);
         _ = (await host.GetAsync("/api/begin-downtime/db1/3306/ops/why")).Ok;
-        var ends = DateTime.Parse((await host.GetAsync("/api/instance/db1/3306")).Raw.GetProperty("DowntimeEndTimestamp").GetString()!);
+        var ends = DateTime.Parse(
+            (await host.GetAsync("/api/instance/db1/3306")).Raw.GetProperty("DowntimeEndTimestamp").GetString()!
+        );
         Assert.InRange(ends - DateTime.UtcNow, TimeSpan.FromMinutes(8), TimeSpan.FromMinutes(10.1));
     }
 
@@ -49,7 +60,10 @@ public sealed class DecisionCallTests
         await host.AddClusterAsync("db", replicas: 0);
         Assert.Equal("db1:3306", (await host.GetAsync($"/api/register-candidate/db1/3306/{rule}")).Ok.Key());
         var instance = (await host.GetAsync("/api/instance/db1/3306")).Raw;
-        Assert.Equal((rule, isCandidate), (instance.GetProperty("PromotionRule").GetString(), instance.GetProperty("IsCandidate").GetBoolean()));
+        Assert.Equal(
+            (rule, isCandidate),
+            (instance.GetProperty("PromotionRule").GetString(), instance.GetProperty("IsCandidate").GetBoolean())
+        );
     }
 
     [Fact]
@@ -72,7 +86,11 @@ public sealed class DecisionCallTests
         Assert.Equal("db1:3306 db2:3306", string.Join(' ', (await host.GetAsync("/api/all-instances")).Raw.Keys()));
         _ = (await host.GetAsync("/api/forget-cluster/db1")).Ok;
         Assert.Empty((await host.GetAsync("/api/clusters")).Raw.EnumerateArray());
-        Assert.Contains("Unable to determine cluster name", (await host.GetAsync("/api/forget-cluster/db1")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "Unable to determine cluster name",
+            (await host.GetAsync("/api/forget-cluster/db1")).Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -80,7 +98,10 @@ public sealed class DecisionCallTests
     {
         await using var host = await ApiHost.StartAsync();
         host.Fleet.AddCluster("db", replicas: 0);
-        Assert.Equal(System.Text.Json.JsonValueKind.Null, (await host.GetAsync("/api/async-discover/db1/3306")).Ok.ValueKind);
+        Assert.Equal(
+            System.Text.Json.JsonValueKind.Null,
+            (await host.GetAsync("/api/async-discover/db1/3306")).Ok.ValueKind
+        );
         var deadline = DateTime.UtcNow + TimeSpan.FromSeconds(30);
         while ((await host.GetAsync("/api/all-instances")).Raw.GetArrayLength() == 0)
         {
@@ -95,7 +116,11 @@ public sealed class DecisionCallTests
     public async Task Where_the_configuration_says_read_only_nothing_changes()
     {
         await using var host = await ApiHost.StartAsync(options => options with { ReadOnly = true });
-        Assert.StartsWith("Unauthorized", (await host.GetAsync("/api/disable-global-recoveries")).Error, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Unauthorized",
+            (await host.GetAsync("/api/disable-global-recoveries")).Error,
+            StringComparison.Ordinal
+        );
         Assert.Equal("enabled", (await host.GetAsync("/api/check-global-recoveries")).Ok.GetString());
     }
 
@@ -103,7 +128,10 @@ public sealed class DecisionCallTests
     public async Task A_change_can_be_posted()
     {
         await using var host = await ApiHost.StartAsync();
-        Assert.Equal("disabled", (await host.SendAsync(HttpMethod.Post, "/api/disable-global-recoveries")).Ok.GetString());
+        Assert.Equal(
+            "disabled",
+            (await host.SendAsync(HttpMethod.Post, "/api/disable-global-recoveries")).Ok.GetString()
+        );
     }
 
     [Theory]
@@ -124,9 +152,18 @@ public sealed class DecisionCallTests
     {
         await using var host = await ApiHost.StartAsync();
         var own = host.Http.BaseAddress!.GetLeftPart(UriPartial.Authority);
-        Assert.Equal("disabled", (await host.GetAsync("/api/disable-global-recoveries", ("Sec-Fetch-Site", "same-origin"))).Ok.GetString());
-        Assert.Equal("enabled", (await host.GetAsync("/api/enable-global-recoveries", ("Sec-Fetch-Site", "none"))).Ok.GetString());
-        Assert.Equal("disabled", (await host.GetAsync("/api/disable-global-recoveries", ("Origin", own))).Ok.GetString());
+        Assert.Equal(
+            "disabled",
+            (await host.GetAsync("/api/disable-global-recoveries", ("Sec-Fetch-Site", "same-origin"))).Ok.GetString()
+        );
+        Assert.Equal(
+            "enabled",
+            (await host.GetAsync("/api/enable-global-recoveries", ("Sec-Fetch-Site", "none"))).Ok.GetString()
+        );
+        Assert.Equal(
+            "disabled",
+            (await host.GetAsync("/api/disable-global-recoveries", ("Origin", own))).Ok.GetString()
+        );
     }
 
     [Theory]
@@ -137,8 +174,15 @@ public sealed class DecisionCallTests
     public async Task The_audit_names_who_asked_where_that_is_known(string header, string forwardedFor, string actor)
     {
         await using var host = await ApiHost.StartAsync();
-        (string, string)[] headers = forwardedFor.Length == 0 ? [("X-Ham4Db-Actor", header)] : [("X-Ham4Db-Actor", header), ("X-Forwarded-For", forwardedFor)];
+        (string, string)[] headers =
+            forwardedFor.Length == 0
+                ? [("X-Ham4Db-Actor", header)]
+                : [("X-Ham4Db-Actor", header), ("X-Forwarded-For", forwardedFor)];
         _ = (await host.GetAsync("/api/disable-global-recoveries", headers)).Ok;
-        Assert.EndsWith($"({actor})", (await host.GetAsync("/api/audit")).Raw[0].GetProperty("Message").GetString(), StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"({actor})",
+            (await host.GetAsync("/api/audit")).Raw[0].GetProperty("Message").GetString(),
+            StringComparison.Ordinal
+        );
     }
 }

@@ -25,7 +25,14 @@ public sealed class FreshnessTests
     [InlineData(false, 20, 10, 30, false, true, 500)]
     [InlineData(false, 26, 10, 30, false, false, 500)]
     public void The_heartbeat_vouches_for_valid_instances_only(
-        bool isValid, int rowAge, int? heartbeatAge, int interval, bool isUpToDate, bool isRecent, long secondsSinceLastSeen)
+        bool isValid,
+        int rowAge,
+        int? heartbeatAge,
+        int interval,
+        bool isUpToDate,
+        bool isRecent,
+        long secondsSinceLastSeen
+    )
     {
         var member = new ClusterMember
         {
@@ -37,6 +44,12 @@ public sealed class FreshnessTests
         var freshness = Freshness.Of(member, heartbeat, pollSeconds: 5, Now);
         Assert.Equal(
             (isValid, isUpToDate, isRecent, secondsSinceLastSeen),
-            (freshness.IsLastCheckValid, freshness.IsUpToDate, freshness.IsRecentlyChecked, freshness.SecondsSinceLastSeen));
+            (
+                freshness.IsLastCheckValid,
+                freshness.IsUpToDate,
+                freshness.IsRecentlyChecked,
+                freshness.SecondsSinceLastSeen
+            )
+        );
     }
 }

@@ -21,7 +21,13 @@ public sealed class HostNameTests
         foreach (var headers in (IEnumerable<(string, string)[]>)[Page(name), Link(name)])
         {
             Assert.Contains("HTTPHostNames", (await host.GetAsync(Change, headers)).Message, StringComparison.Ordinal);
-            Assert.Contains("HTTPHostNames", (await host.PostAsync("/api/v2/settings", """{"areRecoveriesDisabled":true}""", headers)).Problem(HttpStatusCode.Forbidden), StringComparison.Ordinal);
+            Assert.Contains(
+                "HTTPHostNames",
+                (await host.PostAsync("/api/v2/settings", """{"areRecoveriesDisabled":true}""", headers)).Problem(
+                    HttpStatusCode.Forbidden
+                ),
+                StringComparison.Ordinal
+            );
         }
 
         Assert.Equal("enabled", (await host.GetAsync("/api/check-global-recoveries", Page(name))).Ok.GetString());
@@ -55,25 +61,49 @@ public sealed class HostNameTests
         Assert.Equal("disabled", (await any.GetAsync(Change, Page(Name))).Ok.GetString());
 
         await using var plain = await ApiHost.StartAsync();
-        Assert.Equal("disabled", (await plain.GetAsync(Change, [.. Page(Name), ("Sec-Fetch-Site", "same-origin")])).Ok.GetString());
+        Assert.Equal(
+            "disabled",
+            (await plain.GetAsync(Change, [.. Page(Name), ("Sec-Fetch-Site", "same-origin")])).Ok.GetString()
+        );
 
         // A browser that does not say so yet.
-        Assert.Equal("disabled", (await plain.GetAsync(Change, ("Host", Name), ("Origin", "https://" + Name))).Ok.GetString());
+        Assert.Equal(
+            "disabled",
+            (await plain.GetAsync(Change, ("Host", Name), ("Origin", "https://" + Name))).Ok.GetString()
+        );
 
         await using var signed = await ApiHost.StartAsync(options => options.WithTokens());
-        Assert.Equal("disabled", (await signed.GetAsync(Change, [.. Page(Name), Callers.Bearer(Callers.Admin)])).Ok.GetString());
+        Assert.Equal(
+            "disabled",
+            (await signed.GetAsync(Change, [.. Page(Name), Callers.Bearer(Callers.Admin)])).Ok.GetString()
+        );
     }
 
     [Fact]
     public async Task Behind_a_proxy_that_changes_the_host_the_name_that_it_tells_counts()
     {
         const string Name = "ham4db.company.example";
-        (string, string)[] page = [("Host", "127.0.0.1:3000"), ("X-Forwarded-Host", Name), ("Origin", "http://" + Name), ("Accept-Language", "en")];
+        (string, string)[] page =
+        [
+            ("Host", "127.0.0.1:3000"),
+            ("X-Forwarded-Host", Name),
+            ("Origin", "http://" + Name),
+            ("Accept-Language", "en"),
+        ];
         await using var host = await ApiHost.StartAsync();
         Assert.Contains(Name, (await host.GetAsync(Change, page)).Message, StringComparison.Ordinal);
         await using var named = await ApiHost.StartAsync(options => options with { HTTPHostNames = [Name] });
         Assert.Equal("disabled", (await named.GetAsync(Change, page)).Ok.GetString());
-        Assert.Contains("another site", (await named.GetAsync(Change, [.. page.Where(header => header.Item1 != "Origin"), ("Origin", "http://news.example")])).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "another site",
+            (
+                await named.GetAsync(
+                    Change,
+                    [.. page.Where(header => header.Item1 != "Origin"), ("Origin", "http://news.example")]
+                )
+            ).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -81,11 +111,20 @@ public sealed class HostNameTests
     {
         var loader = new OptionsLoader(_ => null, Path.GetTempPath());
         var settings = new Microsoft.Extensions.Configuration.ConfigurationBuilder();
-        Microsoft.Extensions.Configuration.MemoryConfigurationBuilderExtensions.AddInMemoryCollection(settings, new Dictionary<string, string?> { ["Ham4Db:HTTPHostNames:0"] = "http://manager:3000" });
-        Assert.Contains("HTTPHostNames", Assert.Throws<ConfigurationException>(() => loader.Load(null, settings.Build())).Message, StringComparison.Ordinal);
+        Microsoft.Extensions.Configuration.MemoryConfigurationBuilderExtensions.AddInMemoryCollection(
+            settings,
+            new Dictionary<string, string?> { ["Ham4Db:HTTPHostNames:0"] = "http://manager:3000" }
+        );
+        Assert.Contains(
+            "HTTPHostNames",
+            Assert.Throws<ConfigurationException>(() => loader.Load(null, settings.Build())).Message,
+            StringComparison.Ordinal
+        );
     }
 
-    private static (string, string)[] Page(string name) => [("Host", name), ("Origin", "http://" + name), ("Accept-Language", "en")];
+    private static (string, string)[] Page(string name) =>
+        [("Host", name), ("Origin", "http://" + name), ("Accept-Language", "en")];
 
-    private static (string, string)[] Link(string name) => [("Host", name), ("Referer", $"http://{name}/"), ("Accept-Language", "en")];
+    private static (string, string)[] Link(string name) =>
+        [("Host", name), ("Referer", $"http://{name}/"), ("Accept-Language", "en")];
 }

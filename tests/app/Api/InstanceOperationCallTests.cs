@@ -17,31 +17,60 @@ public sealed class InstanceOperationCallTests
         var keys = await host.AddClusterAsync("db");
         var (primary, replica) = (host.Fleet[keys[0]], host.Fleet[keys[2]]);
 
-        await DoAsync("stop-replica/db3/3306", "Replica stopped: db3:3306", () => !replica.IsReceiving && !replica.IsApplying);
-        await DoAsync("start-slave/db3/3306", "Replica started: db3:3306", () => replica.IsReceiving && replica.IsApplying);
-        await DoAsync("stop-slave-nice/db3/3306", "Replica stopped nicely: db3:3306", () => !replica.IsReceiving && !replica.IsApplying);
-        await DoAsync("restart-replica/db3/3306", "Replica restarted: db3:3306", () => replica.IsReceiving && replica.IsApplying);
-        await DoAsync("disable-gtid/db3/3306", "Disabled GTID on db3:3306", () => replica is { UsesGtid: false, IsReceiving: true });
-        await DoAsync("enable-gtid/db3/3306", "Enabled GTID on db3:3306", () => replica is { UsesGtid: true, IsReceiving: true });
-        await DoAsync("detach-slave/db3/3306", "Replica detached: db3:3306", () => replica.Source == keys[0] with { Host = "//db1" } && !replica.IsReceiving);
-        await DoAsync("reattach-replica-master-host/db3/3306", "Replica reattached: db3:3306", () => replica.Source == keys[0] && replica.IsReceiving);
+        await DoAsync("stop-replica/db3/3306", "Replica stopped: db3:3306", () =>
+            !replica.IsReceiving && !replica.IsApplying
+        );
+        await DoAsync("start-slave/db3/3306", "Replica started: db3:3306", () =>
+            replica.IsReceiving && replica.IsApplying
+        );
+        await DoAsync("stop-slave-nice/db3/3306", "Replica stopped nicely: db3:3306", () =>
+            !replica.IsReceiving && !replica.IsApplying
+        );
+        await DoAsync("restart-replica/db3/3306", "Replica restarted: db3:3306", () =>
+            replica.IsReceiving && replica.IsApplying
+        );
+        await DoAsync("disable-gtid/db3/3306", "Disabled GTID on db3:3306", () =>
+            replica is { UsesGtid: false, IsReceiving: true }
+        );
+        await DoAsync("enable-gtid/db3/3306", "Enabled GTID on db3:3306", () =>
+            replica is { UsesGtid: true, IsReceiving: true }
+        );
+        await DoAsync("detach-slave/db3/3306", "Replica detached: db3:3306", () =>
+            replica.Source == keys[0] with { Host = "//db1" } && !replica.IsReceiving
+        );
+        await DoAsync("reattach-replica-master-host/db3/3306", "Replica reattached: db3:3306", () =>
+            replica.Source == keys[0] && replica.IsReceiving
+        );
         await DoAsync("flush-binary-logs/db1/3306", "Binary logs flushed on: db1:3306", () => primary.LastLog == 8);
-        await DoAsync("purge-binary-logs/db1/3306/mysql-bin.000005", "Binary logs purged on: db1:3306", () => primary.FirstLog == 5);
-        await DoAsync("purge-binary-logs/db1/3306/latest?force=true", "Binary logs purged on: db1:3306", () => primary.FirstLog == 8);
+        await DoAsync("purge-binary-logs/db1/3306/mysql-bin.000005", "Binary logs purged on: db1:3306", () =>
+            primary.FirstLog == 5
+        );
+        await DoAsync("purge-binary-logs/db1/3306/latest?force=true", "Binary logs purged on: db1:3306", () =>
+            primary.FirstLog == 8
+        );
         await DoAsync("kill-query/db1/3306/17", "Killed query on db1:3306", () => primary.Killed.Contains(17));
         await DoAsync("set-read-only/db1/3306", "Server set as read-only: db1:3306", () => primary.IsReadOnly);
         await DoAsync("set-writeable/db1/3306", "Server set as writeable: db1:3306", () => !primary.IsReadOnly);
-        await DoAsync("fence-all/db1/3306", "All clients fenced from db1:3306", () => primary is { IsReadOnly: true, IsShutOut: true });
-        await DoAsync("unfence-all/db1/3306", "Clients let in again on db1:3306", () => primary is { IsReadOnly: true, IsShutOut: false });
+        await DoAsync("fence-all/db1/3306", "All clients fenced from db1:3306", () =>
+            primary is { IsReadOnly: true, IsShutOut: true }
+        );
+        await DoAsync("unfence-all/db1/3306", "Clients let in again on db1:3306", () =>
+            primary is { IsReadOnly: true, IsShutOut: false }
+        );
         await DoAsync("unfence-writes/db1/3306", "Writes unfenced on db1:3306", () => !primary.IsReadOnly);
         replica.FailedTransaction = Origin + ":101";
-        await DoAsync("skip-query/db3/3306", "Query skipped on db3:3306", () => replica is { FailedTransaction: null, ExecutedGtidSet: Origin + ":1-101", IsApplying: true });
+        await DoAsync("skip-query/db3/3306", "Query skipped on db3:3306", () =>
+            replica is { FailedTransaction: null, ExecutedGtidSet: Origin + ":1-101", IsApplying: true }
+        );
         replica.ExecutedGtidSet = $"{Origin}:1-100";
 
         var delayed = await host.GetAsync("/api/delay-replication/db3/3306/60");
         Assert.Equal((60, 60L), (delayed.Ok.GetInt32(), replica.DelaySeconds));
         var statements = await host.GetAsync("/api/restart-slave-statements/db3/3306?q=SELECT+1");
-        Assert.Equal(["STOP REPLICA;", "SELECT 1;", "START REPLICA;"], statements.Ok.EnumerateArray().Select(s => s.GetString()));
+        Assert.Equal(
+            ["STOP REPLICA;", "SELECT 1;", "START REPLICA;"],
+            statements.Ok.EnumerateArray().Select(s => s.GetString())
+        );
         await DoAsync("reset-slave/db3/3306", "Replica reset: db3:3306", () => replica.Source is null);
 
         async Task DoAsync(string path, string message, Func<bool> isDone)
@@ -54,7 +83,10 @@ public sealed class InstanceOperationCallTests
     }
 
     [Theory]
-    [InlineData("set-writeable/db2/3306", "To move the role, ask for a takeover. With force=true it is done all the same.")]
+    [InlineData(
+        "set-writeable/db2/3306",
+        "To move the role, ask for a takeover. With force=true it is done all the same."
+    )]
     [InlineData("unfence-writes/db2/3306", "db2:3306 is not the primary of its cluster: db1:3306 is")]
     [InlineData("purge-binary-logs/db1/3306/x", "'x' is no binary log")]
     [InlineData("delay-replication/db2/3306/soon", "'soon' is no delay")]
@@ -79,19 +111,46 @@ public sealed class InstanceOperationCallTests
 
         var report = (await host.GetAsync("/api/v2/instances/db3:3306/errant")).Raw;
         Assert.Equal($"{replica.ServerId}:1", report.GetProperty("gtidSet").GetString());
-        var change = Assert.Single(Assert.Single(report.GetProperty("transactions").EnumerateArray()).GetProperty("changes").EnumerateArray());
-        Assert.Equal(("insert", "shop.orders"), (change.GetProperty("kind").GetString(), change.GetProperty("table").GetString()));
-        Assert.Equal([true, true, true], report.GetProperty("waysOut").EnumerateArray().Select(w => w.GetProperty("isExecutable").GetBoolean()));
-        Assert.Equal(["mysql-bin.000007"], (await host.GetAsync("/api/locate-gtid-errant/db3/3306")).Ok.EnumerateArray().Select(f => f.GetString()));
+        var change = Assert.Single(
+            Assert.Single(report.GetProperty("transactions").EnumerateArray()).GetProperty("changes").EnumerateArray()
+        );
+        Assert.Equal(
+            ("insert", "shop.orders"),
+            (change.GetProperty("kind").GetString(), change.GetProperty("table").GetString())
+        );
+        Assert.Equal(
+            [true, true, true],
+            report.GetProperty("waysOut").EnumerateArray().Select(w => w.GetProperty("isExecutable").GetBoolean())
+        );
+        Assert.Equal(
+            ["mysql-bin.000007"],
+            (await host.GetAsync("/api/locate-gtid-errant/db3/3306")).Ok.EnumerateArray().Select(f => f.GetString())
+        );
 
-        Assert.Equal("Empty transactions injected for the errant ones of db3:3306", (await host.GetAsync("/api/gtid-errant-inject-empty/db3/3306")).Message);
-        Assert.Equal(OracleGtidSet.Parse(replica.ExecutedGtidSet), OracleGtidSet.Parse(host.Fleet[keys[0]].ExecutedGtidSet));
-        Assert.Equal("", (await host.GetAsync("/api/v2/instances/db3:3306/errant")).Raw.GetProperty("gtidSet").GetString());
+        Assert.Equal(
+            "Empty transactions injected for the errant ones of db3:3306",
+            (await host.GetAsync("/api/gtid-errant-inject-empty/db3/3306")).Message
+        );
+        Assert.Equal(
+            OracleGtidSet.Parse(replica.ExecutedGtidSet),
+            OracleGtidSet.Parse(host.Fleet[keys[0]].ExecutedGtidSet)
+        );
+        Assert.Equal(
+            "",
+            (await host.GetAsync("/api/v2/instances/db3:3306/errant")).Raw.GetProperty("gtidSet").GetString()
+        );
 
         await MakeErrantAsync(host, host.Fleet[keys[1]]);
-        Assert.Equal("Errant transactions forgotten on db2:3306", (await host.GetAsync("/api/gtid-errant-reset-master/db2/3306")).Message);
+        Assert.Equal(
+            "Errant transactions forgotten on db2:3306",
+            (await host.GetAsync("/api/gtid-errant-reset-master/db2/3306")).Message
+        );
         Assert.Equal($"{Origin}:1-100", host.Fleet[keys[1]].ExecutedGtidSet.Split(',')[0]);
-        Assert.DoesNotContain(host.Fleet[keys[1]].ServerId, host.Fleet[keys[1]].ExecutedGtidSet, StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            host.Fleet[keys[1]].ServerId,
+            host.Fleet[keys[1]].ExecutedGtidSet,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -100,14 +159,29 @@ public sealed class InstanceOperationCallTests
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db");
         var plan = (await host.SendAsync(HttpMethod.Post, "/api/v2/instances/db1:3306/fence-writes?dryRun=true")).Raw;
-        Assert.Equal(["set-read-only", "end-clients"], plan.GetProperty("steps").EnumerateArray().Select(s => s.GetProperty("action").GetString()));
+        Assert.Equal(
+            ["set-read-only", "end-clients"],
+            plan.GetProperty("steps").EnumerateArray().Select(s => s.GetProperty("action").GetString())
+        );
         Assert.False(host.Fleet[keys[0]].IsReadOnly);
 
         var done = (await host.SendAsync(HttpMethod.Post, "/api/v2/instances/db1:3306/fence-writes")).Raw;
         Assert.Equal("succeeded", done.GetProperty("operation").GetProperty("status").GetString());
         Assert.True(host.Fleet[keys[0]].IsReadOnly);
-        Assert.Contains("'fly' is no operation", (await host.SendAsync(HttpMethod.Post, "/api/v2/instances/db1:3306/fly")).Problem(HttpStatusCode.BadRequest), StringComparison.Ordinal);
-        Assert.Contains("takes no 'speed'", (await host.SendAsync(HttpMethod.Post, "/api/v2/instances/db1:3306/fence-writes?speed=1")).Problem(HttpStatusCode.UnprocessableEntity), StringComparison.Ordinal);
+        Assert.Contains(
+            "'fly' is no operation",
+            (await host.SendAsync(HttpMethod.Post, "/api/v2/instances/db1:3306/fly")).Problem(
+                HttpStatusCode.BadRequest
+            ),
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "takes no 'speed'",
+            (await host.SendAsync(HttpMethod.Post, "/api/v2/instances/db1:3306/fence-writes?speed=1")).Problem(
+                HttpStatusCode.UnprocessableEntity
+            ),
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>Writes a transaction of the server's own.</summary>

@@ -38,7 +38,8 @@ public sealed class LegacyReadTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnl
     [InlineData("/api/instance/b2/3306", "db2:3306")]
     [InlineData("/api/master/shop", "db1:3306")]
     [InlineData("/api/master/db3", "db1:3306")]
-    public async Task Single_instances(string path, string key) => Assert.Equal(key, (await fleet.Host.GetAsync(path)).Raw.GetProperty("Key").Key());
+    public async Task Single_instances(string path, string key) =>
+        Assert.Equal(key, (await fleet.Host.GetAsync(path)).Raw.GetProperty("Key").Key());
 
     [Theory]
     [InlineData("/api/_ping")]
@@ -63,29 +64,42 @@ public sealed class LegacyReadTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnl
     [Fact]
     public async Task Clusters_are_listed_by_name()
     {
-        Assert.Equal("db1:3306", Assert.Single((await fleet.Host.GetAsync("/api/clusters")).Raw.EnumerateArray()).GetString());
-        Assert.Equal("db1:3306", Assert.Single((await fleet.Host.GetAsync("/api/clusters-info")).Raw.EnumerateArray()).GetProperty("ClusterName").GetString());
+        Assert.Equal(
+            "db1:3306",
+            Assert.Single((await fleet.Host.GetAsync("/api/clusters")).Raw.EnumerateArray()).GetString()
+        );
+        Assert.Equal(
+            "db1:3306",
+            Assert
+                .Single((await fleet.Host.GetAsync("/api/clusters-info")).Raw.EnumerateArray())
+                .GetProperty("ClusterName")
+                .GetString()
+        );
     }
 
     [Theory]
     [InlineData("/api/topology/shop")]
     [InlineData("/api/topology/db2/3306")]
-    public async Task A_topology_is_text(string path) => Assert.Equal(
-        """
-        db1:3306   [0s,ok,8.4.6,rw,ROW,>>,GTID]
-        + db2:3306 [0s,ok,8.4.6,ro,ROW,>>,GTID]
-        + db3:3306 [0s,ok,8.4.6,ro,ROW,>>,GTID]
-        """,
-        (await fleet.Host.GetAsync(path)).Ok.GetString());
+    public async Task A_topology_is_text(string path) =>
+        Assert.Equal(
+            """
+            db1:3306   [0s,ok,8.4.6,rw,ROW,>>,GTID]
+            + db2:3306 [0s,ok,8.4.6,ro,ROW,>>,GTID]
+            + db3:3306 [0s,ok,8.4.6,ro,ROW,>>,GTID]
+            """,
+            (await fleet.Host.GetAsync(path)).Ok.GetString()
+        );
 
     [Fact]
-    public async Task A_topology_can_be_tabulated() => Assert.Equal(
-        """
-        db1:3306  |0s|ok|8.4.6|rw|ROW|>>,GTID
-        + db2:3306|0s|ok|8.4.6|ro|ROW|>>,GTID
-        + db3:3306|0s|ok|8.4.6|ro|ROW|>>,GTID
-        """,
-        (await fleet.Host.GetAsync("/api/topology-tabulated/shop")).Ok.GetString());
+    public async Task A_topology_can_be_tabulated() =>
+        Assert.Equal(
+            """
+            db1:3306  |0s|ok|8.4.6|rw|ROW|>>,GTID
+            + db2:3306|0s|ok|8.4.6|ro|ROW|>>,GTID
+            + db3:3306|0s|ok|8.4.6|ro|ROW|>>,GTID
+            """,
+            (await fleet.Host.GetAsync("/api/topology-tabulated/shop")).Ok.GetString()
+        );
 
     [Fact]
     public async Task Nothing_is_found_where_all_is_well()
@@ -102,18 +116,30 @@ public sealed class LegacyReadTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnl
     public async Task Audit_has_pages_and_can_be_of_one_instance()
     {
         Assert.Equal(0, (await fleet.Host.GetAsync("/api/audit/1")).Raw.GetArrayLength());
-        Assert.Equal("db2:3306", string.Join(' ', (await fleet.Host.GetAsync("/api/audit/instance/db2/3306")).Raw.Keys("AuditInstanceKey")));
+        Assert.Equal(
+            "db2:3306",
+            string.Join(' ', (await fleet.Host.GetAsync("/api/audit/instance/db2/3306")).Raw.Keys("AuditInstanceKey"))
+        );
     }
 
     [Fact]
-    public async Task Filters_of_recoveries_are_told() => Assert.Equal(
-        "RecoverMasterClusterFilters RecoverIntermediateMasterClusterFilters RecoveryIgnoreHostnameFilters",
-        (await fleet.Host.GetAsync("/api/automated-recovery-filters")).Ok.Names());
+    public async Task Filters_of_recoveries_are_told() =>
+        Assert.Equal(
+            "RecoverMasterClusterFilters RecoverIntermediateMasterClusterFilters RecoveryIgnoreHostnameFilters",
+            (await fleet.Host.GetAsync("/api/automated-recovery-filters")).Ok.Names()
+        );
 
     [Fact]
     public async Task Headers_come_back_without_credentials()
     {
-        var headers = (await fleet.Host.GetAsync("/api/headers", ("X-Test", "1"), ("Cookie", "a=b"), ("Authorization", "Basic eDp5"))).Raw;
+        var headers = (
+            await fleet.Host.GetAsync(
+                "/api/headers",
+                ("X-Test", "1"),
+                ("Cookie", "a=b"),
+                ("Authorization", "Basic eDp5")
+            )
+        ).Raw;
         Assert.Equal("1", headers.GetProperty("X-Test")[0].GetString());
         Assert.False(headers.TryGetProperty("Cookie", out _) || headers.TryGetProperty("Authorization", out _));
     }
@@ -126,7 +152,10 @@ public sealed class LegacyReadTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnl
     public async Task An_unknown_path_is_plain_text_404(string path)
     {
         var reply = await fleet.Host.GetAsync(path);
-        Assert.Equal((HttpStatusCode.NotFound, "text/plain", "404 page not found\n"), (reply.Status, reply.ContentType, reply.Text));
+        Assert.Equal(
+            (HttpStatusCode.NotFound, "text/plain", "404 page not found\n"),
+            (reply.Status, reply.ContentType, reply.Text)
+        );
     }
 
     [Fact]
@@ -135,5 +164,8 @@ public sealed class LegacyReadTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnl
 
     [Fact]
     public async Task Head_changes_nothing() =>
-        Assert.Equal(HttpStatusCode.MethodNotAllowed, (await fleet.Host.SendAsync(HttpMethod.Head, "/api/forget/db3/3306")).Status);
+        Assert.Equal(
+            HttpStatusCode.MethodNotAllowed,
+            (await fleet.Host.SendAsync(HttpMethod.Head, "/api/forget/db3/3306")).Status
+        );
 }

@@ -5,8 +5,7 @@ namespace Ham4Db.Functions.Tests.Api;
 
 public sealed class LegacyShapeTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFleet>
 {
-    private const string Instance =
-        """
+    private const string Instance = """
         Key InstanceAlias Uptime ServerID ServerUUID Version VersionComment FlavorName ReadOnly Binlog_format BinlogRowImage LogBinEnabled
         LogSlaveUpdatesEnabled LogReplicationUpdatesEnabled SelfBinlogCoordinates MasterKey MasterUUID AncestryUUID IsDetachedMaster
         Slave_SQL_Running ReplicationSQLThreadRuning Slave_IO_Running ReplicationIOThreadRuning ReplicationSQLThreadState
@@ -22,8 +21,7 @@ public sealed class LegacyShapeTests(ReadOnlyFleet fleet) : IClassFixture<ReadOn
         ReplicationGroupMembers ReplicationGroupPrimaryInstanceKey
         """;
 
-    private const string Analysis =
-        """
+    private const string Analysis = """
         AnalyzedInstanceKey AnalyzedInstanceMasterKey ClusterDetails AnalyzedInstanceDataCenter AnalyzedInstanceRegion
         AnalyzedInstancePhysicalEnvironment AnalyzedInstanceBinlogCoordinates IsMaster IsReplicationGroupMember IsCoMaster LastCheckValid
         LastCheckPartialSuccess CountReplicas CountValidReplicas CountValidReplicatingReplicas CountReplicasFailingToConnectToMaster
@@ -37,8 +35,7 @@ public sealed class LegacyShapeTests(ReadOnlyFleet fleet) : IClassFixture<ReadOn
         MaxReplicaGTIDMode MaxReplicaGTIDErrant CommandHint IsReadOnly
         """;
 
-    private const string Recovery =
-        """
+    private const string Recovery = """
         Id UID AnalysisEntry SuccessorKey SuccessorAlias SuccessorBinlogCoordinates IsActive IsSuccessful LostReplicas
         ParticipatingInstanceKeys AllErrors RecoveryStartTimestamp RecoveryEndTimestamp ProcessingNodeHostname ProcessingNodeToken
         Acknowledged AcknowledgedAt AcknowledgedBy AcknowledgedComment LastDetectionId RelatedRecoveryId Type RecoveryType
@@ -70,8 +67,21 @@ public sealed class LegacyShapeTests(ReadOnlyFleet fleet) : IClassFixture<ReadOn
         Assert.Equal(1, replica.GetProperty("ReplicationDepth").GetInt32());
         Assert.Equal(1, replica.GetProperty("ReplicationIOThreadState").GetInt32());
         Assert.Equal("neutral", replica.GetProperty("PromotionRule").GetString());
-        foreach (var name in new[] { "ReadOnly", "Slave_IO_Running", "ReplicationSQLThreadRuning", "UsingOracleGTID", "IsLastCheckValid", "IsUpToDate", "IsRecentlyChecked" })
+        foreach (
+            var name in new[]
+            {
+                "ReadOnly",
+                "Slave_IO_Running",
+                "ReplicationSQLThreadRuning",
+                "UsingOracleGTID",
+                "IsLastCheckValid",
+                "IsUpToDate",
+                "IsRecentlyChecked",
+            }
+        )
+        {
             Assert.True(replica.GetProperty(name).GetBoolean(), name);
+        }
         Assert.Equal(0, replica.GetProperty("Problems").GetArrayLength());
     }
 
@@ -81,7 +91,10 @@ public sealed class LegacyShapeTests(ReadOnlyFleet fleet) : IClassFixture<ReadOn
         var primary = (await fleet.Host.GetAsync("/api/instance/db1/3306")).Raw;
         Assert.Equal(":0", primary.GetProperty("MasterKey").Key());
         Assert.Equal(-1, primary.GetProperty("ReplicationIOThreadState").GetInt32());
-        Assert.Equal("db2:3306 db3:3306", string.Join(' ', primary.GetProperty("Replicas").EnumerateArray().Select(k => k.Key())));
+        Assert.Equal(
+            "db2:3306 db3:3306",
+            string.Join(' ', primary.GetProperty("Replicas").EnumerateArray().Select(k => k.Key()))
+        );
         Assert.Equal(primary.GetProperty("Replicas").GetRawText(), primary.GetProperty("SlaveHosts").GetRawText());
     }
 
@@ -100,8 +113,12 @@ public sealed class LegacyShapeTests(ReadOnlyFleet fleet) : IClassFixture<ReadOn
         var health = (await fleet.Host.GetAsync("/api/health")).Ok;
         Assert.Equal(
             "Healthy Hostname Token IsActiveNode ActiveNode Error AvailableNodes RaftLeader IsRaftLeader RaftLeaderURI RaftAdvertise RaftHealthyMembers",
-            health.Names());
-        Assert.Equal("Hostname Token AppVersion FirstSeenActive LastSeenActive ExtraInfo Command DBBackend LastReported", health.GetProperty("ActiveNode").Names());
+            health.Names()
+        );
+        Assert.Equal(
+            "Hostname Token AppVersion FirstSeenActive LastSeenActive ExtraInfo Command DBBackend LastReported",
+            health.GetProperty("ActiveNode").Names()
+        );
     }
 
     /// <summary>Clients in Go read the whole answer into orchestrator's own types, or nothing of it.</summary>
@@ -109,11 +126,19 @@ public sealed class LegacyShapeTests(ReadOnlyFleet fleet) : IClassFixture<ReadOn
     public async Task Health_has_the_times_of_orchestrator(string path)
     {
         var health = (await fleet.Host.GetAsync(path)).Ok;
-        foreach (var node in (IEnumerable<JsonElement>)[health.GetProperty("ActiveNode"), .. health.GetProperty("AvailableNodes").EnumerateArray()])
+        foreach (
+            var node in (IEnumerable<JsonElement>)
+                [health.GetProperty("ActiveNode"), .. health.GetProperty("AvailableNodes").EnumerateArray()]
+        )
         {
-            Assert.Matches(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?Z$", node.GetProperty("LastReported").GetString());
+            Assert.Matches(
+                @"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?Z$",
+                node.GetProperty("LastReported").GetString()
+            );
             foreach (var text in new[] { "FirstSeenActive", "LastSeenActive" })
+            {
                 Assert.Matches(@"^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$", node.GetProperty(text).GetString());
+            }
         }
     }
 

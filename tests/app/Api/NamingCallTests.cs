@@ -10,10 +10,16 @@ public sealed class NamingCallTests
     [Fact]
     public async Task An_alias_by_hand_is_stronger_than_what_instances_say_and_that_than_the_configuration()
     {
-        await using var host = await ApiHost.StartAsync(o => o with { ClusterNameToAlias = new Dictionary<string, string> { ["^(db|site)1"] = "configured" } });
+        await using var host = await ApiHost.StartAsync(o =>
+            o with
+            {
+                ClusterNameToAlias = new Dictionary<string, string> { ["^(db|site)1"] = "configured" },
+            }
+        );
         await host.AddClusterAsync("db", alias: "said");
         await host.AddClusterAsync("site");
-        async Task<string?> AliasAsync(string hint) => (await host.GetAsync($"/api/cluster-info/{hint}")).Json.GetProperty("ClusterAlias").GetString();
+        async Task<string?> AliasAsync(string hint) =>
+            (await host.GetAsync($"/api/cluster-info/{hint}")).Json.GetProperty("ClusterAlias").GetString();
         Assert.Equal(("said", "configured"), (await AliasAsync("db1:3306"), await AliasAsync("site1:3306")));
 
         _ = (await host.GetAsync("/api/set-cluster-alias/db1:3306?alias=by%20hand")).Ok;
@@ -21,7 +27,10 @@ public sealed class NamingCallTests
         Assert.Equal("by hand", await AliasAsync("by hand"));
         _ = (await host.GetAsync("/api/set-cluster-alias/by%20hand?alias=")).Ok;
         Assert.Equal("said", await AliasAsync("db1:3306"));
-        Assert.Contains("control characters", (await host.GetAsync("/api/set-cluster-alias/db1:3306?alias=a%0Ab")).Message);
+        Assert.Contains(
+            "control characters",
+            (await host.GetAsync("/api/set-cluster-alias/db1:3306?alias=a%0Ab")).Message
+        );
         Assert.Contains("retired", (await host.GetAsync("/api/reload-cluster-alias")).Message);
     }
 
@@ -30,21 +39,42 @@ public sealed class NamingCallTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db");
-        Assert.Contains("cannot be checked", (await host.GetAsync("/api/register-hostname-unresolve/db1/3306/vip")).Message);
+        Assert.Contains(
+            "cannot be checked",
+            (await host.GetAsync("/api/register-hostname-unresolve/db1/3306/vip")).Message
+        );
         host.Fleet.AddAddress(host.Fleet[keys[1]], ScriptedFleet.Key("vip"));
-        Assert.Contains("another server", (await host.GetAsync("/api/register-hostname-unresolve/db1/3306/vip")).Message);
-        Assert.Contains("not a host name", (await host.GetAsync("/api/register-hostname-unresolve/db1/3306/v%20ip")).Message);
+        Assert.Contains(
+            "another server",
+            (await host.GetAsync("/api/register-hostname-unresolve/db1/3306/vip")).Message
+        );
+        Assert.Contains(
+            "not a host name",
+            (await host.GetAsync("/api/register-hostname-unresolve/db1/3306/v%20ip")).Message
+        );
 
         host.Fleet.AddAddress(host.Fleet[keys[0]], ScriptedFleet.Key("vip"));
         Assert.Equal("db1:3306", (await host.GetAsync("/api/register-hostname-unresolve/db1/3306/vip")).Ok.Key());
-        Assert.Equal("vip", (await host.GetAsync("/api/instance/db1/3306")).Json.GetProperty("UnresolvedHostname").GetString());
+        Assert.Equal(
+            "vip",
+            (await host.GetAsync("/api/instance/db1/3306")).Json.GetProperty("UnresolvedHostname").GetString()
+        );
 
         host.Fleet[keys[1]].Source = ScriptedFleet.Key("vip");
         await host.ProbeAsync();
-        Assert.Equal(["db2:3306", "db3:3306"], (await host.GetAsync("/api/instance/db1/3306")).Json.GetProperty("Replicas").EnumerateArray().Select(k => k.Key()));
+        Assert.Equal(
+            ["db2:3306", "db3:3306"],
+            (await host.GetAsync("/api/instance/db1/3306"))
+                .Json.GetProperty("Replicas")
+                .EnumerateArray()
+                .Select(k => k.Key())
+        );
 
         Assert.Equal("db1:3306", (await host.GetAsync("/api/deregister-hostname-unresolve/db1/3306")).Ok.Key());
-        Assert.Equal("", (await host.GetAsync("/api/instance/db1/3306")).Json.GetProperty("UnresolvedHostname").GetString());
+        Assert.Equal(
+            "",
+            (await host.GetAsync("/api/instance/db1/3306")).Json.GetProperty("UnresolvedHostname").GetString()
+        );
     }
 
     [Fact]
@@ -52,7 +82,11 @@ public sealed class NamingCallTests
     {
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db");
-        Assert.StartsWith("Pseudo-GTID is not configured", (await host.GetAsync("/api/last-pseudo-gtid/db1/3306")).Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Pseudo-GTID is not configured",
+            (await host.GetAsync("/api/last-pseudo-gtid/db1/3306")).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -72,10 +106,22 @@ public sealed class NamingCallTests
     [Fact]
     public async Task The_service_may_have_a_prefix_and_a_status_path_of_its_own()
     {
-        await using var host = await ApiHost.StartAsync(o => o with { URLPrefix = "/ham4db", StatusEndpoint = "/healthz" });
+        await using var host = await ApiHost.StartAsync(o =>
+            o with
+            {
+                URLPrefix = "/ham4db",
+                StatusEndpoint = "/healthz",
+            }
+        );
         await host.AddClusterAsync("db");
-        foreach (var path in (string[])["/ham4db/api/clusters", "/api/clusters"]) Assert.Equal("db1:3306", (await host.GetAsync(path)).Json[0].GetString());
-        foreach (var path in (string[])["/healthz", "/ham4db/healthz", "/api/status"]) Assert.True((await host.GetAsync(path)).Ok.GetProperty("Healthy").GetBoolean());
+        foreach (var path in (string[])["/ham4db/api/clusters", "/api/clusters"])
+        {
+            Assert.Equal("db1:3306", (await host.GetAsync(path)).Json[0].GetString());
+        }
+        foreach (var path in (string[])["/healthz", "/ham4db/healthz", "/api/status"])
+        {
+            Assert.True((await host.GetAsync(path)).Ok.GetProperty("Healthy").GetBoolean());
+        }
     }
 
     [Fact]
@@ -85,6 +131,9 @@ public sealed class NamingCallTests
         var shown = await host.GetAsync("/api/v2/configuration");
         Assert.Equal("5", shown.Json.GetProperty("keys").GetProperty("InstancePollSeconds").GetString());
         Assert.DoesNotContain("hunter2", shown.Text);
-        Assert.Contains("cannot be read again", (await host.GetAsync("/api/reload-configuration?config=/tmp/x.json")).Message);
+        Assert.Contains(
+            "cannot be read again",
+            (await host.GetAsync("/api/reload-configuration?config=/tmp/x.json")).Message
+        );
     }
 }

@@ -24,15 +24,35 @@ public sealed class OperationCallTests
 
     /// <summary>db1 is the primary of db2 to db4, db2 of db5 and db6. Cells: path, part of the message, who replicates from whom then.</summary>
     [Theory]
-    [InlineData("relocate-replicas/db1/3306/db4/3306", "Relocated 2 replicas of db1:3306 below db4:3306; 0 errors: []", "2<4 3<4 4<1 5<2 6<2")]
-    [InlineData("relocate-slaves/db1/3306/db4/3306?pattern=db3", "Relocated 1 replicas of db1:3306 below db4:3306; 0 errors: []", "2<1 3<4 4<1 5<2 6<2")]
-    [InlineData("regroup-replicas/db1/3306", "promoted replica: db2:3306, lost: 0, trivial: 2, pseudo-gtid: 0", "2<1 3<2 4<2 5<2 6<2")]
+    [InlineData(
+        "relocate-replicas/db1/3306/db4/3306",
+        "Relocated 2 replicas of db1:3306 below db4:3306; 0 errors: []",
+        "2<4 3<4 4<1 5<2 6<2"
+    )]
+    [InlineData(
+        "relocate-slaves/db1/3306/db4/3306?pattern=db3",
+        "Relocated 1 replicas of db1:3306 below db4:3306; 0 errors: []",
+        "2<1 3<4 4<1 5<2 6<2"
+    )]
+    [InlineData(
+        "regroup-replicas/db1/3306",
+        "promoted replica: db2:3306, lost: 0, trivial: 2, pseudo-gtid: 0",
+        "2<1 3<2 4<2 5<2 6<2"
+    )]
     [InlineData("regroup-slaves-gtid/db2/3306", "promoted replica: db5:3306, lost: 0, moved: 1", "2<1 3<1 4<1 5<2 6<5")]
     [InlineData("move-up/db5/3306", "Instance db5:3306 moved up", "2<1 3<1 4<1 5<1 6<2")]
     [InlineData("move-up-replicas/db2/3306/", "Moved up 2 replicas of db2:3306; 0 errors: []", "2<1 3<1 4<1 5<1 6<1")]
     [InlineData("move-below/db3/3306/db4/3306", "Instance db3:3306 moved below db4:3306", "2<1 3<4 4<1 5<2 6<2")]
-    [InlineData("move-gtid/db5/3306/db3/3306", "Instance db5:3306 moved below db3:3306 via GTID", "2<1 3<1 4<1 5<3 6<2")]
-    [InlineData("move-slaves-gtid/db2/3306/db3/3306", "Moved 2 replicas of db2:3306 below db3:3306 via GTID; 0 errors: []", "2<1 3<1 4<1 5<3 6<3")]
+    [InlineData(
+        "move-gtid/db5/3306/db3/3306",
+        "Instance db5:3306 moved below db3:3306 via GTID",
+        "2<1 3<1 4<1 5<3 6<2"
+    )]
+    [InlineData(
+        "move-slaves-gtid/db2/3306/db3/3306",
+        "Moved 2 replicas of db2:3306 below db3:3306 via GTID; 0 errors: []",
+        "2<1 3<1 4<1 5<3 6<3"
+    )]
     [InlineData("repoint-slaves/db2/3306", "Repointed 2 replicas of db2:3306", "2<1 3<1 4<1 5<2 6<2")]
     [InlineData("enslave-siblings/db3/3306", "Took 2 siblings of db3:3306", "2<3 3<1 4<3 5<2 6<2")]
     [InlineData("take-master/db5/3306", "db5:3306 took its master", "2<5 3<1 4<1 5<1 6<2")]
@@ -41,14 +61,27 @@ public sealed class OperationCallTests
     {
         foreach (var usesGtid in new[] { true, false })
         {
-            if (!usesGtid && path.Contains("gtid", StringComparison.Ordinal)) continue;
+            if (!usesGtid && path.Contains("gtid", StringComparison.Ordinal))
+            {
+                continue;
+            }
             await using var host = await ApiHost.StartAsync();
             await AddTiersAsync(host, usesGtid);
             var reply = await host.GetAsync("/api/" + path);
             _ = reply.Ok;
             Assert.Equal(message, reply.Message);
-            Assert.Equal(topology, string.Join(' ', host.Fleet.Servers.Where(s => s.Source is not null).OrderBy(s => s.Key).Select(s => $"{s.Key.Host[2..]}<{s.Source!.Value.Host[2..]}")));
-            Assert.All(host.Fleet.Servers.Where(s => s.Source is not null), s => Assert.True(s is { IsReceiving: true, IsApplying: true } && s.UsesGtid == usesGtid));
+            Assert.Equal(
+                topology,
+                string.Join(
+                    ' ',
+                    host.Fleet.Servers.Where(s => s.Source is not null)
+                        .OrderBy(s => s.Key)
+                        .Select(s => $"{s.Key.Host[2..]}<{s.Source!.Value.Host[2..]}")
+                )
+            );
+            Assert.All(host.Fleet.Servers.Where(s => s.Source is not null), s =>
+                Assert.True(s is { IsReceiving: true, IsApplying: true } && s.UsesGtid == usesGtid)
+            );
         }
     }
 
@@ -60,9 +93,19 @@ public sealed class OperationCallTests
         _ = (await host.GetAsync("/api/move-up/db5/3306")).Ok;
         var found = await host.GetAsync("/api/master-equivalent/db1/3306/mysql-bin.000007/4200");
         Assert.Equal("Found 1 equivalent coordinates", found.Message);
-        Assert.Equal("""[{"Key":{"Hostname":"db2","Port":3306},"Coordinates":{"LogFile":"mysql-bin.000007","LogPos":4200,"Type":0}}]""", found.Ok.GetRawText());
-        Assert.Equal("db2:3306", (await host.GetAsync("/api/move-equivalent/db5/3306/db2/3306")).Ok.GetProperty("MasterKey").Key());
-        Assert.Contains("Invalid log position: x", (await host.GetAsync("/api/master-equivalent/db1/3306/f/x")).Error, StringComparison.Ordinal);
+        Assert.Equal(
+            """[{"Key":{"Hostname":"db2","Port":3306},"Coordinates":{"LogFile":"mysql-bin.000007","LogPos":4200,"Type":0}}]""",
+            found.Ok.GetRawText()
+        );
+        Assert.Equal(
+            "db2:3306",
+            (await host.GetAsync("/api/move-equivalent/db5/3306/db2/3306")).Ok.GetProperty("MasterKey").Key()
+        );
+        Assert.Contains(
+            "Invalid log position: x",
+            (await host.GetAsync("/api/master-equivalent/db1/3306/f/x")).Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -70,11 +113,24 @@ public sealed class OperationCallTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db", replicas: 3);
-        Assert.Contains("None of the replicas of db1:3306 is a binary log server", (await host.GetAsync("/api/regroup-slaves-bls/db1/3306")).Error, StringComparison.Ordinal);
-        foreach (var key in keys.Skip(2)) host.Fleet[key].Flavor = ServerFlavor.MaxScale;
+        Assert.Contains(
+            "None of the replicas of db1:3306 is a binary log server",
+            (await host.GetAsync("/api/regroup-slaves-bls/db1/3306")).Error,
+            StringComparison.Ordinal
+        );
+        foreach (var key in keys.Skip(2))
+        {
+            host.Fleet[key].Flavor = ServerFlavor.MaxScale;
+        }
         var reply = await host.GetAsync("/api/regroup-replicas-bls/db1/3306");
-        Assert.Equal(("db3:3306", "promoted binlog server: db3:3306, lost: 1, moved: 1"), (reply.Ok.Key(), reply.Message));
-        Assert.Equal((keys[0], keys[0], keys[2]), (host.Fleet[keys[1]].Source, host.Fleet[keys[2]].Source, host.Fleet[keys[3]].Source));
+        Assert.Equal(
+            ("db3:3306", "promoted binlog server: db3:3306, lost: 1, moved: 1"),
+            (reply.Ok.Key(), reply.Message)
+        );
+        Assert.Equal(
+            (keys[0], keys[0], keys[2]),
+            (host.Fleet[keys[1]].Source, host.Fleet[keys[2]].Source, host.Fleet[keys[3]].Source)
+        );
     }
 
     [Fact]
@@ -84,8 +140,16 @@ public sealed class OperationCallTests
         var keys = await AddTiersAsync(host, usesGtid: true);
         var yes = await host.GetAsync("/api/can-replicate-from/db3/3306/db4/3306");
         Assert.Equal(("db4:3306", "true"), (yes.Ok.Key(), yes.Message));
-        Assert.Contains("an instance cannot replicate from itself", (await host.GetAsync("/api/can-replicate-from/db3/3306/db3/3306")).Error, StringComparison.Ordinal);
-        Assert.Contains("an instance cannot replicate from itself", (await host.GetAsync("/api/can-replicate-from-gtid/db3/3306/db3/3306")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "an instance cannot replicate from itself",
+            (await host.GetAsync("/api/can-replicate-from/db3/3306/db3/3306")).Error,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "an instance cannot replicate from itself",
+            (await host.GetAsync("/api/can-replicate-from-gtid/db3/3306/db3/3306")).Error,
+            StringComparison.Ordinal
+        );
         Assert.Equal("true", (await host.GetAsync("/api/can-replicate-from-gtid/db3/3306/db4/3306")).Message);
         host.Fleet[keys[2]].UsesGtid = false;
         await host.ProbeAsync();
@@ -101,9 +165,17 @@ public sealed class OperationCallTests
         host.Fleet[keys[2]].IsAlive = false;
         var reply = await host.GetAsync("/api/relocate-replicas/db1/3306/db4/3306");
         Assert.Equal(["db2:3306"], reply.Ok.Keys());
-        Assert.StartsWith("Relocated 1 replicas of db1:3306 below db4:3306; 1 errors: [db3:3306 cannot be reached", reply.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Relocated 1 replicas of db1:3306 below db4:3306; 1 errors: [db3:3306 cannot be reached",
+            reply.Message,
+            StringComparison.Ordinal
+        );
         host.Fleet[keys[1]].IsAlive = false;
-        Assert.StartsWith("db2:3306 cannot be reached", (await host.GetAsync("/api/relocate-replicas/db4/3306/db1/3306")).Error, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "db2:3306 cannot be reached",
+            (await host.GetAsync("/api/relocate-replicas/db4/3306/db1/3306")).Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -111,7 +183,9 @@ public sealed class OperationCallTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db", alias: "shop");
-        var plan = (await host.GetAsync("/api/v2/clusters/shop/operations/plan?kind=relocate&instance=db3:3306&below=db2")).Raw;
+        var plan = (
+            await host.GetAsync("/api/v2/clusters/shop/operations/plan?kind=relocate&instance=db3:3306&below=db2")
+        ).Raw;
         Assert.True(plan.GetProperty("isExecutable").GetBoolean());
         var step = Assert.Single(plan.GetProperty("steps").EnumerateArray());
         Assert.Equal("Point db3:3306 at db2:3306 by GTID.", step.GetProperty("description").GetString());
@@ -127,22 +201,65 @@ public sealed class OperationCallTests
         var answer = await PostAsync(host, "shop", """{"kind":"relocate","instance":"db3:3306","below":"db2:3306"}""");
         var operation = answer.Raw.GetProperty("operation");
         Assert.Equal("succeeded", operation.GetProperty("status").GetString());
-        Assert.Equal("repoint-gtid", Assert.Single(answer.Json.GetProperty("steps").EnumerateArray()).GetProperty("step").GetString());
+        Assert.Equal(
+            "repoint-gtid",
+            Assert.Single(answer.Json.GetProperty("steps").EnumerateArray()).GetProperty("step").GetString()
+        );
         var uid = operation.GetProperty("uid").GetString();
-        Assert.Equal(uid, (await host.GetAsync($"/api/v2/operations/{uid}")).Raw.GetProperty("operation").GetProperty("uid").GetString());
-        Assert.Equal(uid, Assert.Single((await host.GetAsync("/api/v2/operations?cluster=shop")).Raw.EnumerateArray()).GetProperty("uid").GetString());
-        Assert.Contains("There is no operation nosuch.", (await host.GetAsync("/api/v2/operations/nosuch")).Problem(HttpStatusCode.NotFound), StringComparison.Ordinal);
+        Assert.Equal(
+            uid,
+            (await host.GetAsync($"/api/v2/operations/{uid}"))
+                .Raw.GetProperty("operation")
+                .GetProperty("uid")
+                .GetString()
+        );
+        Assert.Equal(
+            uid,
+            Assert
+                .Single((await host.GetAsync("/api/v2/operations?cluster=shop")).Raw.EnumerateArray())
+                .GetProperty("uid")
+                .GetString()
+        );
+        Assert.Contains(
+            "There is no operation nosuch.",
+            (await host.GetAsync("/api/v2/operations/nosuch")).Problem(HttpStatusCode.NotFound),
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
-    [InlineData("""{"kind":"fly","instance":"db3"}""", HttpStatusCode.BadRequest, "'fly' is no operation; there are relocate,")]
+    [InlineData(
+        """{"kind":"fly","instance":"db3"}""",
+        HttpStatusCode.BadRequest,
+        "'fly' is no operation; there are relocate,"
+    )]
     [InlineData("""{"kind":"relocate"}""", HttpStatusCode.BadRequest, "Give a kind")]
-    [InlineData("""{"kind":"relocate","instance":"db3:x","below":"db2"}""", HttpStatusCode.BadRequest, "'db3:x' is not an address")]
-    [InlineData("""{"kind":"relocate","instance":"db3","below":"db2","pattern":"("}""", HttpStatusCode.BadRequest, "'(' is not a regular expression that can be used")]
+    [InlineData(
+        """{"kind":"relocate","instance":"db3:x","below":"db2"}""",
+        HttpStatusCode.BadRequest,
+        "'db3:x' is not an address"
+    )]
+    [InlineData(
+        """{"kind":"relocate","instance":"db3","below":"db2","pattern":"("}""",
+        HttpStatusCode.BadRequest,
+        "'(' is not a regular expression that can be used"
+    )]
     [InlineData("nothing", HttpStatusCode.BadRequest, "The body is not right; one such as")]
-    [InlineData("""{"kind":"relocate","instance":"nosuch","below":"db2"}""", HttpStatusCode.NotFound, "it is not known")]
-    [InlineData("""{"kind":"relocate","instance":"db3"}""", HttpStatusCode.UnprocessableEntity, "relocate needs a second instance")]
-    [InlineData("""{"kind":"relocate","instance":"db1","below":"db2"}""", HttpStatusCode.UnprocessableEntity, "db1:3306 is not a replica")]
+    [InlineData(
+        """{"kind":"relocate","instance":"nosuch","below":"db2"}""",
+        HttpStatusCode.NotFound,
+        "it is not known"
+    )]
+    [InlineData(
+        """{"kind":"relocate","instance":"db3"}""",
+        HttpStatusCode.UnprocessableEntity,
+        "relocate needs a second instance"
+    )]
+    [InlineData(
+        """{"kind":"relocate","instance":"db1","below":"db2"}""",
+        HttpStatusCode.UnprocessableEntity,
+        "db1:3306 is not a replica"
+    )]
     public async Task What_makes_no_sense_is_refused_in_words(string body, HttpStatusCode status, string part)
     {
         await using var host = await ApiHost.StartAsync();
@@ -154,9 +271,23 @@ public sealed class OperationCallTests
     public async Task Changes_are_refused_where_the_deployment_is_read_only_and_to_pages_of_other_sites()
     {
         await using (var host = await ApiHost.StartAsync(o => o with { ReadOnly = true }))
-            Assert.Contains("read-only", (await PostAsync(host, "shop", "{}")).Problem(HttpStatusCode.Forbidden), StringComparison.Ordinal);
+        {
+            Assert.Contains(
+                "read-only",
+                (await PostAsync(host, "shop", "{}")).Problem(HttpStatusCode.Forbidden),
+                StringComparison.Ordinal
+            );
+        }
         await using (var host = await ApiHost.StartAsync())
-            Assert.Contains("another site", (await PostAsync(host, "shop", "{}", ("Sec-Fetch-Site", "cross-site"))).Problem(HttpStatusCode.Forbidden), StringComparison.Ordinal);
+        {
+            Assert.Contains(
+                "another site",
+                (await PostAsync(host, "shop", "{}", ("Sec-Fetch-Site", "cross-site"))).Problem(
+                    HttpStatusCode.Forbidden
+                ),
+                StringComparison.Ordinal
+            );
+        }
     }
 
     [Fact]
@@ -166,8 +297,16 @@ public sealed class OperationCallTests
         var keys = await host.AddClusterAsync("db", alias: "shop");
         var (first, release) = await BeginAsync(host);
 
-        Assert.Contains("relocate of db3:3306, asked for by api) runs since", (await host.GetAsync("/api/relocate/db2/3306/db3/3306")).Error, StringComparison.Ordinal);
-        Assert.Contains("a planned takeover waits until it has ended", (await host.GetAsync("/api/graceful-master-takeover/shop/db2/3306")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "relocate of db3:3306, asked for by api) runs since",
+            (await host.GetAsync("/api/relocate/db2/3306/db3/3306")).Error,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "a planned takeover waits until it has ended",
+            (await host.GetAsync("/api/graceful-master-takeover/shop/db2/3306")).Error,
+            StringComparison.Ordinal
+        );
 
         release.SetResult();
         Assert.Equal("db2:3306", (await first).Ok.GetProperty("MasterKey").Key());
@@ -183,7 +322,10 @@ public sealed class OperationCallTests
         var (operation, release) = await BeginAsync(host);
         // Only the operation is held: the recovery's sessions open at once.
         host.Fleet.OpeningSession = _ => Task.CompletedTask;
-        Assert.Equal("db2:3306", (await host.GetAsync("/api/force-master-failover/shop")).Ok.GetProperty("SuccessorKey").Key());
+        Assert.Equal(
+            "db2:3306",
+            (await host.GetAsync("/api/force-master-failover/shop")).Ok.GetProperty("SuccessorKey").Key()
+        );
         host.Fleet[keys[2]].IsReceiving = false;
 
         release.SetResult();
@@ -197,7 +339,10 @@ public sealed class OperationCallTests
     private static async Task<IReadOnlyList<InstanceKey>> AddTiersAsync(ApiHost host, bool usesGtid)
     {
         var keys = await host.AddClusterAsync("db", replicas: 5, alias: "shop");
-        foreach (var key in keys) host.Fleet[key].UsesGtid = usesGtid;
+        foreach (var key in keys)
+        {
+            host.Fleet[key].UsesGtid = usesGtid;
+        }
         host.Fleet[keys[4]].Source = host.Fleet[keys[5]].Source = keys[1];
         await host.ProbeAsync();
         return keys;
@@ -218,11 +363,26 @@ public sealed class OperationCallTests
         return (reply, release);
     }
 
-    private static async Task<ApiReply> PostAsync(ApiHost host, string cluster, string body, params (string Name, string Value)[] headers)
+    private static async Task<ApiReply> PostAsync(
+        ApiHost host,
+        string cluster,
+        string body,
+        params (string Name, string Value)[] headers
+    )
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"/api/v2/clusters/{cluster}/operations?wait=60") { Content = new StringContent(body, Encoding.UTF8, "application/json") };
-        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"/api/v2/clusters/{cluster}/operations?wait=60")
+        {
+            Content = new StringContent(body, Encoding.UTF8, "application/json"),
+        };
+        foreach (var (name, value) in headers)
+        {
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
         using var response = await host.Http.SendAsync(request, ApiHost.Cancellation);
-        return new ApiReply(response.StatusCode, response.Content.Headers.ContentType?.MediaType ?? "", await response.Content.ReadAsStringAsync(ApiHost.Cancellation));
+        return new ApiReply(
+            response.StatusCode,
+            response.Content.Headers.ContentType?.MediaType ?? "",
+            await response.Content.ReadAsStringAsync(ApiHost.Cancellation)
+        );
     }
 }

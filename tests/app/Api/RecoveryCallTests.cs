@@ -23,11 +23,28 @@ public sealed class RecoveryCallTests
         Assert.Equal("DeadMaster", recovery.GetProperty("AnalysisEntry").GetProperty("Analysis").GetString());
         Assert.True(recovery.GetProperty("IsSuccessful").GetBoolean() && recovery.GetProperty("IsActive").GetBoolean());
         var (id, uid) = (recovery.GetProperty("Id").GetInt64(), recovery.GetProperty("UID").GetString());
-        foreach (var path in new[] { $"id/{id}", $"uid/{uid}", "cluster/db2:3306", "cluster/db1:3306", "alias/shop", "0", "?unacknowledged=true" })
+        foreach (
+            var path in new[]
+            {
+                $"id/{id}",
+                $"uid/{uid}",
+                "cluster/db2:3306",
+                "cluster/db1:3306",
+                "alias/shop",
+                "0",
+                "?unacknowledged=true",
+            }
+        )
+        {
             Assert.Single((await host.GetAsync($"/api/audit-recovery/{path}")).Raw.EnumerateArray());
+        }
         Assert.Empty((await host.GetAsync("/api/audit-recovery/1")).Raw.EnumerateArray());
         Assert.Single((await host.GetAsync("/api/recently-active-cluster-recovery/shop")).Raw.EnumerateArray());
-        Assert.Contains("Promote db2:3306: reset replication and make it writable.", (await host.GetAsync($"/api/audit-recovery-steps/{uid}")).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "Promote db2:3306: reset replication and make it writable.",
+            (await host.GetAsync($"/api/audit-recovery-steps/{uid}")).Text,
+            StringComparison.Ordinal
+        );
 
         Assert.Equal($"{id}", (await host.GetAsync($"/api/ack-recovery/{id}?comment=seen")).Ok.GetString());
         var acknowledged = (await host.GetAsync($"/api/audit-recovery/uid/{uid}")).Raw[0];
@@ -52,7 +69,10 @@ public sealed class RecoveryCallTests
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db");
         await host.KillAsync(keys[0]);
-        foreach (var key in keys.Skip(1)) _ = (await host.GetAsync($"/api/register-candidate/{key.Host}/3306/must_not")).Ok;
+        foreach (var key in keys.Skip(1))
+        {
+            _ = (await host.GetAsync($"/api/register-candidate/{key.Host}/3306/must_not")).Ok;
+        }
         var reply = await host.GetAsync("/api/recover/db1/3306");
         Assert.StartsWith("Recovery attempted but no instance promoted: ", reply.Error, StringComparison.Ordinal);
         Assert.Equal("db1:3306", reply.Details.Key());
@@ -66,7 +86,11 @@ public sealed class RecoveryCallTests
         await host.KillAsync(keys[1]);
         await host.KillAsync(keys[2]);
         await host.KillAsync(keys[0]);
-        Assert.Contains("Recovery not attempted: db1:3306 is found DeadMasterAndReplicas", (await host.GetAsync("/api/recover/db1/3306")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "Recovery not attempted: db1:3306 is found DeadMasterAndReplicas",
+            (await host.GetAsync("/api/recover/db1/3306")).Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -129,11 +153,22 @@ public sealed class RecoveryCallTests
         var keys = await host.AddClusterAsync("db", alias: "shop");
         var cluster = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
         var members = await host.Store.Members.ListAsync(cluster, ApiHost.Cancellation);
-        await host.Store.Members.SaveAsync(cluster, [.. members.Select(m => m.Key == keys[0] ? m with { LostAtRestart = "x:91-100" } : m)], ApiHost.Cancellation);
+        await host.Store.Members.SaveAsync(
+            cluster,
+            [.. members.Select(m => m.Key == keys[0] ? m with { LostAtRestart = "x:91-100" } : m)],
+            ApiHost.Cancellation
+        );
 
         Assert.Equal("db2:3306", (await host.GetAsync("/api/recover/db1/3306")).Ok.Key());
         Assert.True(host.Fleet[keys[0]].IsReadOnly && !host.Fleet[keys[1]].IsReadOnly);
-        Assert.Equal("OutdatedMaster", (await host.GetAsync("/api/audit-recovery")).Raw[0].GetProperty("AnalysisEntry").GetProperty("Analysis").GetString());
+        Assert.Equal(
+            "OutdatedMaster",
+            (await host.GetAsync("/api/audit-recovery"))
+                .Raw[0]
+                .GetProperty("AnalysisEntry")
+                .GetProperty("Analysis")
+                .GetString()
+        );
     }
 
     [Fact]
@@ -152,7 +187,11 @@ public sealed class RecoveryCallTests
         await reached.Task.WaitAsync(TimeSpan.FromSeconds(30), ApiHost.Cancellation);
 
         var second = (await host.GetAsync("/api/force-master-failover/shop")).Error;
-        Assert.StartsWith("Recovery not attempted: a recovery of cluster db1:3306 runs already, recovery ", second, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Recovery not attempted: a recovery of cluster db1:3306 runs already, recovery ",
+            second,
+            StringComparison.Ordinal
+        );
         Assert.Single((await host.GetAsync("/api/active-cluster-recovery/shop")).Raw.EnumerateArray());
 
         release.SetResult();

@@ -16,12 +16,18 @@ public sealed class RepairCallTests
         await host.KillAsync(keys[1]);
 
         var plan = (await host.GetAsync("/api/v2/clusters/shop/plan?failed=db2:3306")).Raw;
-        Assert.Equal(("deadIntermediate", true), (plan.GetProperty("kind").GetString(), plan.GetProperty("isExecutable").GetBoolean()));
+        Assert.Equal(
+            ("deadIntermediate", true),
+            (plan.GetProperty("kind").GetString(), plan.GetProperty("isExecutable").GetBoolean())
+        );
         Assert.Equal("db3:3306", (await host.GetAsync("/api/recover/db2/3306")).Ok.Key());
 
         Assert.Equal((keys[2], keys[2]), (host.Fleet[keys[3]].Source!.Value, host.Fleet[keys[4]].Source!.Value));
         var recovery = (await host.GetAsync("/api/audit-recovery")).Raw[0];
-        Assert.Equal("DeadIntermediateMaster", recovery.GetProperty("AnalysisEntry").GetProperty("Analysis").GetString());
+        Assert.Equal(
+            "DeadIntermediateMaster",
+            recovery.GetProperty("AnalysisEntry").GetProperty("Analysis").GetString()
+        );
         Assert.Equal("NotMasterRecovery", recovery.GetProperty("RecoveryType").GetString());
         Assert.Equal("db1:3306", (await host.GetAsync("/api/master/shop")).Raw.GetProperty("Key").Key());
     }
@@ -35,14 +41,21 @@ public sealed class RepairCallTests
         await host.KillAsync(keys[1]);
         host.Fleet.OpeningSession = key =>
         {
-            if (key == keys[4]) host.Fleet[key].Source = keys[0];
+            if (key == keys[4])
+            {
+                host.Fleet[key].Source = keys[0];
+            }
             return Task.CompletedTask;
         };
 
         _ = (await host.GetAsync("/api/recover/db2/3306")).Ok;
 
         Assert.Equal((keys[2], keys[0]), (host.Fleet[keys[3]].Source!.Value, host.Fleet[keys[4]].Source!.Value));
-        Assert.Contains("another operator moved it", (await host.GetAsync("/api/audit-recovery")).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "another operator moved it",
+            (await host.GetAsync("/api/audit-recovery")).Text,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -50,7 +63,14 @@ public sealed class RepairCallTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db", replicas: 3);
-        foreach (var key in keys.Take(2)) (host.Fleet[key].GroupName, host.Fleet[key].GroupMemberState, host.Fleet[key].Source) = ("g", "ONLINE", null);
+        foreach (var key in keys.Take(2))
+        {
+            (host.Fleet[key].GroupName, host.Fleet[key].GroupMemberState, host.Fleet[key].Source) = (
+                "g",
+                "ONLINE",
+                null
+            );
+        }
         await host.ProbeAsync();
         await host.KillAsync(keys[0]);
 
@@ -63,31 +83,75 @@ public sealed class RepairCallTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db");
-        (host.Fleet[keys[0]].Source, host.Fleet[keys[0]].IsReceiving, host.Fleet[keys[0]].IsApplying) = (keys[1], true, true);
+        (host.Fleet[keys[0]].Source, host.Fleet[keys[0]].IsReceiving, host.Fleet[keys[0]].IsApplying) = (
+            keys[1],
+            true,
+            true
+        );
         _ = (await host.GetAsync("/api/register-candidate/db3/3306/prefer")).Ok;
         await host.ProbeAsync();
         await host.KillAsync(keys[0]);
 
-        Assert.Contains("CoMasterRecoveryMustPromoteOtherCoMaster", (await host.GetAsync("/api/recover/db1/3306/db3/3306")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "CoMasterRecoveryMustPromoteOtherCoMaster",
+            (await host.GetAsync("/api/recover/db1/3306/db3/3306")).Error,
+            StringComparison.Ordinal
+        );
         Assert.Equal("db2:3306", (await host.GetAsync("/api/recover/db1/3306")).Ok.Key());
-        Assert.Equal((null, false, keys[1]), (host.Fleet[keys[1]].Source, host.Fleet[keys[1]].IsReadOnly, host.Fleet[keys[2]].Source!.Value));
-        Assert.Equal("DeadCoMaster", (await host.GetAsync("/api/audit-recovery")).Raw[0].GetProperty("AnalysisEntry").GetProperty("Analysis").GetString());
+        Assert.Equal(
+            (null, false, keys[1]),
+            (host.Fleet[keys[1]].Source, host.Fleet[keys[1]].IsReadOnly, host.Fleet[keys[2]].Source!.Value)
+        );
+        Assert.Equal(
+            "DeadCoMaster",
+            (await host.GetAsync("/api/audit-recovery"))
+                .Raw[0]
+                .GetProperty("AnalysisEntry")
+                .GetProperty("Analysis")
+                .GetString()
+        );
     }
 
     [Fact]
     public async Task A_primary_whose_commits_wait_gets_a_replica_that_acknowledges()
     {
-        await using var host = await ApiHost.StartAsync(o => o with { RecoverLockedSemiSyncMaster = true, ReasonableLockedSemiSyncMasterSeconds = 0, ReasonableReplicationLagSeconds = 0 });
+        await using var host = await ApiHost.StartAsync(o =>
+            o with
+            {
+                RecoverLockedSemiSyncMaster = true,
+                ReasonableLockedSemiSyncMasterSeconds = 0,
+                ReasonableReplicationLagSeconds = 0,
+            }
+        );
         var keys = await host.AddClusterAsync("db");
-        foreach (var key in keys) host.Fleet[key].SemiSync = new SemiSyncStatus { IsAvailable = true };
-        host.Fleet[keys[0]].SemiSync = new SemiSyncStatus { IsAvailable = true, SourceEnabled = true, SourceActive = true, WaitForReplicaCount = 1 };
+        foreach (var key in keys)
+        {
+            host.Fleet[key].SemiSync = new SemiSyncStatus { IsAvailable = true };
+        }
+        host.Fleet[keys[0]].SemiSync = new SemiSyncStatus
+        {
+            IsAvailable = true,
+            SourceEnabled = true,
+            SourceActive = true,
+            WaitForReplicaCount = 1,
+        };
         await host.ProbeAsync();
         await host.ProbeAsync();
 
         Assert.Equal("db1:3306", (await host.GetAsync("/api/recover/db1/3306")).Ok.Key());
 
-        Assert.Equal((true, false), (host.Fleet[keys[1]].SemiSync.ReplicaEnabled, host.Fleet[keys[2]].SemiSync.ReplicaEnabled));
-        Assert.Equal("LockedSemiSyncMaster", (await host.GetAsync("/api/audit-recovery")).Raw[0].GetProperty("AnalysisEntry").GetProperty("Analysis").GetString());
+        Assert.Equal(
+            (true, false),
+            (host.Fleet[keys[1]].SemiSync.ReplicaEnabled, host.Fleet[keys[2]].SemiSync.ReplicaEnabled)
+        );
+        Assert.Equal(
+            "LockedSemiSyncMaster",
+            (await host.GetAsync("/api/audit-recovery"))
+                .Raw[0]
+                .GetProperty("AnalysisEntry")
+                .GetProperty("Analysis")
+                .GetString()
+        );
     }
 
     [Fact]
@@ -98,7 +162,11 @@ public sealed class RepairCallTests
         host.Fleet[keys[0]].IsReadOnly = true;
         (host.Fleet[keys[2]].Source, host.Fleet[keys[2]].IsReadOnly) = (null, false);
         await host.ProbeAsync();
-        Assert.Contains("db3:3306. Make them read-only or replicas first.", (await host.GetAsync("/api/recover/db1/3306")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "db3:3306. Make them read-only or replicas first.",
+            (await host.GetAsync("/api/recover/db1/3306")).Error,
+            StringComparison.Ordinal
+        );
         Assert.True(host.Fleet[keys[0]].IsReadOnly);
 
         host.Fleet[keys[2]].IsReadOnly = true;
@@ -115,13 +183,19 @@ public sealed class RepairCallTests
         await host.KillAsync(keys[0]);
         host.Fleet.OpeningSession = key =>
         {
-            if (key == keys[2] && !host.Fleet[keys[1]].IsReadOnly) host.Fleet[keys[1]].IsAlive = false;
+            if (key == keys[2] && !host.Fleet[keys[1]].IsReadOnly)
+            {
+                host.Fleet[keys[1]].IsAlive = false;
+            }
             return Task.CompletedTask;
         };
 
         Assert.Equal("db2:3306", (await host.GetAsync("/api/recover/db1/3306")).Ok.Key());
         Assert.Empty((await host.GetAsync("/api/audit-recovery")).Raw[0].GetProperty("LostReplicas").EnumerateArray());
-        Assert.Equal(["db1:3306"], (await host.GetAsync("/api/downtimed")).Raw.EnumerateArray().Select(i => i.GetProperty("Key").Key()));
+        Assert.Equal(
+            ["db1:3306"],
+            (await host.GetAsync("/api/downtimed")).Raw.EnumerateArray().Select(i => i.GetProperty("Key").Key())
+        );
 
         await host.ProbeAsync();
         Assert.Equal("db3:3306", (await host.GetAsync("/api/recover/db2/3306")).Ok.Key());
@@ -131,15 +205,26 @@ public sealed class RepairCallTests
     [Fact]
     public async Task An_alias_of_the_configuration_stays_when_the_primary_changes_and_the_old_one_is_gone()
     {
-        await using var host = await ApiHost.StartAsync(o => o with { ClusterNameToAlias = new Dictionary<string, string> { ["db1:3306"] = "payments" } });
+        await using var host = await ApiHost.StartAsync(o =>
+            o with
+            {
+                ClusterNameToAlias = new Dictionary<string, string> { ["db1:3306"] = "payments" },
+            }
+        );
         await host.AddClusterAsync("db");
         _ = (await host.GetAsync("/api/graceful-master-takeover/payments/db2/3306")).Ok;
         await host.ProbeAsync();
-        Assert.Equal("db2:3306", (await host.GetAsync("/api/cluster-info/payments")).Json.GetProperty("ClusterName").GetString());
+        Assert.Equal(
+            "db2:3306",
+            (await host.GetAsync("/api/cluster-info/payments")).Json.GetProperty("ClusterName").GetString()
+        );
 
         _ = (await host.GetAsync("/api/forget/db1/3306")).Ok;
         await host.ProbeAsync();
-        Assert.Equal("db2:3306", (await host.GetAsync("/api/cluster-info/payments")).Json.GetProperty("ClusterName").GetString());
+        Assert.Equal(
+            "db2:3306",
+            (await host.GetAsync("/api/cluster-info/payments")).Json.GetProperty("ClusterName").GetString()
+        );
     }
 
     [Fact]
@@ -147,14 +232,27 @@ public sealed class RepairCallTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db");
-        foreach (var key in keys) host.Fleet[key].SemiSync = new SemiSyncStatus { IsAvailable = true, SourceEnabled = key == keys[0], SourceActive = key == keys[0], WaitForReplicaCount = 1, ReplicaEnabled = key != keys[0] };
+        foreach (var key in keys)
+        {
+            host.Fleet[key].SemiSync = new SemiSyncStatus
+            {
+                IsAvailable = true,
+                SourceEnabled = key == keys[0],
+                SourceActive = key == keys[0],
+                WaitForReplicaCount = 1,
+                ReplicaEnabled = key != keys[0],
+            };
+        }
         await host.ProbeAsync();
 
         _ = (await host.GetAsync("/api/graceful-master-takeover/db1/3306/db2/3306")).Ok;
 
         var old = host.Fleet.Operations.Where(o => o.Key == keys[0]).Select(o => o.Operation).ToList();
         Assert.Equal(["SetReadOnlyAsync", "KillClientConnectionsAsync", "KillClientConnectionsAsync"], old.Take(3));
-        Assert.Equal(["SetSemiSyncReplicaAsync", "SetSemiSyncSourceAsync"], old.Where(o => o.StartsWith("SetSemiSync", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["SetSemiSyncReplicaAsync", "SetSemiSyncSourceAsync"],
+            old.Where(o => o.StartsWith("SetSemiSync", StringComparison.Ordinal))
+        );
         // The new primary waits for acknowledgements before it takes the first write.
         var own = host.Fleet.Operations.Where(o => o.Key == keys[1]).Select(o => o.Operation).ToList();
         Assert.True(own.IndexOf("SetSemiSyncSourceAsync") < own.IndexOf("SetReadOnlyAsync"));
@@ -167,16 +265,33 @@ public sealed class RepairCallTests
         await host.AddClusterAsync("db", alias: "shop");
         await host.AddClusterAsync("other", alias: "another");
 
-        Assert.Equal("Recoveries of db1:3306 disabled", (await host.GetAsync("/api/disable-cluster-recoveries/shop")).Message);
-        Assert.Contains("switched off for this cluster", (await host.GetAsync("/api/check-cluster-recoveries/shop")).Message, StringComparison.Ordinal);
-        Assert.True((await host.GetAsync("/api/check-cluster-recoveries/another")).Ok.GetProperty("Enabled").GetBoolean());
-        Assert.True((await host.GetAsync("/api/enable-cluster-recoveries/shop")).Ok.GetProperty("Enabled").GetBoolean());
-        Assert.Equal("", (await host.GetAsync("/api/check-cluster-recoveries/shop")).Ok.GetProperty("Reason").GetString());
+        Assert.Equal(
+            "Recoveries of db1:3306 disabled",
+            (await host.GetAsync("/api/disable-cluster-recoveries/shop")).Message
+        );
+        Assert.Contains(
+            "switched off for this cluster",
+            (await host.GetAsync("/api/check-cluster-recoveries/shop")).Message,
+            StringComparison.Ordinal
+        );
+        Assert.True(
+            (await host.GetAsync("/api/check-cluster-recoveries/another")).Ok.GetProperty("Enabled").GetBoolean()
+        );
+        Assert.True(
+            (await host.GetAsync("/api/enable-cluster-recoveries/shop")).Ok.GetProperty("Enabled").GetBoolean()
+        );
+        Assert.Equal(
+            "",
+            (await host.GetAsync("/api/check-cluster-recoveries/shop")).Ok.GetProperty("Reason").GetString()
+        );
 
         _ = (await host.GetAsync("/api/force-master-failover/shop")).Ok;
         var state = (await host.GetAsync("/api/check-cluster-recoveries/shop")).Ok;
         Assert.InRange(state.GetProperty("RemainingSeconds").GetInt64(), 1, 600);
         _ = (await host.GetAsync("/api/ack-recovery/cluster/shop?comment=seen")).Ok;
-        Assert.Equal(JsonValueKind.Null, (await host.GetAsync("/api/check-cluster-recoveries/shop")).Ok.GetProperty("RemainingSeconds").ValueKind);
+        Assert.Equal(
+            JsonValueKind.Null,
+            (await host.GetAsync("/api/check-cluster-recoveries/shop")).Ok.GetProperty("RemainingSeconds").ValueKind
+        );
     }
 }

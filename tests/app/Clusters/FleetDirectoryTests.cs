@@ -46,7 +46,13 @@ public sealed class FleetDirectoryTests : IDisposable
         await store.Directory.GetAsync(Token);
         await store.Directory.SaveAsync(Entry(2, "a"), Token);
         for (var i = 0; i < 60; i++)
-            await tables.WriteBatchAsync("noise", [.. Enumerable.Range(0, 100).Select(row => new RowWrite(WriteKind.Upsert, $"p{i}", $"{row}", "{}"))], Token);
+        {
+            await tables.WriteBatchAsync(
+                "noise",
+                [.. Enumerable.Range(0, 100).Select(row => new RowWrite(WriteKind.Upsert, $"p{i}", $"{row}", "{}"))],
+                Token
+            );
+        }
 
         Assert.Equal(2, (await store.Directory.GetAsync(Token)).Count);
     }
@@ -65,12 +71,22 @@ public sealed class FleetDirectoryTests : IDisposable
             Assert.Equal(cluster, directory.Find(Key(number))?.ClusterId);
             Assert.Contains(directory.Of(cluster), entry => entry.Key == Key(number));
             Assert.Equal(Key(number), Assert.Single(directory.At($"{number}")).Key);
-            Assert.True(await elsewhere.States.TrySaveAsync($"{number}", new ClusterState { Epoch = number }, version: null, stop));
+            Assert.True(
+                await elsewhere.States.TrySaveAsync(
+                    $"{number}",
+                    new ClusterState { Epoch = number },
+                    version: null,
+                    stop
+                )
+            );
             Assert.Equal(number, (await store.States.GetRecentAsync($"{number}", 0, stop)).Epoch);
         });
 
         var all = await store.Directory.GetAsync(Token);
-        Assert.Equal((200, 20, 200), (all.Count, all.ByCluster.Count, all.ByCluster.Values.Sum(cluster => cluster.Count)));
+        Assert.Equal(
+            (200, 20, 200),
+            (all.Count, all.ByCluster.Count, all.ByCluster.Values.Sum(cluster => cluster.Count))
+        );
     }
 
     [Fact]
@@ -84,7 +100,10 @@ public sealed class FleetDirectoryTests : IDisposable
         await store.Directory.SaveAsync(Entry(1, "b") with { ServerId = "new" }, Token);
 
         var directory = await store.Directory.GetAsync(Token);
-        Assert.Equal(("b", 2, 0, 1), (directory.Find(Key(1))?.ClusterId, directory.Count, directory.At("1").Count(), directory.At("NEW").Count()));
+        Assert.Equal(
+            ("b", 2, 0, 1),
+            (directory.Find(Key(1))?.ClusterId, directory.Count, directory.At("1").Count(), directory.At("NEW").Count())
+        );
         Assert.Equal([Key(2)], directory.Of("a").Select(entry => entry.Key));
         Assert.Equal("a", before.Find(Key(1))?.ClusterId);
         await store.Directory.RemoveAsync(Entry(2, "a"), Token);
@@ -99,10 +118,14 @@ public sealed class FleetDirectoryTests : IDisposable
         var (store, written) = (new FleetStore(new SilentFeedStore(tables)), new FleetStore(tables));
         Assert.Equal(0, (await store.States.GetRecentAsync("a", 0, Token)).Epoch);
         Assert.True(await written.States.TrySaveAsync("a", new ClusterState { Epoch = 7 }, version: null, Token));
-        Assert.Equal((7, 0), ((await store.States.GetAsync("a", Token)).Epoch, (await store.States.GetRecentAsync("a", 0, Token)).Epoch));
+        Assert.Equal(
+            (7, 0),
+            ((await store.States.GetAsync("a", Token)).Epoch, (await store.States.GetRecentAsync("a", 0, Token)).Epoch)
+        );
     }
 
     private static InstanceKey Key(int number) => new(DatabaseEngine.MySql, $"db{number}", 3306);
 
-    private static DirectoryEntry Entry(int number, string cluster) => new(Key(number), cluster, $"{number}", DateTimeOffset.UnixEpoch);
+    private static DirectoryEntry Entry(int number, string cluster) =>
+        new(Key(number), cluster, $"{number}", DateTimeOffset.UnixEpoch);
 }

@@ -15,13 +15,24 @@ public sealed class OperationGateTests
     [InlineData("u2", 1, false)]
     [InlineData("", 9, false)]
     [InlineData("u2", 11, true)]
-    public void An_open_operation_is_over_when_its_deployment_wants_another_or_after_ten_minutes(string ownUid, int minutes, bool isOver)
+    public void An_open_operation_is_over_when_its_deployment_wants_another_or_after_ten_minutes(
+        string ownUid,
+        int minutes,
+        bool isOver
+    )
     {
         var state = OperationGate.Abandon(With(Now.AddMinutes(-minutes)), ownUid, Now);
         Assert.Equal(isOver, state.ActiveOperation is null);
-        if (!isOver) return;
+        if (!isOver)
+        {
+            return;
+        }
         Assert.Equal((OperationStatus.Failed, Now), (state.LastOperation!.Status, state.LastOperation.EndedAt!.Value));
-        Assert.Contains("nobody works on it any more", Assert.Single(state.LastOperation.Errors), StringComparison.Ordinal);
+        Assert.Contains(
+            "nobody works on it any more",
+            Assert.Single(state.LastOperation.Errors),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -29,7 +40,10 @@ public sealed class OperationGateTests
     {
         var state = OperationGate.Supersede(With(Now), "r1", Now);
         Assert.Equal((null, OperationStatus.Superseded), (state.ActiveOperation, state.LastOperation!.Status));
-        Assert.Equal("Recovery r1 took the cluster over; what was done until then is in the steps.", Assert.Single(state.LastOperation.Errors));
+        Assert.Equal(
+            "Recovery r1 took the cluster over; what was done until then is in the steps.",
+            Assert.Single(state.LastOperation.Errors)
+        );
         var idle = new ClusterState();
         Assert.Same(idle, OperationGate.Supersede(idle, "r1", Now));
     }
@@ -39,19 +53,36 @@ public sealed class OperationGateTests
     {
         Assert.Null(OperationGate.Refuse(new ClusterState()));
         Assert.Equal(
-            "Operation u1 (move-up of db3:3306, asked for by me) runs since 2026-05-04 12:00:00Z; one at a time per cluster.", OperationGate.Refuse(With(Now)));
-        var recovery = new RecoveryRecord { Uid = "r1", ClusterId = "c", Failed = ScriptedFleet.Key("db1"), StartedAt = Now };
-        Assert.Equal("Recovery r1 of db1:3306 runs since 2026-05-04 12:00:00Z: wait until it has ended.", OperationGate.Refuse(new ClusterState { ActiveRecovery = recovery }));
+            "Operation u1 (move-up of db3:3306, asked for by me) runs since 2026-05-04 12:00:00Z; one at a time per cluster.",
+            OperationGate.Refuse(With(Now))
+        );
+        var recovery = new RecoveryRecord
+        {
+            Uid = "r1",
+            ClusterId = "c",
+            Failed = ScriptedFleet.Key("db1"),
+            StartedAt = Now,
+        };
+        Assert.Equal(
+            "Recovery r1 of db1:3306 runs since 2026-05-04 12:00:00Z: wait until it has ended.",
+            OperationGate.Refuse(new ClusterState { ActiveRecovery = recovery })
+        );
     }
 
-    private static ClusterState With(DateTimeOffset startedAt) => new()
-    {
-        ActiveOperation = new OperationRecord
+    private static ClusterState With(DateTimeOffset startedAt) =>
+        new()
         {
-            Uid = "u1",
-            Actor = "me",
-            StartedAt = startedAt,
-            Request = new OperationRequest { Kind = "move-up", ClusterId = "c", Instance = ScriptedFleet.Key("db3") },
-        },
-    };
+            ActiveOperation = new OperationRecord
+            {
+                Uid = "u1",
+                Actor = "me",
+                StartedAt = startedAt,
+                Request = new OperationRequest
+                {
+                    Kind = "move-up",
+                    ClusterId = "c",
+                    Instance = ScriptedFleet.Key("db3"),
+                },
+            },
+        };
 }

@@ -31,15 +31,26 @@ public sealed class PollingCacheTests : IDisposable
     [Fact]
     public async Task All_clusters_of_a_round_share_one_look_and_the_next_round_sees_what_was_changed()
     {
-        for (var i = 0; i < 50; i++) await SaveAsync(i, epoch: 1);
-        var states = await Task.WhenAll(Enumerable.Range(0, 50).Select(i => _store.States.GetRecentAsync($"c{i}", 0, Token)));
+        for (var i = 0; i < 50; i++)
+        {
+            await SaveAsync(i, epoch: 1);
+        }
+        var states = await Task.WhenAll(
+            Enumerable.Range(0, 50).Select(i => _store.States.GetRecentAsync($"c{i}", 0, Token))
+        );
         Assert.All(states, state => Assert.Equal(1, state.Epoch));
         Assert.Equal(50, (await _store.Directory.GetRecentAsync(Token)).Count);
         Assert.Equal((0, 2), (_tables.Reads, _tables.Queries));
 
         await ChangeAsync(7, epoch: 2);
         await _folder.Store.Directory.RemoveAsync(Entry(8), Token);
-        Assert.Equal((1, 2), ((await _store.States.GetRecentAsync("c7", 0, Token)).Epoch, (await _store.States.GetAsync("c7", Token)).Epoch));
+        Assert.Equal(
+            (1, 2),
+            (
+                (await _store.States.GetRecentAsync("c7", 0, Token)).Epoch,
+                (await _store.States.GetAsync("c7", Token)).Epoch
+            )
+        );
 
         _time.Advance(Round);
         Assert.Equal(2, (await _store.States.GetRecentAsync("c7", 0, Token)).Epoch);
@@ -72,7 +83,13 @@ public sealed class PollingCacheTests : IDisposable
         await ChangeAsync(1, epoch: 2);
         Assert.Equal(2, (await _store.States.GetAsync("c1", Token)).Epoch);
         var read = _time.GetTimestamp();
-        Assert.Equal((1, 2), ((await _store.States.GetRecentAsync("c1", 0, Token)).Epoch, (await _store.States.GetRecentAsync("c1", read, Token)).Epoch));
+        Assert.Equal(
+            (1, 2),
+            (
+                (await _store.States.GetRecentAsync("c1", 0, Token)).Epoch,
+                (await _store.States.GetRecentAsync("c1", read, Token)).Epoch
+            )
+        );
 
         _time.Advance(Round);
         var reads = _tables.Reads;
@@ -80,17 +97,32 @@ public sealed class PollingCacheTests : IDisposable
         Assert.Equal(reads, _tables.Reads);
     }
 
-    private static DirectoryEntry Entry(int number) => new(new InstanceKey(DatabaseEngine.MySql, $"db{number}", 3306), $"c{number}", $"{number}", DateTimeOffset.UnixEpoch);
+    private static DirectoryEntry Entry(int number) =>
+        new(
+            new InstanceKey(DatabaseEngine.MySql, $"db{number}", 3306),
+            $"c{number}",
+            $"{number}",
+            DateTimeOffset.UnixEpoch
+        );
 
     private async Task SaveAsync(int number, long epoch)
     {
         await _folder.Store.Directory.SaveAsync(Entry(number), Token);
-        Assert.True(await _folder.Store.States.TrySaveAsync($"c{number}", new ClusterState { Epoch = epoch }, version: null, Token));
+        Assert.True(
+            await _folder.Store.States.TrySaveAsync(
+                $"c{number}",
+                new ClusterState { Epoch = epoch },
+                version: null,
+                Token
+            )
+        );
     }
 
     private async Task ChangeAsync(int number, long epoch)
     {
         var (state, version) = await _folder.Store.States.GetVersionedAsync($"c{number}", Token);
-        Assert.True(await _folder.Store.States.TrySaveAsync($"c{number}", state with { Epoch = epoch }, version, Token));
+        Assert.True(
+            await _folder.Store.States.TrySaveAsync($"c{number}", state with { Epoch = epoch }, version, Token)
+        );
     }
 }

@@ -31,14 +31,21 @@ public sealed class RecoveryGateTests
     [InlineData(RecoveryKind.SemiSyncReplicas, RecoveryKind.SemiSyncReplicas, true)]
     [InlineData(RecoveryKind.ReadOnlyPrimary, RecoveryKind.SemiSyncReplicas, false)]
     [InlineData(RecoveryKind.ReadOnlyPrimary, RecoveryKind.ReadOnlyPrimary, true)]
-    public void What_moves_replicas_or_settings_never_holds_a_failover_back(RecoveryKind earlier, RecoveryKind wanted, bool isHeldBack)
+    public void What_moves_replicas_or_settings_never_holds_a_failover_back(
+        RecoveryKind earlier,
+        RecoveryKind wanted,
+        bool isHeldBack
+    )
     {
         var state = State(earlier, RecoveryStatus.Succeeded);
 
         var block = RecoveryGate.Refuse(state, Request(wanted), On, Hour, Now);
 
         Assert.Equal(isHeldBack, block is not null);
-        if (block is null) return;
+        if (block is null)
+        {
+            return;
+        }
         Assert.Equal(("earlier", Now.AddMinutes(50)), (block.BlockingUid, block.Until));
         Assert.Contains("3000 s", block.Reason, StringComparison.Ordinal);
     }
@@ -46,36 +53,127 @@ public sealed class RecoveryGateTests
     [Fact]
     public void One_that_failed_is_tried_again_soon_and_one_that_a_person_wants_at_once()
     {
-        Assert.Null(RecoveryGate.Refuse(State(RecoveryKind.DeadPrimary, RecoveryStatus.Failed), Request(RecoveryKind.DeadPrimary), On, Hour, Now));
-        Assert.Null(RecoveryGate.Refuse(State(RecoveryKind.DeadPrimary, RecoveryStatus.Succeeded), Request(RecoveryKind.DeadPrimary) with { IsForced = true }, On, Hour, Now));
-        Assert.Null(RecoveryGate.Refuse(State(RecoveryKind.DeadPrimary, RecoveryStatus.Succeeded), Request(RecoveryKind.DeadPrimary), On, TimeSpan.Zero, Now));
-        Assert.Null(RecoveryGate.Refuse(State(RecoveryKind.DeadPrimary, RecoveryStatus.Succeeded), Request(RecoveryKind.DeadPrimary), On, Hour, Now + Hour));
+        Assert.Null(
+            RecoveryGate.Refuse(
+                State(RecoveryKind.DeadPrimary, RecoveryStatus.Failed),
+                Request(RecoveryKind.DeadPrimary),
+                On,
+                Hour,
+                Now
+            )
+        );
+        Assert.Null(
+            RecoveryGate.Refuse(
+                State(RecoveryKind.DeadPrimary, RecoveryStatus.Succeeded),
+                Request(RecoveryKind.DeadPrimary) with
+                {
+                    IsForced = true,
+                },
+                On,
+                Hour,
+                Now
+            )
+        );
+        Assert.Null(
+            RecoveryGate.Refuse(
+                State(RecoveryKind.DeadPrimary, RecoveryStatus.Succeeded),
+                Request(RecoveryKind.DeadPrimary),
+                On,
+                TimeSpan.Zero,
+                Now
+            )
+        );
+        Assert.Null(
+            RecoveryGate.Refuse(
+                State(RecoveryKind.DeadPrimary, RecoveryStatus.Succeeded),
+                Request(RecoveryKind.DeadPrimary),
+                On,
+                Hour,
+                Now + Hour
+            )
+        );
     }
 
     [Theory]
     [InlineData(AnalysisCode.DeadPrimary, RecoveryStatus.Failed, false)]
     [InlineData(AnalysisCode.DeadPrimary, RecoveryStatus.Succeeded, true)]
     [InlineData(AnalysisCode.OutdatedPrimary, RecoveryStatus.Failed, true)]
-    public void A_primary_that_is_back_with_an_older_state_is_not_saved_by_the_failover_that_was_given_up_for_it(AnalysisCode earlier, RecoveryStatus status, bool isHeldBack)
+    public void A_primary_that_is_back_with_an_older_state_is_not_saved_by_the_failover_that_was_given_up_for_it(
+        AnalysisCode earlier,
+        RecoveryStatus status,
+        bool isHeldBack
+    )
     {
         var state = State(RecoveryKind.DeadPrimary, status);
-        state = state with { RecentRecoveries = [state.RecentRecoveries[0] with { Code = earlier, StartedAt = Now.AddSeconds(-5) }] };
-        Assert.Equal(isHeldBack, RecoveryGate.Refuse(state, Request(RecoveryKind.DeadPrimary) with { Code = AnalysisCode.OutdatedPrimary }, On, Hour, Now) is not null);
+        state = state with
+        {
+            RecentRecoveries = [state.RecentRecoveries[0] with { Code = earlier, StartedAt = Now.AddSeconds(-5) }],
+        };
+        Assert.Equal(
+            isHeldBack,
+            RecoveryGate.Refuse(
+                state,
+                Request(RecoveryKind.DeadPrimary) with
+                {
+                    Code = AnalysisCode.OutdatedPrimary,
+                },
+                On,
+                Hour,
+                Now
+            )
+                is not null
+        );
     }
 
     [Fact]
     public void A_setting_of_another_primary_is_no_reason() =>
-        Assert.Null(RecoveryGate.Refuse(State(RecoveryKind.ReadOnlyPrimary, RecoveryStatus.Succeeded), Request(RecoveryKind.ReadOnlyPrimary) with { Primary = Two }, On, Hour, Now));
+        Assert.Null(
+            RecoveryGate.Refuse(
+                State(RecoveryKind.ReadOnlyPrimary, RecoveryStatus.Succeeded),
+                Request(RecoveryKind.ReadOnlyPrimary) with
+                {
+                    Primary = Two,
+                },
+                On,
+                Hour,
+                Now
+            )
+        );
 
     [Fact]
     public void Switches_and_downtime_are_told_with_the_time_that_is_left()
     {
         var request = Request(RecoveryKind.DeadPrimary);
-        var downtime = new Dictionary<string, Downtime> { [FleetTables.RowKey(One)] = new("me", "disk", Now, Now.AddMinutes(2)) };
-        Assert.Contains("globally by me", RecoveryGate.Refuse(new ClusterState(), request, new GlobalSwitch(AreRecoveriesDisabled: true, "me", Now), Hour, Now)!.Reason, StringComparison.Ordinal);
-        Assert.Contains("for this cluster", RecoveryGate.Refuse(new ClusterState { AreRecoveriesDisabled = true }, request, On, Hour, Now)!.Reason, StringComparison.Ordinal);
-        Assert.Contains("for another 120 s", RecoveryGate.Refuse(new ClusterState { Downtimes = downtime }, request, On, Hour, Now)!.Reason, StringComparison.Ordinal);
-        Assert.Null(RecoveryGate.Refuse(new ClusterState { Downtimes = downtime }, request, On, Hour, Now.AddMinutes(2)));
+        var downtime = new Dictionary<string, Downtime>
+        {
+            [FleetTables.RowKey(One)] = new("me", "disk", Now, Now.AddMinutes(2)),
+        };
+        Assert.Contains(
+            "globally by me",
+            RecoveryGate
+                .Refuse(
+                    new ClusterState(),
+                    request,
+                    new GlobalSwitch(AreRecoveriesDisabled: true, "me", Now),
+                    Hour,
+                    Now
+                )!
+                .Reason,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "for this cluster",
+            RecoveryGate.Refuse(new ClusterState { AreRecoveriesDisabled = true }, request, On, Hour, Now)!.Reason,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "for another 120 s",
+            RecoveryGate.Refuse(new ClusterState { Downtimes = downtime }, request, On, Hour, Now)!.Reason,
+            StringComparison.Ordinal
+        );
+        Assert.Null(
+            RecoveryGate.Refuse(new ClusterState { Downtimes = downtime }, request, On, Hour, Now.AddMinutes(2))
+        );
     }
 
     [Fact]
@@ -86,12 +184,23 @@ public sealed class RecoveryGateTests
         Assert.True(Detection.IsToBeAnnounced(new ClusterState(), detection, Hour, Now));
         Assert.False(Detection.IsToBeAnnounced(state, detection, Hour, Now.AddMinutes(59)));
         Assert.True(Detection.IsToBeAnnounced(state, detection, Hour, Now.AddMinutes(60)));
-        Assert.True(Detection.IsToBeAnnounced(state, detection with { Code = AnalysisCode.DeadPrimaryAndReplicas }, Hour, Now));
+        Assert.True(
+            Detection.IsToBeAnnounced(state, detection with { Code = AnalysisCode.DeadPrimaryAndReplicas }, Hour, Now)
+        );
         Assert.True(Detection.IsToBeAnnounced(state, detection, TimeSpan.Zero, Now));
-        Assert.False(Detection.IsToBeAnnounced(new ClusterState { Detections = [detection] }, detection, TimeSpan.Zero, Now));
+        Assert.False(
+            Detection.IsToBeAnnounced(new ClusterState { Detections = [detection] }, detection, TimeSpan.Zero, Now)
+        );
     }
 
-    private static ClusterState State(RecoveryKind kind, RecoveryStatus status) => new() { RecentRecoveries = [new RecentRecovery("earlier", kind, One, Now.AddMinutes(-10), status)] };
+    private static ClusterState State(RecoveryKind kind, RecoveryStatus status) =>
+        new() { RecentRecoveries = [new RecentRecovery("earlier", kind, One, Now.AddMinutes(-10), status)] };
 
-    private static RecoveryRequest Request(RecoveryKind kind) => new() { ClusterId = "c", Kind = kind, Primary = One };
+    private static RecoveryRequest Request(RecoveryKind kind) =>
+        new()
+        {
+            ClusterId = "c",
+            Kind = kind,
+            Primary = One,
+        };
 }

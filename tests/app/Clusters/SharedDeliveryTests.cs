@@ -28,9 +28,22 @@ public sealed class SharedDeliveryTests : IAsyncLifetime
     {
         var store = new FleetStore(_tables);
         var now = DateTimeOffset.UtcNow;
-        var delivery = new WebhookDelivery("pager", new HookEvent("e", HookPoint.PostFailover, now, new HookFields())) { DueAt = now };
+        var delivery = new WebhookDelivery("pager", new HookEvent("e", HookPoint.PostFailover, now, new HookFields()))
+        {
+            DueAt = now,
+        };
         await store.Deliveries.QueueAsync(delivery, Token);
-        var taken = await Task.WhenAll(Enumerable.Range(1, 8).Select(i => Task.Run(() => store.Deliveries.TryMoveAsync(delivery, delivery with { DueAt = now.AddSeconds(i) }, Token), Token)));
+        var taken = await Task.WhenAll(
+            Enumerable
+                .Range(1, 8)
+                .Select(i =>
+                    Task.Run(
+                        () =>
+                            store.Deliveries.TryMoveAsync(delivery, delivery with { DueAt = now.AddSeconds(i) }, Token),
+                        Token
+                    )
+                )
+        );
         Assert.Single(taken, isTaken => isTaken);
         Assert.Single(await store.Deliveries.ListQueuedAsync(Token).ToListAsync(Token));
     }

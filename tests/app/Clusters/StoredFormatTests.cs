@@ -23,14 +23,38 @@ public sealed class StoredFormatTests
             Assert.Equal(3, cluster.GetProperty("members").GetArrayLength());
             Assert.Equal("127.0.0.1:59925", cluster.GetProperty("cluster").GetProperty("name").GetString());
             var state = cluster.GetProperty("state");
-            Assert.Equal(48631, Assert.Single(state.GetProperty("demoted").EnumerateArray()).GetProperty("key").GetProperty("port").GetInt32());
+            Assert.Equal(
+                48631,
+                Assert
+                    .Single(state.GetProperty("demoted").EnumerateArray())
+                    .GetProperty("key")
+                    .GetProperty("port")
+                    .GetInt32()
+            );
             // It was given for an hour.
-            Assert.Equal(PromotionRule.Prefer, Assert.Single((await host.Store.States.GetAsync(cluster.GetProperty("cluster").GetProperty("clusterId").GetString()!, ApiHost.Cancellation)).PromotionRules).Value.Rule);
+            Assert.Equal(
+                PromotionRule.Prefer,
+                Assert
+                    .Single(
+                        (
+                            await host.Store.States.GetAsync(
+                                cluster.GetProperty("cluster").GetProperty("clusterId").GetString()!,
+                                ApiHost.Cancellation
+                            )
+                        ).PromotionRules
+                    )
+                    .Value.Rule
+            );
             Assert.Equal("disk", Member(cluster, 47963).GetProperty("downtime").GetProperty("reason").GetString());
 
             var recoveries = (await host.GetAsync("/api/v2/recoveries")).Raw;
-            Assert.Equal(["deadPrimary", "plannedTakeover"], recoveries.EnumerateArray().Select(r => r.GetProperty("kind").GetString()));
-            var steps = (await host.GetAsync("/api/v2/recoveries/" + recoveries[0].GetProperty("uid").GetString())).Raw.GetProperty("steps");
+            Assert.Equal(
+                ["deadPrimary", "plannedTakeover"],
+                recoveries.EnumerateArray().Select(r => r.GetProperty("kind").GetString())
+            );
+            var steps = (
+                await host.GetAsync("/api/v2/recoveries/" + recoveries[0].GetProperty("uid").GetString())
+            ).Raw.GetProperty("steps");
             Assert.Contains(steps.EnumerateArray(), s => s.GetProperty("step").GetString() == "promote");
             Assert.NotEmpty((await host.GetAsync("/api/v2/detections")).Raw.EnumerateArray());
         }
@@ -41,5 +65,8 @@ public sealed class StoredFormatTests
     }
 
     private static JsonElement Member(JsonElement cluster, int port) =>
-        cluster.GetProperty("members").EnumerateArray().Single(m => m.GetProperty("key").GetProperty("port").GetInt32() == port);
+        cluster
+            .GetProperty("members")
+            .EnumerateArray()
+            .Single(m => m.GetProperty("key").GetProperty("port").GetInt32() == port);
 }

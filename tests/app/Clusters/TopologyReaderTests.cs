@@ -15,7 +15,10 @@ public sealed class TopologyReaderTests
     [Theory]
     [InlineData(+1, AnalysisCode.DeadPrimary)]
     [InlineData(-1, AnalysisCode.DeadIntermediatePrimaryWithSingleReplicaFailingToConnect)]
-    public void A_new_primary_that_died_before_it_was_probed_is_a_dead_primary(int secondsAfterItWasSeen, AnalysisCode expected)
+    public void A_new_primary_that_died_before_it_was_probed_is_a_dead_primary(
+        int secondsAfterItWasSeen,
+        AnalysisCode expected
+    )
     {
         var fleet = new ScriptedFleet();
         var keys = fleet.AddCluster("db");
@@ -28,7 +31,11 @@ public sealed class TopologyReaderTests
             new() { Snapshot = seen, IsLastCheckValid = false },
             new() { Snapshot = fleet[follower].Snapshot(fleet) },
         ];
-        var state = new ClusterState { LatestPromotion = new LatestPromotion(successor, seen.SeenAt + (secondsAfterItWasSeen * Second)), Demoted = [new DemotedInstance { Key = old, RecoveryUid = "1" }] };
+        var state = new ClusterState
+        {
+            LatestPromotion = new LatestPromotion(successor, seen.SeenAt + (secondsAfterItWasSeen * Second)),
+            Demoted = [new DemotedInstance { Key = old, RecoveryUid = "1" }],
+        };
 
         var topology = new TopologyReader(null!, null!, TimeProvider.System).Compose("c", members, state);
 
@@ -42,16 +49,37 @@ public sealed class TopologyReaderTests
         var fleet = new ScriptedFleet();
         var keys = fleet.AddCluster("db");
         var seen = fleet[keys[1]].Snapshot(fleet);
-        var plan = new RecoveryPlan { Kind = RecoveryKind.PlannedTakeover, ClusterId = "c", OldPrimary = keys[0], UsesSemiSync = usesSemiSync, SemiSyncWaitCount = 2 };
+        var plan = new RecoveryPlan
+        {
+            Kind = RecoveryKind.PlannedTakeover,
+            ClusterId = "c",
+            OldPrimary = keys[0],
+            UsesSemiSync = usesSemiSync,
+            SemiSyncWaitCount = 2,
+        };
         var state = new ClusterState
         {
             LatestPromotion = new LatestPromotion(keys[1], seen.SeenAt + Second),
-            LastRecovery = new RecoveryRecord { Uid = "1", ClusterId = "c", Failed = keys[0], Successor = keys[1], Plan = plan },
+            LastRecovery = new RecoveryRecord
+            {
+                Uid = "1",
+                ClusterId = "c",
+                Failed = keys[0],
+                Successor = keys[1],
+                Plan = plan,
+            },
         };
 
-        var topology = new TopologyReader(null!, null!, TimeProvider.System).Compose("c", [new ClusterMember { Snapshot = seen, IsLastCheckValid = false }], state);
+        var topology = new TopologyReader(null!, null!, TimeProvider.System).Compose(
+            "c",
+            [new ClusterMember { Snapshot = seen, IsLastCheckValid = false }],
+            state
+        );
 
         var semiSync = topology.Members[keys[1]].Snapshot.SemiSync;
-        Assert.Equal((usesSemiSync, usesSemiSync ? 2 : seen.SemiSync.WaitForReplicaCount), (semiSync.SourceEnabled, semiSync.WaitForReplicaCount));
+        Assert.Equal(
+            (usesSemiSync, usesSemiSync ? 2 : seen.SemiSync.WaitForReplicaCount),
+            (semiSync.SourceEnabled, semiSync.WaitForReplicaCount)
+        );
     }
 }

@@ -9,7 +9,9 @@ internal static class FirstRelease
     public static void AssertKept(string list, IEnumerable<(string Place, string Name)> today)
     {
         var then = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Compatibility", list + ".txt"))
-            .Select(line => line.Split(": ")).SelectMany(parts => parts[1].Split(' '), (parts, name) => (parts[0], name)).ToList();
+            .Select(line => line.Split(": "))
+            .SelectMany(parts => parts[1].Split(' '), (parts, name) => (parts[0], name))
+            .ToList();
         Assert.NotEmpty(then);
         var gone = then.Except(today).ToList();
         Assert.True(gone.Count == 0, $"Renamed or removed since the first release:\n{string.Join('\n', gone)}");

@@ -60,12 +60,16 @@ public sealed class SpellingTests
     [Fact]
     public void Tables_and_their_rows_keep_their_spelling()
     {
-        var options = new JsonSerializerOptions(FleetJson.Options) { TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
+        var options = new JsonSerializerOptions(FleetJson.Options)
+        {
+            TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
+        };
         FirstRelease.AssertKept("rows", Tables.SelectMany(table => Stored(table.Table, table.Row, options)));
     }
 
     [Fact]
-    public void Configuration_keys_keep_their_spelling() => FirstRelease.AssertKept("keys", OptionKey.Names.Select(name => ("key", name)));
+    public void Configuration_keys_keep_their_spelling() =>
+        FirstRelease.AssertKept("keys", OptionKey.Names.Select(name => ("key", name)));
 
     [Fact]
     public async Task Routes_parameters_schemas_and_metrics_keep_their_spelling()
@@ -76,45 +80,76 @@ public sealed class SpellingTests
             "routes",
             from endpoint in host.Pipeline.Endpoints
             from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["ANY"]
-            select (endpoint.RoutePattern.RawText!, method));
+            select (endpoint.RoutePattern.RawText!, method)
+        );
         FirstRelease.AssertKept("openapi", Described((await host.GetAsync("/api/v2/openapi.json")).Raw));
         FirstRelease.AssertKept(
             "metrics",
             from line in (await host.Http.GetStringAsync("/metrics", ApiHost.Cancellation)).Split('\n')
             where line.StartsWith("# TYPE ham4db_", StringComparison.Ordinal)
-            select (line.Split(' ')[2], line.Split(' ')[3]));
+            select (line.Split(' ')[2], line.Split(' ')[3])
+        );
     }
 
     // By the path within the row, since the names of types are not stored.
     private static IEnumerable<(string, string)> Stored(string path, Type type, JsonSerializerOptions options)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
-        if (type.IsEnum) return Enum.GetValues(type).Cast<object>().Select(value => (path, JsonSerializer.Serialize(value, options).Trim('"')));
+        if (type.IsEnum)
+        {
+            return Enum.GetValues(type)
+                .Cast<object>()
+                .Select(value => (path, JsonSerializer.Serialize(value, options).Trim('"')));
+        }
         // Nearly every row has keys; once is enough.
-        if (type == typeof(InstanceKey) && path != "directory.key") return [];
+        if (type == typeof(InstanceKey) && path != "directory.key")
+        {
+            return [];
+        }
         var info = options.GetTypeInfo(type);
         return info.ElementType is { } element
             ? Stored(path, element, options)
-            : info.Properties.Where(property => property.Set is not null || property.AssociatedParameter is not null)
-                .SelectMany(property => Stored($"{path}.{property.Name}", property.PropertyType, options).Prepend((path, property.Name)));
+            : info
+                .Properties.Where(property => property.Set is not null || property.AssociatedParameter is not null)
+                .SelectMany(property =>
+                    Stored($"{path}.{property.Name}", property.PropertyType, options).Prepend((path, property.Name))
+                );
     }
 
     private static IEnumerable<(string, string)> Described(JsonElement document)
     {
-        foreach (var operation in document.GetProperty("paths").EnumerateObject().SelectMany(path => path.Value.EnumerateObject(), (_, method) => method.Value))
+        foreach (
+            var operation in document
+                .GetProperty("paths")
+                .EnumerateObject()
+                .SelectMany(path => path.Value.EnumerateObject(), (_, method) => method.Value)
+        )
         {
             var id = operation.GetProperty("operationId").GetString()!;
             yield return ("operation", id);
-            foreach (var parameter in Items(operation, "parameters")) yield return ($"operation {id}", parameter.GetProperty("name").GetString()!);
+            foreach (var parameter in Items(operation, "parameters"))
+            {
+                yield return ($"operation {id}", parameter.GetProperty("name").GetString()!);
+            }
         }
 
         foreach (var schema in document.GetProperty("components").GetProperty("schemas").EnumerateObject())
         {
-            foreach (var word in Items(schema.Value, "enum").Where(word => word.ValueKind == JsonValueKind.String)) yield return ($"schema {schema.Name}", word.GetString()!);
-            if (!schema.Value.TryGetProperty("properties", out var properties)) continue;
-            foreach (var property in properties.EnumerateObject()) yield return ($"schema {schema.Name}", property.Name);
+            foreach (var word in Items(schema.Value, "enum").Where(word => word.ValueKind == JsonValueKind.String))
+            {
+                yield return ($"schema {schema.Name}", word.GetString()!);
+            }
+            if (!schema.Value.TryGetProperty("properties", out var properties))
+            {
+                continue;
+            }
+            foreach (var property in properties.EnumerateObject())
+            {
+                yield return ($"schema {schema.Name}", property.Name);
+            }
         }
     }
 
-    private static JsonElement[] Items(JsonElement parent, string name) => parent.TryGetProperty(name, out var array) ? [.. array.EnumerateArray()] : [];
+    private static JsonElement[] Items(JsonElement parent, string name) =>
+        parent.TryGetProperty(name, out var array) ? [.. array.EnumerateArray()] : [];
 }

@@ -30,7 +30,8 @@ public sealed class AddressTests
     [InlineData("[127]:3000")]
     [InlineData("example.com:3000")]
     [InlineData("http://127.0.0.1:3000")]
-    public void What_is_no_place_to_listen_is_refused(string text) => Assert.False(ListenEndpoint.TryParse(text, out _));
+    public void What_is_no_place_to_listen_is_refused(string text) =>
+        Assert.False(ListenEndpoint.TryParse(text, out _));
 
     [Theory]
     [InlineData("db-1", DatabaseEngine.MySql, "db-1:3306")]

@@ -50,7 +50,8 @@ public sealed class AllowListTests
     [InlineData("db-1", 65536)]
     [InlineData("two words", 3306)]
     [InlineData("a/b", 3306)]
-    public void What_is_no_host_or_no_port_is_refused(string host, int port) => Assert.NotNull(new AllowList([]).Refuse(host, port));
+    public void What_is_no_host_or_no_port_is_refused(string host, int port) =>
+        Assert.NotNull(new AllowList([]).Refuse(host, port));
 
     [Theory]
     [InlineData("db-*.example.com", "db-1.example.com", 3306, true)]
@@ -86,7 +87,10 @@ public sealed class AllowListTests
     {
         var reason = new AllowList([pattern]).Refuse(host, port);
         Assert.Equal(allowed, reason is null);
-        if (!allowed) Assert.Contains("outside DiscoveryAllowedHosts", reason);
+        if (!allowed)
+        {
+            Assert.Contains("outside DiscoveryAllowedHosts", reason);
+        }
     }
 
     [Fact]
@@ -99,9 +103,15 @@ public sealed class AllowListTests
     [InlineData("10.0.0.0/24", "db-1", "10.0.1.1 10.0.0.1", "10.0.0.1")]
     [InlineData("", "db-1", "fe80::1 10.0.0.1", "10.0.0.1")]
     [InlineData("", "10.0.0.1", "", "10.0.0.1")]
-    public async Task Only_addresses_that_are_allowed_are_given_to_connect_to(string pattern, string host, string answers, string expected)
+    public async Task Only_addresses_that_are_allowed_are_given_to_connect_to(
+        string pattern,
+        string host,
+        string answers,
+        string expected
+    )
     {
-        var addresses = await List(pattern, answers).ResolveAllowedAsync(host, 3306, TestContext.Current.CancellationToken);
+        var addresses = await List(pattern, answers)
+            .ResolveAllowedAsync(host, 3306, TestContext.Current.CancellationToken);
         Assert.Equal(expected.Split(' ').Select(IPAddress.Parse), addresses);
     }
 
@@ -112,10 +122,16 @@ public sealed class AllowListTests
     [InlineData("10.0.0.0/24:3307", "db-1", "10.0.0.1", "outside")]
     [InlineData("web", "db-1", "10.0.0.1", "outside")]
     [InlineData("", "db-1", "", "no address")]
-    public async Task A_name_that_leads_to_no_allowed_address_is_refused(string pattern, string host, string answers, string reason)
+    public async Task A_name_that_leads_to_no_allowed_address_is_refused(
+        string pattern,
+        string host,
+        string answers,
+        string reason
+    )
     {
         var exception = await Assert.ThrowsAsync<HostNotAllowedException>(async () =>
-            await List(pattern, answers).ResolveAllowedAsync(host, 3306, TestContext.Current.CancellationToken));
+            await List(pattern, answers).ResolveAllowedAsync(host, 3306, TestContext.Current.CancellationToken)
+        );
         Assert.Contains(reason, exception.Message);
         Assert.Contains(host, exception.Message);
     }
@@ -124,13 +140,20 @@ public sealed class AllowListTests
     public async Task A_name_outside_the_list_is_not_even_looked_up()
     {
         var list = new AllowList(["db-*"], (_, _) => throw new InvalidOperationException("looked up"));
-        await Assert.ThrowsAsync<HostNotAllowedException>(async () => await list.ResolveAllowedAsync("web-1", 3306, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<HostNotAllowedException>(async () =>
+            await list.ResolveAllowedAsync("web-1", 3306, TestContext.Current.CancellationToken)
+        );
     }
 
     [Fact]
     public async Task Without_a_resolver_the_system_is_asked() =>
-        Assert.Contains(await new AllowList([]).ResolveAllowedAsync("localhost", 3306, TestContext.Current.CancellationToken), IPAddress.IsLoopback);
+        Assert.Contains(
+            await new AllowList([]).ResolveAllowedAsync("localhost", 3306, TestContext.Current.CancellationToken),
+            IPAddress.IsLoopback
+        );
 
     private static AllowList List(string pattern, string answers) =>
-        new(pattern.Length == 0 ? [] : [pattern], (_, _) => Task.FromResult(answers.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(IPAddress.Parse).ToArray()));
+        new(pattern.Length == 0 ? [] : [pattern], (_, _) =>
+            Task.FromResult(answers.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(IPAddress.Parse).ToArray())
+        );
 }

@@ -11,9 +11,18 @@ public sealed class BackendKeyTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("""{ "MySQLOrchestratorHost": "db-1", "MySQLOrchestratorPort": 3307, "MySQLOrchestratorDatabase": "orchestrator", "MySQLOrchestratorUser": "orc", "MySQLOrchestratorPassword": "${BACKEND_PASSWORD}" }""", "mysql://orc@db-1:3307/orchestrator")]
-    [InlineData("""{ "BackendDB": "mysql", "BackendDBUser": "orc", "BackendDBPassword": "${BACKEND_PASSWORD}" }""", "mysql://orc@127.0.0.1:3306/ham4db")]
-    [InlineData("""{ "BackendDBHost": "db-1,db-2", "BackendDBUser": "orc", "BackendDBPassword": "${BACKEND_PASSWORD}" }""", "mysql://orc@db-1:3306,db-2:3306/ham4db")]
+    [InlineData(
+        """{ "MySQLOrchestratorHost": "db-1", "MySQLOrchestratorPort": 3307, "MySQLOrchestratorDatabase": "orchestrator", "MySQLOrchestratorUser": "orc", "MySQLOrchestratorPassword": "${BACKEND_PASSWORD}" }""",
+        "mysql://orc@db-1:3307/orchestrator"
+    )]
+    [InlineData(
+        """{ "BackendDB": "mysql", "BackendDBUser": "orc", "BackendDBPassword": "${BACKEND_PASSWORD}" }""",
+        "mysql://orc@127.0.0.1:3306/ham4db"
+    )]
+    [InlineData(
+        """{ "BackendDBHost": "db-1,db-2", "BackendDBUser": "orc", "BackendDBPassword": "${BACKEND_PASSWORD}" }""",
+        "mysql://orc@db-1:3306,db-2:3306/ham4db"
+    )]
     public void A_server_that_is_named_keeps_the_tables(string file, string expected)
     {
         var loaded = _folder.LoadText(file);
@@ -27,18 +36,30 @@ public sealed class BackendKeyTests : IDisposable
     public void Account_and_tls_may_lie_in_files()
     {
         _folder.Write("work/orc.cnf", "[client]\nuser=orc\npassword=secret\n");
-        foreach (var name in (string[])["ca.pem", "cert.pem", "key.pem"]) _folder.Write("work/" + name, "");
-        var storage = _folder.LoadText("""
-            { "MySQLOrchestratorHost": "db-1", "MySQLOrchestratorCredentialsConfigFile": "orc.cnf", "MySQLOrchestratorUseMutualTLS": true,
-              "MySQLOrchestratorSSLCAFile": "ca.pem", "MySQLOrchestratorSSLCertFile": "cert.pem", "MySQLOrchestratorSSLPrivateKeyFile": "key.pem" }
-            """).Options.Storage;
+        foreach (var name in (string[])["ca.pem", "cert.pem", "key.pem"])
+        {
+            _folder.Write("work/" + name, "");
+        }
+        var storage = _folder
+            .LoadText(
+                """
+                { "MySQLOrchestratorHost": "db-1", "MySQLOrchestratorCredentialsConfigFile": "orc.cnf", "MySQLOrchestratorUseMutualTLS": true,
+                  "MySQLOrchestratorSSLCAFile": "ca.pem", "MySQLOrchestratorSSLCertFile": "cert.pem", "MySQLOrchestratorSSLPrivateKeyFile": "key.pem" }
+                """
+            )
+            .Options.Storage;
         var address = StoreAddress.Parse(storage);
         Assert.Equal(("orc", "secret", StoreTls.VerifyFull), (address.User, address.Password, address.Tls));
-        Assert.All([address.AuthorityFile, address.CertificateFile, address.KeyFile], file => Assert.True(File.Exists(file)));
+        Assert.All([address.AuthorityFile, address.CertificateFile, address.KeyFile], file =>
+            Assert.True(File.Exists(file))
+        );
     }
 
     [Theory]
-    [InlineData("""{ "BackendDB": "sqlite", "MySQLOrchestratorHost": "db-1", "MySQLOrchestratorUser": "orc" }""", false)]
+    [InlineData(
+        """{ "BackendDB": "sqlite", "MySQLOrchestratorHost": "db-1", "MySQLOrchestratorUser": "orc" }""",
+        false
+    )]
     [InlineData("""{ "BackendDB": "sqlite3", "SQLite3DataFile": "/var/lib/orchestrator/orchestrator.db" }""", false)]
     [InlineData("""{ "Storage": "sqlite", "MySQLOrchestratorHost": "db-1", "MySQLOrchestratorUser": "orc" }""", false)]
     [InlineData("""{ "MySQLOrchestratorHost": "", "MySQLOrchestratorUser": "orc" }""", false)]
@@ -53,13 +74,25 @@ public sealed class BackendKeyTests : IDisposable
 
     [Theory]
     [InlineData("""{ "RaftEnabled": true, "RaftNodes": ["a", "b", "c"] }""", ConfigurationNoteLevel.Warning)]
-    [InlineData("""{ "RaftEnabled": true, "Storage": "mysql://ham4db:x@db-1/ham4db" }""", ConfigurationNoteLevel.Information)]
-    [InlineData("""{ "RaftEnabled": "true", "MySQLOrchestratorHost": "db-1", "MySQLOrchestratorUser": "orc" }""", ConfigurationNoteLevel.Information)]
-    public void Several_managers_without_a_store_that_they_share_are_warned_of_once(string file, ConfigurationNoteLevel level)
+    [InlineData(
+        """{ "RaftEnabled": true, "Storage": "mysql://ham4db:x@db-1/ham4db" }""",
+        ConfigurationNoteLevel.Information
+    )]
+    [InlineData(
+        """{ "RaftEnabled": "true", "MySQLOrchestratorHost": "db-1", "MySQLOrchestratorUser": "orc" }""",
+        ConfigurationNoteLevel.Information
+    )]
+    public void Several_managers_without_a_store_that_they_share_are_warned_of_once(
+        string file,
+        ConfigurationNoteLevel level
+    )
     {
         var notes = _folder.LoadText(file).Notes;
         Assert.Equal(level, Assert.Single(notes, note => note.Key == "RaftEnabled").Level);
-        Assert.Equal(level == ConfigurationNoteLevel.Warning ? 1 : 0, notes.Count(note => note.Level == ConfigurationNoteLevel.Warning));
+        Assert.Equal(
+            level == ConfigurationNoteLevel.Warning ? 1 : 0,
+            notes.Count(note => note.Level == ConfigurationNoteLevel.Warning)
+        );
     }
 
     [Fact]
@@ -69,22 +102,43 @@ public sealed class BackendKeyTests : IDisposable
         _folder.Write("work/data/fleet.db", "tables");
         var data = Path.Combine(_folder.Working, "data");
         // Nothing that is wrong with the server's keys matters as long as it is not used.
-        var loaded = _folder.LoadText($$"""
+        var loaded = _folder.LoadText(
+            $$"""
             { "DataFolder": "{{data}}", "MySQLOrchestratorHost": "db-1", "MySQLOrchestratorUser": "orc", "MySQLOrchestratorPassword": "${NOT_SET}", "MySQLOrchestratorPort": "none",
               "BackendDBHost": "db-2", "MySQLOrchestratorCredentialsConfigFile": "/nosuch", "MySQLOrchestratorUseMutualTLS": true, "MySQLOrchestratorSSLCAFile": "/nosuch" }
-            """);
+            """
+        );
         Assert.Equal("sqlite", loaded.Options.Storage);
         var warning = Assert.Single(loaded.Notes, note => note.Level == ConfigurationNoteLevel.Warning);
         Assert.Contains($"ham4db storage copy --from {data} --to 'mysql://", warning.Text, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("""{ "BackendDBHost": "db-1", "BackendDBUser": "orc", "BackendDBPassword": "${NOT_SET}" }""", "NOT_SET")]
-    [InlineData("""{ "BackendDBHost": "db-1", "BackendDBUser": "orc", "BackendDBPort": 99999 }""", "BackendDBPort is 99999")]
-    [InlineData("""{ "BackendDBHost": "db-1", "MySQLOrchestratorHost": "db-2", "BackendDBUser": "orc" }""", "two names of one key")]
+    [InlineData(
+        """{ "BackendDBHost": "db-1", "BackendDBUser": "orc", "BackendDBPassword": "${NOT_SET}" }""",
+        "NOT_SET"
+    )]
+    [InlineData(
+        """{ "BackendDBHost": "db-1", "BackendDBUser": "orc", "BackendDBPort": 99999 }""",
+        "BackendDBPort is 99999"
+    )]
+    [InlineData(
+        """{ "BackendDBHost": "db-1", "MySQLOrchestratorHost": "db-2", "BackendDBUser": "orc" }""",
+        "two names of one key"
+    )]
     [InlineData("""{ "BackendDBHost": "db 1", "BackendDBUser": "orc" }""", "no host where one is expected")]
-    [InlineData("""{ "BackendDBHost": "db-1", "MySQLCredentialsConfigFile": "/nosuch" }""", "MySQLCredentialsConfigFile is")]
-    [InlineData("""{ "BackendDBHost": "db-1", "BackendDBUser": "orc", "MySQLUseMutualTLS": true, "MySQLSSLCAFile": "/nosuch" }""", "MySQLSSLCAFile is")]
+    [InlineData(
+        """{ "BackendDBHost": "db-1", "MySQLCredentialsConfigFile": "/nosuch" }""",
+        "MySQLCredentialsConfigFile is"
+    )]
+    [InlineData(
+        """{ "BackendDBHost": "db-1", "BackendDBUser": "orc", "MySQLUseMutualTLS": true, "MySQLSSLCAFile": "/nosuch" }""",
+        "MySQLSSLCAFile is"
+    )]
     public void What_is_wrong_with_a_server_that_is_to_be_used_is_an_error(string file, string expected) =>
-        Assert.Contains(expected, Assert.Throws<ConfigurationException>(() => _folder.LoadText(file)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            expected,
+            Assert.Throws<ConfigurationException>(() => _folder.LoadText(file)).Message,
+            StringComparison.Ordinal
+        );
 }

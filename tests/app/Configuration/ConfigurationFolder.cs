@@ -31,7 +31,8 @@ public sealed class ConfigurationFolder : IDisposable
     public LoadedOptions Load(string? file = null, params (string Key, string? Value)[] settings) =>
         new OptionsLoader(Environment.GetValueOrDefault, Working, System).Load(file, Settings(settings));
 
-    public LoadedOptions LoadText(string json, params (string Key, string? Value)[] settings) => Load(Write("work/given.json", json), settings);
+    public LoadedOptions LoadText(string json, params (string Key, string? Value)[] settings) =>
+        Load(Write("work/given.json", json), settings);
 
     public IReadOnlyList<ConfigurationNote> ErrorsOf(string json, params (string Key, string? Value)[] settings) =>
         Assert.Throws<ConfigurationException>(() => LoadText(json, settings)).Errors;
@@ -39,5 +40,7 @@ public sealed class ConfigurationFolder : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     private static IConfigurationRoot Settings((string Key, string? Value)[] settings) =>
-        new ConfigurationBuilder().AddInMemoryCollection(settings.Select(pair => KeyValuePair.Create(pair.Key, pair.Value))).Build();
+        new ConfigurationBuilder()
+            .AddInMemoryCollection(settings.Select(pair => KeyValuePair.Create(pair.Key, pair.Value)))
+            .Build();
 }

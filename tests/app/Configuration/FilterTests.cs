@@ -26,8 +26,12 @@ public sealed class FilterTests
     [InlineData(".*", "db-1:3306", null, true)]
     [InlineData("(", "db-1:3306", null, false)]
     [InlineData("", "db-1:3306", "", false)]
-    public void A_cluster_is_chosen_by_name_alias_or_pattern(string filter, string name, string? alias, bool expected) =>
-        Assert.Equal(expected, ClusterFilters.Matches([filter], name, alias));
+    public void A_cluster_is_chosen_by_name_alias_or_pattern(
+        string filter,
+        string name,
+        string? alias,
+        bool expected
+    ) => Assert.Equal(expected, ClusterFilters.Matches([filter], name, alias));
 
     [Fact]
     public void One_filter_is_enough_and_none_choose_none()
@@ -55,8 +59,11 @@ public sealed class FilterTests
     [InlineData("(?P<name>db)-1", "db-1", true)]
     [InlineData("(", "db-1", false)]
     [InlineData("", "db-1", false)]
-    public void An_instance_is_chosen_by_its_address_or_by_a_pattern_of_host_and_port(string filter, string host, bool expected) =>
-        Assert.Equal(expected, HostFilters.Matches([filter], host, 3306));
+    public void An_instance_is_chosen_by_its_address_or_by_a_pattern_of_host_and_port(
+        string filter,
+        string host,
+        bool expected
+    ) => Assert.Equal(expected, HostFilters.Matches([filter], host, 3306));
 
     [Fact]
     public void No_host_name_makes_a_match_slow()

@@ -24,12 +24,19 @@ public sealed class ForeignFileTests : IDisposable
     [InlineData("a#b", "a", 3)]
     [InlineData(@"a\sb\tc", "a b\tc", 3)]
     [InlineData("a\n!include more.cnf", "a", 4)]
-    public void A_password_of_a_my_cnf_file_is_what_my_print_defaults_makes_of_it(string written, string expected, int? warnedLine = null)
+    public void A_password_of_a_my_cnf_file_is_what_my_print_defaults_makes_of_it(
+        string written,
+        string expected,
+        int? warnedLine = null
+    )
     {
         _folder.Write("work/my.cnf", $"[client]\nuser=orchestrator\npassword={written}\n");
         var loaded = _folder.LoadText("""{ "MySQLTopologyCredentialsConfigFile": "my.cnf" }""");
         Assert.Equal(expected, loaded.Options.MySQLTopologyPassword);
-        Assert.Equal($"{warnedLine}", string.Concat(loaded.Notes.SelectMany(note => note.Place.Split("my.cnf:").Skip(1))));
+        Assert.Equal(
+            $"{warnedLine}",
+            string.Concat(loaded.Notes.SelectMany(note => note.Place.Split("my.cnf:").Skip(1)))
+        );
     }
 
     [Theory]
@@ -48,10 +55,23 @@ public sealed class ForeignFileTests : IDisposable
     [InlineData("password=secret # für alle", false)]
     public void One_in_another_encoding_is_an_error_where_a_letter_of_the_password_is_lost(string line, bool isError)
     {
-        File.WriteAllBytes(Path.Combine(_folder.Working, "my.cnf"), Encoding.Latin1.GetBytes($"[client]\nuser=orchestrator\n{line}\n"));
+        File.WriteAllBytes(
+            Path.Combine(_folder.Working, "my.cnf"),
+            Encoding.Latin1.GetBytes($"[client]\nuser=orchestrator\n{line}\n")
+        );
         const string Text = """{ "MySQLTopologyCredentialsConfigFile": "my.cnf" }""";
-        if (isError) Assert.Contains("not encoded as UTF-8", Assert.Single(_folder.ErrorsOf(Text)).Text, StringComparison.Ordinal);
-        else Assert.Equal("secret", _folder.LoadText(Text).Options.MySQLTopologyPassword);
+        if (isError)
+        {
+            Assert.Contains(
+                "not encoded as UTF-8",
+                Assert.Single(_folder.ErrorsOf(Text)).Text,
+                StringComparison.Ordinal
+            );
+        }
+        else
+        {
+            Assert.Equal("secret", _folder.LoadText(Text).Options.MySQLTopologyPassword);
+        }
     }
 
     [Theory]
@@ -61,15 +81,26 @@ public sealed class ForeignFileTests : IDisposable
     [InlineData("report_host", "@@report_host")]
     [InlineData("@@Report_Host", "@@report_host")]
     public void The_ways_to_name_a_host_have_several_words(string written, string expected) =>
-        Assert.Equal(expected, _folder.LoadText($$"""{ "MySQLHostnameResolveMethod": "{{written}}" }""").Options.MySQLHostnameResolveMethod);
+        Assert.Equal(
+            expected,
+            _folder.LoadText($$"""{ "MySQLHostnameResolveMethod": "{{written}}" }""").Options.MySQLHostnameResolveMethod
+        );
 
     [Fact]
     public void Multi_without_a_second_user_is_basic_and_told()
     {
-        var loaded = _folder.LoadText("""{ "AuthenticationMethod": "multi", "HTTPAuthUser": "admin", "HTTPAuthPassword": "secret" }""");
+        var loaded = _folder.LoadText(
+            """{ "AuthenticationMethod": "multi", "HTTPAuthUser": "admin", "HTTPAuthPassword": "secret" }"""
+        );
         Assert.Equal("basic", loaded.Options.AuthenticationMethod);
-        Assert.Contains(loaded.Notes, note => note is { Level: ConfigurationNoteLevel.Warning, Key: "AuthenticationMethod" });
-        Assert.NotEmpty(_folder.ErrorsOf("""{ "AuthenticationMethod": "multi", "HTTPAuthUser": "admin", "HTTPAuthPassword": "secret", "HTTPReadOnlyUser": "guest" }"""));
+        Assert.Contains(loaded.Notes, note =>
+            note is { Level: ConfigurationNoteLevel.Warning, Key: "AuthenticationMethod" }
+        );
+        Assert.NotEmpty(
+            _folder.ErrorsOf(
+                """{ "AuthenticationMethod": "multi", "HTTPAuthUser": "admin", "HTTPAuthPassword": "secret", "HTTPReadOnlyUser": "guest" }"""
+            )
+        );
     }
 
     [Fact]
@@ -81,7 +112,12 @@ public sealed class ForeignFileTests : IDisposable
         Assert.Equal(($"{path}:2", "ClusterNameToAlias"), (error.Place, error.Key));
         Assert.Contains("UTF-8", error.Text, StringComparison.Ordinal);
 
-        File.WriteAllBytes(path, Encoding.Latin1.GetBytes("{ // für alle\n \"WebMessage\": \"Zürich\", \"ReadOnly\": true, \"Ünbekannt\": 1 }"));
+        File.WriteAllBytes(
+            path,
+            Encoding.Latin1.GetBytes(
+                "{ // für alle\n \"WebMessage\": \"Zürich\", \"ReadOnly\": true, \"Ünbekannt\": 1 }"
+            )
+        );
         Assert.True(_folder.Load(path).Options.ReadOnly);
     }
 
@@ -103,8 +139,13 @@ public sealed class ForeignFileTests : IDisposable
     {
         var loaded = _folder.LoadText(text);
         Assert.True(loaded.Options.ReadOnly);
-        Assert.Contains(loaded.Notes, note => note.Level == ConfigurationNoteLevel.Warning && note.Place.EndsWith("given.json:1", StringComparison.Ordinal));
-        Assert.DoesNotContain(_folder.LoadText("{ \"ReadOnly\": true }\n// the end\n").Notes, note => note.Level == ConfigurationNoteLevel.Warning);
+        Assert.Contains(loaded.Notes, note =>
+            note.Level == ConfigurationNoteLevel.Warning
+            && note.Place.EndsWith("given.json:1", StringComparison.Ordinal)
+        );
+        Assert.DoesNotContain(_folder.LoadText("{ \"ReadOnly\": true }\n// the end\n").Notes, note =>
+            note.Level == ConfigurationNoteLevel.Warning
+        );
     }
 
     [Theory]
@@ -112,7 +153,15 @@ public sealed class ForeignFileTests : IDisposable
     [InlineData("""^test\\\\_db""", "test_db", false)]
     [InlineData("""^test\\\\_db""", """test\_db""", true)]
     public void An_escaped_underscore_is_one(string written, string text, bool matches) =>
-        Assert.Equal(matches, Patterns.IsMatch(_folder.LoadText($$"""{ "DiscoveryIgnoreHostnameFilters": ["{{written}}"] }""").Options.DiscoveryIgnoreHostnameFilters[0], text));
+        Assert.Equal(
+            matches,
+            Patterns.IsMatch(
+                _folder
+                    .LoadText($$"""{ "DiscoveryIgnoreHostnameFilters": ["{{written}}"] }""")
+                    .Options.DiscoveryIgnoreHostnameFilters[0],
+                text
+            )
+        );
 
     [Theory]
     [InlineData("""{ "RecoveryPeriodBlockMinutes": 1 }""", 60, true)]
@@ -121,19 +170,45 @@ public sealed class ForeignFileTests : IDisposable
     public void Minutes_that_orchestrator_ignores_count_and_that_is_told(string text, int seconds, bool isTold)
     {
         var loaded = _folder.LoadText(text);
-        Assert.Equal((seconds, isTold), (loaded.Options.RecoveryPeriodBlockSeconds, loaded.Notes.Any(note => note.Level == ConfigurationNoteLevel.Warning)));
+        Assert.Equal(
+            (seconds, isTold),
+            (
+                loaded.Options.RecoveryPeriodBlockSeconds,
+                loaded.Notes.Any(note => note.Level == ConfigurationNoteLevel.Warning)
+            )
+        );
     }
 
     [Fact]
     public void Certificates_that_are_not_used_need_not_be_there()
     {
-        Assert.False(_folder.LoadText("""{ "UseSSL": false, "SSLCertFile": "/nosuch/server.crt", "SSLPrivateKeyFile": "/nosuch/server.key", "SSLCAFile": "/nosuch/ca.pem" }""").Options.UseSSL);
-        Assert.Equal(2, _folder.ErrorsOf("""{ "UseSSL": true, "SSLCertFile": "/nosuch/server.crt", "SSLPrivateKeyFile": "/nosuch/server.key" }""").Count);
+        Assert.False(
+            _folder
+                .LoadText(
+                    """{ "UseSSL": false, "SSLCertFile": "/nosuch/server.crt", "SSLPrivateKeyFile": "/nosuch/server.key", "SSLCAFile": "/nosuch/ca.pem" }"""
+                )
+                .Options.UseSSL
+        );
+        Assert.Equal(
+            2,
+            _folder
+                .ErrorsOf(
+                    """{ "UseSSL": true, "SSLCertFile": "/nosuch/server.crt", "SSLPrivateKeyFile": "/nosuch/server.key" }"""
+                )
+                .Count
+        );
     }
 
     [Theory]
     [InlineData("HttpTimeoutSeconds", "60", ConfigurationNoteLevel.Information)]
     [InlineData("BufferBinlogEvents", "true", ConfigurationNoteLevel.Information)]
     public void Keys_of_old_are_known(string key, string value, ConfigurationNoteLevel level) =>
-        Assert.Equal(level, Assert.Single(_folder.LoadText($$"""{ "{{key}}": {{value}} }""").Notes, note => note.Text.StartsWith($"{key} has no effect", StringComparison.Ordinal)).Level);
+        Assert.Equal(
+            level,
+            Assert
+                .Single(_folder.LoadText($$"""{ "{{key}}": {{value}} }""").Notes, note =>
+                    note.Text.StartsWith($"{key} has no effect", StringComparison.Ordinal)
+                )
+                .Level
+        );
 }

@@ -61,14 +61,21 @@ public sealed class OptionErrorTests : IDisposable
     [InlineData("RecoverMasterClusterFilters", "[\"\"]", "empty item")]
     [InlineData("MySQLTopologySSLCAFile", "\"/nowhere/ca.pem\"", "a file that can be read")]
     [InlineData("MySQLTopologyCredentialsConfigFile", "\"/nowhere/my.cnf\"", "a file that can be read")]
-    public void A_wrong_value_is_an_error_that_names_key_place_value_and_what_is_allowed(string key, string value, string allowed)
+    public void A_wrong_value_is_an_error_that_names_key_place_value_and_what_is_allowed(
+        string key,
+        string value,
+        string allowed
+    )
     {
         var error = Assert.Single(_folder.ErrorsOf($"{{\n  \"Debug\": false,\n  \"{key}\": {value}\n}}"));
         Assert.Equal(key, error.Key);
         Assert.Contains(key, error.Text);
         Assert.Contains(allowed, error.Text);
         Assert.EndsWith("given.json:3", error.Place);
-        if (value is not ("[\"\"]" or "{\"a\": 1}")) Assert.Contains(value.Trim('[', ']', '{', '}').Split(':')[0].Trim('"'), error.Text);
+        if (value is not ("[\"\"]" or "{\"a\": 1}"))
+        {
+            Assert.Contains(value.Trim('[', ']', '{', '}').Split(':')[0].Trim('"'), error.Text);
+        }
     }
 
     [Theory]
@@ -88,8 +95,15 @@ public sealed class OptionErrorTests : IDisposable
     public void All_errors_of_all_sources_are_told_at_once()
     {
         var exception = Assert.Throws<ConfigurationException>(() =>
-            _folder.LoadText("{ \"InstancePollSeconds\": 0,\n\"ReadOnly\": 2,\n\"FailMasterPromotionOnLagMinutes\": 1 }", ("Ham4Db:AuditPurgeDays", "x")));
-        Assert.Equal(["InstancePollSeconds", "ReadOnly", "AuditPurgeDays", "FailMasterPromotionOnLagMinutes"], exception.Errors.Select(error => error.Key));
+            _folder.LoadText(
+                "{ \"InstancePollSeconds\": 0,\n\"ReadOnly\": 2,\n\"FailMasterPromotionOnLagMinutes\": 1 }",
+                ("Ham4Db:AuditPurgeDays", "x")
+            )
+        );
+        Assert.Equal(
+            ["InstancePollSeconds", "ReadOnly", "AuditPurgeDays", "FailMasterPromotionOnLagMinutes"],
+            exception.Errors.Select(error => error.Key)
+        );
         Assert.StartsWith("The configuration has 4 errors:\n", exception.Message);
         Assert.Equal(5, exception.Message.Split('\n').Length);
         Assert.Equal("setting Ham4Db__AuditPurgeDays", exception.Errors[2].Place);
@@ -115,15 +129,22 @@ public sealed class OptionErrorTests : IDisposable
     [Theory]
     [InlineData("[]")]
     [InlineData("5")]
-    public void A_file_must_hold_an_object(string json) => Assert.Contains("one JSON object", Assert.Single(_folder.ErrorsOf(json)).Text);
+    public void A_file_must_hold_an_object(string json) =>
+        Assert.Contains("one JSON object", Assert.Single(_folder.ErrorsOf(json)).Text);
 
     [Fact]
-    public void A_byte_order_mark_is_skipped() => Assert.True(_folder.LoadText("\uFEFF{ \"Debug\": true }").Options.Debug);
+    public void A_byte_order_mark_is_skipped() =>
+        Assert.True(_folder.LoadText("\uFEFF{ \"Debug\": true }").Options.Debug);
 
     [Fact]
     public void A_Key_Vault_reference_that_nobody_resolved_is_an_error()
     {
-        var error = Assert.Single(_folder.ErrorsOf("{}", ("Ham4Db:MySQLTopologyPassword", "@Microsoft.KeyVault(SecretUri=https://v.vault.azure.net/secrets/s)")));
+        var error = Assert.Single(
+            _folder.ErrorsOf(
+                "{}",
+                ("Ham4Db:MySQLTopologyPassword", "@Microsoft.KeyVault(SecretUri=https://v.vault.azure.net/secrets/s)")
+            )
+        );
         Assert.Contains("MySQLTopologyPassword is a Key Vault reference", error.Text);
     }
 }

@@ -16,7 +16,14 @@ public sealed class OptionsLoaderTests : IDisposable
     {
         var loaded = _folder.Load();
         Assert.Empty(loaded.Notes);
-        Assert.Equal((5, 250, 300), (loaded.Options.InstancePollSeconds, loaded.Options.LivenessPollMilliseconds, loaded.Options.DiscoveryMaxConcurrency));
+        Assert.Equal(
+            (5, 250, 300),
+            (
+                loaded.Options.InstancePollSeconds,
+                loaded.Options.LivenessPollMilliseconds,
+                loaded.Options.DiscoveryMaxConcurrency
+            )
+        );
         Assert.Equal("127.0.0.1:3000", loaded.Options.ListenAddress);
         Assert.True(loaded.Options.UseSuperReadOnly);
         Assert.Equal(DataLossPolicy.Prefer, loaded.Options.DataLossPolicy);
@@ -25,18 +32,25 @@ public sealed class OptionsLoaderTests : IDisposable
     [Fact]
     public void A_file_sets_every_type_of_value()
     {
-        var options = _folder.LoadText("""
-            {
-              // a comment
-              "InstancePollSeconds": 1,
-              "ReadOnly": true,
-              "MySQLTopologyUser": "watcher",
-              "DiscoverySeeds": ["a:1", "b",],
-              "DataLossPolicy": "require",
-              "ClusterNameToAlias": { "^db-1": "shop", "^db-2": "crm" }, /* and the last comma */
-            }
-            """).Options;
-        Assert.Equal((1, true, "watcher", DataLossPolicy.Require), (options.InstancePollSeconds, options.ReadOnly, options.MySQLTopologyUser, options.DataLossPolicy));
+        var options = _folder
+            .LoadText(
+                """
+                {
+                  // a comment
+                  "InstancePollSeconds": 1,
+                  "ReadOnly": true,
+                  "MySQLTopologyUser": "watcher",
+                  "DiscoverySeeds": ["a:1", "b",],
+                  "DataLossPolicy": "require",
+                  "ClusterNameToAlias": { "^db-1": "shop", "^db-2": "crm" }, /* and the last comma */
+                }
+                """
+            )
+            .Options;
+        Assert.Equal(
+            (1, true, "watcher", DataLossPolicy.Require),
+            (options.InstancePollSeconds, options.ReadOnly, options.MySQLTopologyUser, options.DataLossPolicy)
+        );
         Assert.Equal(["a:1", "b"], options.DiscoverySeeds);
         Assert.Equal("crm", options.ClusterNameToAlias["^db-2"]);
     }
@@ -61,10 +75,18 @@ public sealed class OptionsLoaderTests : IDisposable
     [Fact]
     public void Two_names_of_a_key_may_agree_and_must_not_differ()
     {
-        Assert.Equal("q", _folder.LoadText("""{ "SlaveLagQuery": "q", "ReplicationLagQuery": "q" }""").Options.ReplicationLagQuery);
+        Assert.Equal(
+            "q",
+            _folder.LoadText("""{ "SlaveLagQuery": "q", "ReplicationLagQuery": "q" }""").Options.ReplicationLagQuery
+        );
         var error = Assert.Single(_folder.ErrorsOf("""{ "SlaveLagQuery": "q", "ReplicationLagQuery": "r" }"""));
         Assert.Contains("SlaveLagQuery and ReplicationLagQuery", error.Text);
-        Assert.Equal("q", _folder.LoadText("""{ "ReplicationLagQuery": "r" }""", ("Ham4Db:SlaveLagQuery", "q")).Options.ReplicationLagQuery);
+        Assert.Equal(
+            "q",
+            _folder
+                .LoadText("""{ "ReplicationLagQuery": "r" }""", ("Ham4Db:SlaveLagQuery", "q"))
+                .Options.ReplicationLagQuery
+        );
     }
 
     [Fact]
@@ -79,11 +101,25 @@ public sealed class OptionsLoaderTests : IDisposable
     [Fact]
     public void Later_files_are_stronger_and_settings_are_strongest()
     {
-        _folder.Write("etc/ham4db.conf.json", """{ "InstancePollSeconds": 1, "DiscoveryMaxConcurrency": 1, "AuditPurgeDays": 1, "DefaultInstancePort": 1 }""");
-        _folder.Write("work/conf/ham4db.conf.json", """{ "InstancePollSeconds": 2, "DiscoveryMaxConcurrency": 2, "AuditPurgeDays": 2 }""");
+        _folder.Write(
+            "etc/ham4db.conf.json",
+            """{ "InstancePollSeconds": 1, "DiscoveryMaxConcurrency": 1, "AuditPurgeDays": 1, "DefaultInstancePort": 1 }"""
+        );
+        _folder.Write(
+            "work/conf/ham4db.conf.json",
+            """{ "InstancePollSeconds": 2, "DiscoveryMaxConcurrency": 2, "AuditPurgeDays": 2 }"""
+        );
         _folder.Write("work/ham4db.conf.json", """{ "InstancePollSeconds": 3, "DiscoveryMaxConcurrency": 3 }""");
         var options = _folder.Load(null, ("Ham4Db:InstancePollSeconds", "4")).Options;
-        Assert.Equal((4, 3, 2, 1), (options.InstancePollSeconds, options.DiscoveryMaxConcurrency, options.AuditPurgeDays, options.DefaultInstancePort));
+        Assert.Equal(
+            (4, 3, 2, 1),
+            (
+                options.InstancePollSeconds,
+                options.DiscoveryMaxConcurrency,
+                options.AuditPurgeDays,
+                options.DefaultInstancePort
+            )
+        );
     }
 
     [Fact]
@@ -94,7 +130,10 @@ public sealed class OptionsLoaderTests : IDisposable
         try
         {
             var settings = new ConfigurationBuilder()
-                .AddInMemoryCollection([KeyValuePair.Create("Ham4Db:InstancePollSeconds", (string?)"6"), KeyValuePair.Create("Ham4Db:AuditPurgeDays", (string?)"6")])
+                .AddInMemoryCollection([
+                    KeyValuePair.Create("Ham4Db:InstancePollSeconds", (string?)"6"),
+                    KeyValuePair.Create("Ham4Db:AuditPurgeDays", (string?)"6"),
+                ])
                 .AddEnvironmentVariables(prefix)
                 .Build();
             var options = new OptionsLoader(_ => null, _folder.Working, _folder.System).Load(null, settings).Options;
@@ -131,48 +170,96 @@ public sealed class OptionsLoaderTests : IDisposable
     public void A_list_in_settings_is_given_by_parts_as_JSON_or_with_commas()
     {
         string[] expected = ["a:1", "b:2"];
-        Assert.Equal(expected, _folder.Load(null, ("Ham4Db:DiscoverySeeds:1", "b:2"), ("Ham4Db:DiscoverySeeds:0", "a:1")).Options.DiscoverySeeds);
-        Assert.Equal(expected, _folder.Load(null, ("Ham4Db:DiscoverySeeds", """["a:1", "b:2"]""")).Options.DiscoverySeeds);
+        Assert.Equal(
+            expected,
+            _folder
+                .Load(null, ("Ham4Db:DiscoverySeeds:1", "b:2"), ("Ham4Db:DiscoverySeeds:0", "a:1"))
+                .Options.DiscoverySeeds
+        );
+        Assert.Equal(
+            expected,
+            _folder.Load(null, ("Ham4Db:DiscoverySeeds", """["a:1", "b:2"]""")).Options.DiscoverySeeds
+        );
         Assert.Equal(expected, _folder.Load(null, ("Ham4Db:DiscoverySeeds", " a:1 , b:2,")).Options.DiscoverySeeds);
-        Assert.Empty(_folder.LoadText("""{ "DiscoverySeeds": ["c"] }""", ("Ham4Db:DiscoverySeeds", "")).Options.DiscoverySeeds);
+        Assert.Empty(
+            _folder.LoadText("""{ "DiscoverySeeds": ["c"] }""", ("Ham4Db:DiscoverySeeds", "")).Options.DiscoverySeeds
+        );
     }
 
     [Fact]
     public void Ten_parts_of_a_list_keep_the_order_of_their_numbers()
     {
-        var parts = Enumerable.Range(0, 12).Select(number => ($"Ham4Db:DiscoverySeeds:{number}", (string?)$"db-{number}")).ToArray();
-        Assert.Equal(Enumerable.Range(0, 12).Select(number => $"db-{number}"), _folder.Load(null, parts).Options.DiscoverySeeds);
+        var parts = Enumerable
+            .Range(0, 12)
+            .Select(number => ($"Ham4Db:DiscoverySeeds:{number}", (string?)$"db-{number}"))
+            .ToArray();
+        Assert.Equal(
+            Enumerable.Range(0, 12).Select(number => $"db-{number}"),
+            _folder.Load(null, parts).Options.DiscoverySeeds
+        );
     }
 
     [Fact]
     public void A_list_given_in_two_forms_at_once_is_an_error()
     {
-        var error = Assert.Single(Assert.Throws<ConfigurationException>(() => _folder.Load(null, ("Ham4Db:DiscoverySeeds", "a"), ("Ham4Db:DiscoverySeeds:0", "b"))).Errors);
+        var error = Assert.Single(
+            Assert
+                .Throws<ConfigurationException>(() =>
+                    _folder.Load(null, ("Ham4Db:DiscoverySeeds", "a"), ("Ham4Db:DiscoverySeeds:0", "b"))
+                )
+                .Errors
+        );
         Assert.Contains("keep one", error.Text);
     }
 
     [Fact]
     public void A_map_in_settings_is_given_by_parts_or_as_JSON()
     {
-        Assert.Equal("shop", _folder.Load(null, ("Ham4Db:ClusterNameToAlias:db1", "shop")).Options.ClusterNameToAlias["db1"]);
-        Assert.Equal("shop", _folder.Load(null, ("Ham4Db:ClusterNameToAlias", """{"db1":"shop"}""")).Options.ClusterNameToAlias["db1"]);
+        Assert.Equal(
+            "shop",
+            _folder.Load(null, ("Ham4Db:ClusterNameToAlias:db1", "shop")).Options.ClusterNameToAlias["db1"]
+        );
+        Assert.Equal(
+            "shop",
+            _folder.Load(null, ("Ham4Db:ClusterNameToAlias", """{"db1":"shop"}""")).Options.ClusterNameToAlias["db1"]
+        );
     }
 
     [Fact]
     public void A_pattern_with_a_comma_of_its_own_is_not_cut_in_two()
     {
-        Assert.Throws<ConfigurationException>(() => _folder.Load(null, ("Ham4Db:DiscoveryIgnoreHostnameFilters", "^db[0-9]{1,2}$")));
-        Assert.Equal(["^db[0-9]{1,2}$"], _folder.Load(null, ("Ham4Db:DiscoveryIgnoreHostnameFilters", """["^db[0-9]{1,2}$"]""")).Options.DiscoveryIgnoreHostnameFilters);
+        Assert.Throws<ConfigurationException>(() =>
+            _folder.Load(null, ("Ham4Db:DiscoveryIgnoreHostnameFilters", "^db[0-9]{1,2}$"))
+        );
+        Assert.Equal(
+            ["^db[0-9]{1,2}$"],
+            _folder
+                .Load(null, ("Ham4Db:DiscoveryIgnoreHostnameFilters", """["^db[0-9]{1,2}$"]"""))
+                .Options.DiscoveryIgnoreHostnameFilters
+        );
     }
 
     [Fact]
     public void Null_leaves_the_default() =>
-        Assert.Equal(["a"], _folder.LoadText("""{ "DiscoveryIgnoreHostnameFilters": null, "DiscoverySeeds": ["a"], "InstancePollSeconds": null }""").Options.DiscoverySeeds);
+        Assert.Equal(
+            ["a"],
+            _folder
+                .LoadText(
+                    """{ "DiscoveryIgnoreHostnameFilters": null, "DiscoverySeeds": ["a"], "InstancePollSeconds": null }"""
+                )
+                .Options.DiscoverySeeds
+        );
 
     [Fact]
-    public void Settings_outside_the_section_are_not_ours() => Assert.Empty(_folder.Load(null, ("InstancePollSeconds", "nonsense"), ("Logging:Level", "x")).Notes);
+    public void Settings_outside_the_section_are_not_ours() =>
+        Assert.Empty(_folder.Load(null, ("InstancePollSeconds", "nonsense"), ("Logging:Level", "x")).Notes);
 
     [Fact]
     public void The_loader_of_the_process_reads_a_given_file() =>
-        Assert.Equal(9, new OptionsLoader().Load(_folder.Write("work/one.json", """{ "InstancePollSeconds": 9 }""")).Options.InstancePollSeconds);
+        Assert.Equal(
+            9,
+            new OptionsLoader()
+                .Load(_folder.Write("work/one.json", """{ "InstancePollSeconds": 9 }"""))
+                .Options.InstancePollSeconds
+        );
 }

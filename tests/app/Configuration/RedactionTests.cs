@@ -29,8 +29,17 @@ public sealed class RedactionTests
     public void Everything_else_is_shown()
     {
         var shown = Filled.Redacted();
-        Assert.Equal(("watcher", "[a, b]", "{x: y}", "false", "prefer", "5"),
-            (shown["MySQLTopologyUser"], shown["DiscoverySeeds"], shown["ClusterNameToAlias"], shown["ReadOnly"], shown["DataLossPolicy"], shown["InstancePollSeconds"]));
+        Assert.Equal(
+            ("watcher", "[a, b]", "{x: y}", "false", "prefer", "5"),
+            (
+                shown["MySQLTopologyUser"],
+                shown["DiscoverySeeds"],
+                shown["ClusterNameToAlias"],
+                shown["ReadOnly"],
+                shown["DataLossPolicy"],
+                shown["InstancePollSeconds"]
+            )
+        );
     }
 
     [Fact]
@@ -42,5 +51,11 @@ public sealed class RedactionTests
 
     [Fact]
     public void Every_key_whose_name_speaks_of_a_password_or_credentials_is_secret() =>
-        Assert.Equal([], OptionKey.All.Where(key => key.Name.Contains("Password") || key.Name.EndsWith("CredentialsQuery")).Where(key => !key.Rule.Secret).Select(key => key.Name));
+        Assert.Equal(
+            [],
+            OptionKey
+                .All.Where(key => key.Name.Contains("Password") || key.Name.EndsWith("CredentialsQuery"))
+                .Where(key => !key.Rule.Secret)
+                .Select(key => key.Name)
+        );
 }

@@ -23,7 +23,11 @@ public sealed class SampleFileTests : IDisposable
     public void The_sample_settings_are_right_as_they_are()
     {
         using var settings = JsonDocument.Parse(File.ReadAllText(Find("local.settings.sample.json")));
-        var values = settings.RootElement.GetProperty("Values").EnumerateObject().Select(pair => (pair.Name.Replace("__", ":"), pair.Value.GetString())).ToArray();
+        var values = settings
+            .RootElement.GetProperty("Values")
+            .EnumerateObject()
+            .Select(pair => (pair.Name.Replace("__", ":"), pair.Value.GetString()))
+            .ToArray();
         var loaded = _folder.Load(null, values);
         Assert.Empty(loaded.Notes);
         Assert.Equal(["db-*.example.com", "10.20.0.0/16"], loaded.Options.DiscoveryAllowedHosts);
@@ -32,7 +36,10 @@ public sealed class SampleFileTests : IDisposable
     private static string Find(string name)
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, name))) folder = folder.Parent;
+        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, name)))
+        {
+            folder = folder.Parent;
+        }
         return Path.Combine(Assert.IsType<DirectoryInfo>(folder).FullName, name);
     }
 }

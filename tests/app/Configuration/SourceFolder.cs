@@ -8,7 +8,10 @@ internal static class SourceFolder
     private static string Find()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(System.IO.Path.Combine(folder.FullName, "Ham4Db.Functions.sln"))) folder = folder.Parent;
+        while (folder is not null && !File.Exists(System.IO.Path.Combine(folder.FullName, "Ham4Db.Functions.sln")))
+        {
+            folder = folder.Parent;
+        }
         return Assert.IsType<DirectoryInfo>(folder).FullName;
     }
 }

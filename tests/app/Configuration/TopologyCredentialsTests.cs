@@ -16,30 +16,60 @@ public sealed class TopologyCredentialsTests : IDisposable
     public void The_first_pattern_that_matches_gives_the_account_and_no_match_the_general_one()
     {
         _folder.Write("work/stock.cnf", "[client]\nuser = stock\npassword = 'secret-3'\n");
-        var options = _folder.LoadText("""
-            {
-              "MySQLTopologyUser": "general", "MySQLTopologyPassword": "secret-1",
-              "MySQLTopologyCredentials": [
-                { "Pattern": "^shop-[0-9]+[.]", "User": "shop", "Password": "${SHOP_PASSWORD}" },
-                { "pattern": "10.0.0.7", "file": "stock.cnf" },
-                { "Pattern": ":3307$", "User": "side", "Password": "secret-4" }
-              ]
-            }
-            """).Options;
+        var options = _folder
+            .LoadText(
+                """
+                {
+                  "MySQLTopologyUser": "general", "MySQLTopologyPassword": "secret-1",
+                  "MySQLTopologyCredentials": [
+                    { "Pattern": "^shop-[0-9]+[.]", "User": "shop", "Password": "${SHOP_PASSWORD}" },
+                    { "pattern": "10.0.0.7", "file": "stock.cnf" },
+                    { "Pattern": ":3307$", "User": "side", "Password": "secret-4" }
+                  ]
+                }
+                """
+            )
+            .Options;
         var engine = MySqlEngineSettings.From(options, new AllowList([]));
 
-        string Account(string host, int port = 3306) => engine.AccountFor!(new InstanceKey(DatabaseEngine.MySql, host, port)) is { } own ? $"{own.User}/{own.Password}" : $"{engine.User}/{engine.Password}";
+        string Account(string host, int port = 3306) =>
+            engine.AccountFor!(new InstanceKey(DatabaseEngine.MySql, host, port)) is { } own
+                ? $"{own.User}/{own.Password}"
+                : $"{engine.User}/{engine.Password}";
         Assert.Equal(
-            ["shop/secret-2", "shop/secret-2", "stock/secret-3", "side/secret-4", "general/secret-1", "general/secret-1"],
-            [Account("shop-1.example"), Account("shop-2.example", 3307), Account("10.0.0.7"), Account("db", 3307), Account("db"), Account("10.0.0.70")]);
+            [
+                "shop/secret-2",
+                "shop/secret-2",
+                "stock/secret-3",
+                "side/secret-4",
+                "general/secret-1",
+                "general/secret-1",
+            ],
+            [
+                Account("shop-1.example"),
+                Account("shop-2.example", 3307),
+                Account("10.0.0.7"),
+                Account("db", 3307),
+                Account("db"),
+                Account("10.0.0.70"),
+            ]
+        );
         Assert.DoesNotContain("secret", options.ToString());
-        Assert.DoesNotContain("secret", string.Concat(options.MySQLTopologyCredentials.Select(account => account.ToString())));
+        Assert.DoesNotContain(
+            "secret",
+            string.Concat(options.MySQLTopologyCredentials.Select(account => account.ToString()))
+        );
     }
 
     [Fact]
     public void They_may_be_given_as_JSON_in_a_setting()
     {
-        var options = _folder.LoadText("{}", ("Ham4Db:MySQLTopologyCredentials", """[{"Pattern": "db", "User": "u", "Password": "p"}]""")).Options;
+        var options = _folder
+            .LoadText(
+                "{}",
+                ("Ham4Db:MySQLTopologyCredentials", """[{"Pattern": "db", "User": "u", "Password": "p"}]""")
+            )
+            .Options;
         Assert.Equal("u", Assert.Single(options.MySQLTopologyCredentials).User);
     }
 
@@ -68,9 +98,21 @@ public sealed class TopologyCredentialsTests : IDisposable
     [InlineData(false, true, "", false, TlsMode.Required)]
     [InlineData(false, true, "ca.pem", true, TlsMode.Required)]
     [InlineData(true, true, "ca.pem", false, TlsMode.VerifyHost)]
-    public void Mixed_and_mutual_TLS_mean_what_they_say(bool mixed, bool mutual, string authorities, bool skip, TlsMode mode)
+    public void Mixed_and_mutual_TLS_mean_what_they_say(
+        bool mixed,
+        bool mutual,
+        string authorities,
+        bool skip,
+        TlsMode mode
+    )
     {
-        var options = new Ham4DbOptions { MySQLTopologyUseMixedTLS = mixed, MySQLTopologyUseMutualTLS = mutual, MySQLTopologySSLCAFile = authorities, MySQLTopologySSLSkipVerify = skip };
+        var options = new Ham4DbOptions
+        {
+            MySQLTopologyUseMixedTLS = mixed,
+            MySQLTopologyUseMutualTLS = mutual,
+            MySQLTopologySSLCAFile = authorities,
+            MySQLTopologySSLSkipVerify = skip,
+        };
         Assert.Equal(mode, MySqlEngineSettings.From(options, new AllowList([])).TlsMode);
     }
 }

@@ -62,11 +62,16 @@ public sealed class UnknownKeyTests : IDisposable
     [InlineData("", null)]
     public void An_unknown_key_is_a_warning_with_the_nearest_known_one(string written, string? nearest)
     {
-        var note = Assert.Single(_folder.LoadText($"{{\n\"{written}\": 1 }}").Notes, note => note.Level == ConfigurationNoteLevel.Warning);
+        var note = Assert.Single(_folder.LoadText($"{{\n\"{written}\": 1 }}").Notes, note =>
+            note.Level == ConfigurationNoteLevel.Warning
+        );
         Assert.EndsWith("given.json:2", note.Place);
         Assert.StartsWith($"{written} is not a key", note.Text);
         Assert.Equal(nearest is not null, note.Text.Contains("did you mean"));
-        if (nearest is not null) Assert.EndsWith($"did you mean {nearest}?", note.Text);
+        if (nearest is not null)
+        {
+            Assert.EndsWith($"did you mean {nearest}?", note.Text);
+        }
     }
 
     [Fact]
@@ -86,7 +91,11 @@ public sealed class UnknownKeyTests : IDisposable
     [InlineData("PreFailoverProcesses", "[\"fence.sh\"]", ConfigurationNoteLevel.Warning)]
     [InlineData("ApplyMySQLPromotionAfterMasterFailover", "true", ConfigurationNoteLevel.Information)]
     [InlineData("ApplyMySQLPromotionAfterMasterFailover", "false", ConfigurationNoteLevel.Warning)]
-    public void A_key_that_is_not_in_force_is_told_with_the_reason_and_louder_where_it_is_missed(string key, string value, ConfigurationNoteLevel level)
+    public void A_key_that_is_not_in_force_is_told_with_the_reason_and_louder_where_it_is_missed(
+        string key,
+        string value,
+        ConfigurationNoteLevel level
+    )
     {
         var note = Assert.Single(_folder.LoadText($$"""{ "{{key}}": {{value}} }""").Notes, note => note.Key == key);
         Assert.Equal(level, note.Level);

@@ -19,7 +19,10 @@ public sealed class VariableTests : IDisposable
         _folder.Environment["USER_NAME"] = "alice";
         _folder.Environment["EMPTY"] = "";
         _folder.Environment["NESTED"] = "${USER_NAME}";
-        Assert.Equal(expected, _folder.LoadText($$"""{ "MySQLTopologyUser": "{{written}}" }""").Options.MySQLTopologyUser);
+        Assert.Equal(
+            expected,
+            _folder.LoadText($$"""{ "MySQLTopologyUser": "{{written}}" }""").Options.MySQLTopologyUser
+        );
         Assert.Equal(expected, _folder.Load(null, ("Ham4Db:MySQLTopologyUser", written)).Options.MySQLTopologyUser);
     }
 
@@ -29,9 +32,13 @@ public sealed class VariableTests : IDisposable
         _folder.Environment["SEED"] = "db-1:3306";
         _folder.Environment["SEEDS"] = "a,b";
         _folder.Environment["NUMBER"] = "17";
-        var options = _folder.LoadText("""
-            { "DiscoverySeeds": ["${SEED}", "c"], "DiscoveryAllowedHosts": "${SEEDS}", "AuditPurgeDays": "${NUMBER}", "ClusterNameToAlias": { "x": "${SEED}" } }
-            """).Options;
+        var options = _folder
+            .LoadText(
+                """
+                { "DiscoverySeeds": ["${SEED}", "c"], "DiscoveryAllowedHosts": "${SEEDS}", "AuditPurgeDays": "${NUMBER}", "ClusterNameToAlias": { "x": "${SEED}" } }
+                """
+            )
+            .Options;
         Assert.Equal(["db-1:3306", "c"], options.DiscoverySeeds);
         Assert.Equal(["a", "b"], options.DiscoveryAllowedHosts);
         Assert.Equal(17, options.AuditPurgeDays);
@@ -43,7 +50,10 @@ public sealed class VariableTests : IDisposable
     {
         var error = Assert.Single(_folder.ErrorsOf("""{ "MySQLTopologyPassword": "${MISSING_ONE}" }"""));
         Assert.Equal("MySQLTopologyPassword uses the environment variable MISSING_ONE, which is not set.", error.Text);
-        Assert.Contains("MISSING_ONE, OTHER, which are", Assert.Single(_folder.ErrorsOf("""{ "DiscoverySeeds": ["${MISSING_ONE}", "${OTHER}"] }""")).Text);
+        Assert.Contains(
+            "MISSING_ONE, OTHER, which are",
+            Assert.Single(_folder.ErrorsOf("""{ "DiscoverySeeds": ["${MISSING_ONE}", "${OTHER}"] }""")).Text
+        );
     }
 
     [Fact]

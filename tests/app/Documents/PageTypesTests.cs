@@ -11,16 +11,44 @@ public sealed class PageTypesTests
     public async Task They_have_every_schema_property_and_word_of_the_description()
     {
         await using var host = await ApiHost.StartAsync();
-        var types = await File.ReadAllTextAsync(Path.Combine(SourceFolder.Path, "functions", "web", "src", "api", "schema.d.ts"), TestContext.Current.CancellationToken);
-        var schemas = (await host.GetAsync("/api/v2/openapi.json")).Raw.GetProperty("components").GetProperty("schemas");
+        var types = await File.ReadAllTextAsync(
+            Path.Combine(SourceFolder.Path, "functions", "web", "src", "api", "schema.d.ts"),
+            TestContext.Current.CancellationToken
+        );
+        var schemas = (await host.GetAsync("/api/v2/openapi.json"))
+            .Raw.GetProperty("components")
+            .GetProperty("schemas");
         List<string> missing = [];
         foreach (var schema in schemas.EnumerateObject())
         {
-            if (!types.Contains($"        {schema.Name}: ", StringComparison.Ordinal)) missing.Add(schema.Name);
+            if (!types.Contains($"        {schema.Name}: ", StringComparison.Ordinal))
+            {
+                missing.Add(schema.Name);
+            }
             if (schema.Value.TryGetProperty("properties", out var properties))
-                missing.AddRange(properties.EnumerateObject().Where(p => !types.Contains($"            {p.Name}: ", StringComparison.Ordinal) && !types.Contains($"            {p.Name}?: ", StringComparison.Ordinal)).Select(p => $"{schema.Name}.{p.Name}"));
+            {
+                missing.AddRange(
+                    properties
+                        .EnumerateObject()
+                        .Where(p =>
+                            !types.Contains($"            {p.Name}: ", StringComparison.Ordinal)
+                            && !types.Contains($"            {p.Name}?: ", StringComparison.Ordinal)
+                        )
+                        .Select(p => $"{schema.Name}.{p.Name}")
+                );
+            }
             if (schema.Value.TryGetProperty("enum", out var words))
-                missing.AddRange(words.EnumerateArray().Where(w => w.ValueKind == JsonValueKind.String && !types.Contains($"\"{w.GetString()}\"", StringComparison.Ordinal)).Select(w => $"{schema.Name} \"{w}\""));
+            {
+                missing.AddRange(
+                    words
+                        .EnumerateArray()
+                        .Where(w =>
+                            w.ValueKind == JsonValueKind.String
+                            && !types.Contains($"\"{w.GetString()}\"", StringComparison.Ordinal)
+                        )
+                        .Select(w => $"{schema.Name} \"{w}\"")
+                );
+            }
         }
 
         Assert.Empty(missing);

@@ -70,9 +70,11 @@ internal sealed class ScriptedFleet : IDatabaseEngine
     public Task<ProbeOutcome> ProbeAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
     {
         Probing(key);
-        return Task.FromResult(Find(key) is { IsAlive: true } server && !IsClosedToUs(key)
-            ? new ProbeOutcome(server.Snapshot(this) with { Key = key }, null)
-            : new ProbeOutcome(null, Refused(key)));
+        return Task.FromResult(
+            Find(key) is { IsAlive: true } server && !IsClosedToUs(key)
+                ? new ProbeOutcome(server.Snapshot(this) with { Key = key }, null)
+                : new ProbeOutcome(null, Refused(key))
+        );
     }
 
     public async Task<LivenessOutcome> PingAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
@@ -85,18 +87,28 @@ internal sealed class ScriptedFleet : IDatabaseEngine
 
     public Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (Find(key) is not { IsAlive: true } server) return Task.FromResult(false);
+        if (Find(key) is not { IsAlive: true } server)
+        {
+            return Task.FromResult(false);
+        }
         server.IsReadOnly = true;
         return Task.FromResult(true);
     }
 
-    public async Task<IInstanceSession> OpenSessionAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<IInstanceSession> OpenSessionAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         await OpeningSession(key);
-        return Find(key) is { IsAlive: true } server ? new ScriptedSession(server, this) : throw new InstanceUnreachableException(Refused(key));
+        return Find(key) is { IsAlive: true } server
+            ? new ScriptedSession(server, this)
+            : throw new InstanceUnreachableException(Refused(key));
     }
 
     public Task ForgetAsync(InstanceKey key) => Task.CompletedTask;
 
-    private static ProbeFailure Refused(InstanceKey key) => new(ProbeFailureKind.Refused, $"{key} refused the connection.");
+    private static ProbeFailure Refused(InstanceKey key) =>
+        new(ProbeFailureKind.Refused, $"{key} refused the connection.");
 }

@@ -123,12 +123,20 @@ internal sealed class ScriptedServer(InstanceKey key, int number)
             Source = from,
             SourceServerId = source?.ServerId ?? "",
             User = ReplicationUser,
-            Receiver = isConnected ? ReplicationThreadState.Running : IsReceiving ? ReplicationThreadState.Other : ReplicationThreadState.Stopped,
-            Applier = IsApplying && FailedTransaction is null ? ReplicationThreadState.Running : ReplicationThreadState.Stopped,
+            Receiver =
+                isConnected ? ReplicationThreadState.Running
+                : IsReceiving ? ReplicationThreadState.Other
+                : ReplicationThreadState.Stopped,
+            Applier =
+                IsApplying && FailedTransaction is null
+                    ? ReplicationThreadState.Running
+                    : ReplicationThreadState.Stopped,
             ReceiverErrorNumber = IsReceiving && !isConnected ? 2003 : 0,
             ReceiverError = IsReceiving && !isConnected ? $"error connecting to source 'repl@{from}'" : "",
             ApplierErrorNumber = FailedTransaction is null ? 0 : 1062,
-            ApplierError = FailedTransaction is null ? "" : $"Worker 1 failed executing transaction '{FailedTransaction}' at source log mysql-bin.000007, end_log_pos 4300",
+            ApplierError = FailedTransaction is null
+                ? ""
+                : $"Worker 1 failed executing transaction '{FailedTransaction}' at source log mysql-bin.000007, end_log_pos 4300",
             DelaySeconds = DelaySeconds,
             Read = new BinlogCoordinates("mysql-bin.000007", 4200),
             Executed = new BinlogCoordinates("mysql-bin.000007", 4200),

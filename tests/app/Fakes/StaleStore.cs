@@ -11,7 +11,9 @@ internal sealed class StaleStore(ITableStore store) : ITableStore
 
     /// <summary>From now on a list of all rows of this table is answered as it is now.</summary>
     public async Task KeepAsync(string table, CancellationToken cancellationToken) =>
-        _kept[table] = await store.QueryAsync(table, new RowRange(table), cancellationToken).ToListAsync(cancellationToken);
+        _kept[table] = await store
+            .QueryAsync(table, new RowRange(table), cancellationToken)
+            .ToListAsync(cancellationToken);
 
     /// <summary>The next list of all rows of this table is empty.</summary>
     public void MissOnce(string table) => _once[table] = [];
@@ -19,12 +21,17 @@ internal sealed class StaleStore(ITableStore store) : ITableStore
     /// <summary>Whether <see cref="MissOnce"/> has been answered.</summary>
     public bool HasMissed(string table) => !_once.ContainsKey(table);
 
-    public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) => store.GetAsync(table, partitionKey, rowKey, ct);
+    public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) =>
+        store.GetAsync(table, partitionKey, rowKey, ct);
 
     public IAsyncEnumerable<StoredRow> QueryAsync(string table, RowRange range, CancellationToken ct) =>
-        range.PartitionKey == table && (_once.TryRemove(table, out var rows) || _kept.TryGetValue(table, out rows)) ? rows.ToAsyncEnumerable() : store.QueryAsync(table, range, ct);
+        range.PartitionKey == table && (_once.TryRemove(table, out var rows) || _kept.TryGetValue(table, out rows))
+            ? rows.ToAsyncEnumerable()
+            : store.QueryAsync(table, range, ct);
 
-    public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) => store.WriteAsync(table, write, ct);
+    public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) =>
+        store.WriteAsync(table, write, ct);
 
-    public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) => store.WriteBatchAsync(table, writes, ct);
+    public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) =>
+        store.WriteBatchAsync(table, writes, ct);
 }

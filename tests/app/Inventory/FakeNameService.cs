@@ -13,16 +13,25 @@ internal sealed class FakeNameService : INameService
 
     public int Asked { get; private set; }
 
-    public Task<string> GetCanonicalNameAsync(string host, CancellationToken cancellationToken) => Answer(CanonicalNames, host);
+    public Task<string> GetCanonicalNameAsync(string host, CancellationToken cancellationToken) =>
+        Answer(CanonicalNames, host);
 
-    public async Task<IPAddress[]> GetAddressesAsync(string host, CancellationToken cancellationToken) => [.. (await Answer(Addresses, host)).Select(IPAddress.Parse)];
+    public async Task<IPAddress[]> GetAddressesAsync(string host, CancellationToken cancellationToken) =>
+        [.. (await Answer(Addresses, host)).Select(IPAddress.Parse)];
 
     public Task<string> GetNameAsync(IPAddress address, CancellationToken cancellationToken) =>
-        Answer(Addresses.SelectMany(pair => pair.Value.Select(value => (value, pair.Key))).ToDictionary(pair => pair.value, pair => pair.Key), address.ToString());
+        Answer(
+            Addresses
+                .SelectMany(pair => pair.Value.Select(value => (value, pair.Key)))
+                .ToDictionary(pair => pair.value, pair => pair.Key),
+            address.ToString()
+        );
 
     private Task<T> Answer<T>(Dictionary<string, T> records, string name)
     {
         Asked++;
-        return records.TryGetValue(name, out var found) ? Task.FromResult(found) : Task.FromException<T>(new SocketException((int)SocketError.HostNotFound));
+        return records.TryGetValue(name, out var found)
+            ? Task.FromResult(found)
+            : Task.FromException<T>(new SocketException((int)SocketError.HostNotFound));
     }
 }

@@ -19,7 +19,8 @@ public sealed class HostNamesTests : IDisposable
 
     private readonly FleetStore _store;
 
-    public HostNamesTests() => _store = new FleetStore(TableStoreFactory.Open("sqlite:" + Path.Combine(_folder, "fleet.db")));
+    public HostNamesTests() =>
+        _store = new FleetStore(TableStoreFactory.Open("sqlite:" + Path.Combine(_folder, "fleet.db")));
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
@@ -36,7 +37,10 @@ public sealed class HostNamesTests : IDisposable
     [InlineData("addr", "10.0.0.7", "10.0.0.7")]
     [InlineData("addr", "shop-db", "db1.example.com")]
     public async Task Each_method_has_its_way(string method, string host, string name) =>
-        Assert.Equal(Key(name), await Names(new Ham4DbOptions { HostnameResolveMethod = method }).ResolveAsync(Key(host), Token));
+        Assert.Equal(
+            Key(name),
+            await Names(new Ham4DbOptions { HostnameResolveMethod = method }).ResolveAsync(Key(host), Token)
+        );
 
     [Fact]
     public async Task A_name_is_believed_until_it_expires_and_a_failure_for_a_minute()
@@ -60,7 +64,9 @@ public sealed class HostNamesTests : IDisposable
     [Fact]
     public async Task A_rejected_name_is_not_taken()
     {
-        var names = Names(new Ham4DbOptions { HostnameResolveMethod = "cname", RejectHostnameResolvePattern = "^db[0-9]" });
+        var names = Names(
+            new Ham4DbOptions { HostnameResolveMethod = "cname", RejectHostnameResolvePattern = "^db[0-9]" }
+        );
         Assert.Equal(Key("shop-db"), await names.ResolveAsync(Key("shop-db"), Token));
         Assert.Null(names.OwnAddress(Snapshot("10.0.0.1", "db9")));
         Assert.Equal(Key("host9"), names.OwnAddress(Snapshot("10.0.0.1", "host9")));
@@ -77,14 +83,23 @@ public sealed class HostNamesTests : IDisposable
     [InlineData("10.0.0.1", "localhost", null)]
     [InlineData("10.0.0.1", "localhost.localdomain", null)]
     [InlineData("10.0.0.1", "no host; name", null)]
-    public void What_a_server_calls_itself_is_its_name_unless_that_means_every_machine(string host, string reported, string? own) =>
-        Assert.Equal(own is null ? null : Key(own), Names(new Ham4DbOptions()).OwnAddress(Snapshot(host, reported)));
+    public void What_a_server_calls_itself_is_its_name_unless_that_means_every_machine(
+        string host,
+        string reported,
+        string? own
+    ) => Assert.Equal(own is null ? null : Key(own), Names(new Ham4DbOptions()).OwnAddress(Snapshot(host, reported)));
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private static InstanceKey Key(string host) => new(DatabaseEngine.MySql, host, 3306);
 
-    private static InstanceSnapshot Snapshot(string host, string reported) => new() { Key = Key(host), SeenAt = default, ReportedHost = reported };
+    private static InstanceSnapshot Snapshot(string host, string reported) =>
+        new()
+        {
+            Key = Key(host),
+            SeenAt = default,
+            ReportedHost = reported,
+        };
 
     private HostNames Names(Ham4DbOptions options) => new(_store, _service, options, _time);
 }

@@ -30,10 +30,24 @@ public sealed class OwnMachineTests
     {
         var names = new FakeNameService
         {
-            Addresses = { ["localhost"] = ["::1", "127.0.0.1"], [Machine] = ["127.0.1.1"], [Machine + ".example.com"] = ["127.0.1.1"], ["db1.example.com"] = ["127.0.0.1"] },
+            Addresses =
+            {
+                ["localhost"] = ["::1", "127.0.0.1"],
+                [Machine] = ["127.0.1.1"],
+                [Machine + ".example.com"] = ["127.0.1.1"],
+                ["db1.example.com"] = ["127.0.0.1"],
+            },
         };
-        IPEndPoint[] listeners = [new(IPAddress.Loopback, Port + 1), .. listensOn.Length > 0 ? [new IPEndPoint(IPAddress.Parse(listensOn), Port)] : Array.Empty<IPEndPoint>()];
-        var found = await new OwnMachine(names, () => listeners).FindAsync(Key(asked), [Key(known)], ApiHost.Cancellation);
+        IPEndPoint[] listeners =
+        [
+            new(IPAddress.Loopback, Port + 1),
+            .. listensOn.Length > 0 ? [new IPEndPoint(IPAddress.Parse(listensOn), Port)] : Array.Empty<IPEndPoint>(),
+        ];
+        var found = await new OwnMachine(names, () => listeners).FindAsync(
+            Key(asked),
+            [Key(known)],
+            ApiHost.Cancellation
+        );
         Assert.Equal(isFound ? Key(known) : null, found);
     }
 
@@ -55,16 +69,27 @@ public sealed class OwnMachineTests
         _ = (await host.GetAsync("/api/discover/localhost/3306")).Ok;
         await host.ProbeAsync();
 
-        Assert.Equal("localhost:3306", (await host.GetAsync("/api/instance/127.0.0.1/3306")).Raw.GetProperty("Key").Key());
+        Assert.Equal(
+            "localhost:3306",
+            (await host.GetAsync("/api/instance/127.0.0.1/3306")).Raw.GetProperty("Key").Key()
+        );
         Assert.Equal(HttpStatusCode.OK, (await host.GetAsync("/api/v2/instances/127.0.0.1:3306")).Status);
-        Assert.Equal("localhost:3306", (await host.GetAsync("/api/cluster-info/127.0.0.1:3306")).Raw.GetProperty("ClusterName").GetString());
+        Assert.Equal(
+            "localhost:3306",
+            (await host.GetAsync("/api/cluster-info/127.0.0.1:3306")).Raw.GetProperty("ClusterName").GetString()
+        );
         _ = (await host.GetAsync("/api/begin-downtime/127.0.0.1/3306/me/disk/1h")).Ok;
         _ = (await host.GetAsync("/api/discover/127.0.0.1/3306")).Ok;
         Assert.Equal(["localhost:3306"], await host.KnownAsync());
-        Assert.Contains("not known", (await host.GetAsync("/api/instance/127.0.0.1/3307")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "not known",
+            (await host.GetAsync("/api/instance/127.0.0.1/3307")).Message,
+            StringComparison.Ordinal
+        );
         _ = (await host.GetAsync("/api/forget/127.0.0.1/3306")).Ok;
         Assert.Empty(await host.KnownAsync());
     }
 
-    private static InstanceKey Key(string host) => new(DatabaseEngine.MySql, host.Replace("{machine}", Machine, StringComparison.Ordinal), Port);
+    private static InstanceKey Key(string host) =>
+        new(DatabaseEngine.MySql, host.Replace("{machine}", Machine, StringComparison.Ordinal), Port);
 }

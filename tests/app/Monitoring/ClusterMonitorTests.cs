@@ -34,7 +34,11 @@ public sealed class ClusterMonitorTests : IDisposable
     {
         await using var services = await StartAsync();
         using var watch = ClusterMonitor.Create(services, Cluster);
-        var (asked, answer, questions) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), 0);
+        var (asked, answer, questions) = (
+            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously),
+            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously),
+            0
+        );
         _fleet.Pinging = _ =>
         {
             Interlocked.Increment(ref questions);
@@ -62,8 +66,15 @@ public sealed class ClusterMonitorTests : IDisposable
     {
         await using var services = await StartAsync();
         using var watch = ClusterMonitor.Create(services, Cluster);
-        var (limit, measured, others, pings) = (services.GetRequiredService<RoundLimit>(), services.GetRequiredService<ProbeMeasurements>(), new TaskCompletionSource(), 0);
-        var running = Task.WhenAll(Enumerable.Range(0, RoundLimit.AtOnce).Select(_ => limit.TryRunAsync(ticksWaited: 0, () => others.Task)));
+        var (limit, measured, others, pings) = (
+            services.GetRequiredService<RoundLimit>(),
+            services.GetRequiredService<ProbeMeasurements>(),
+            new TaskCompletionSource(),
+            0
+        );
+        var running = Task.WhenAll(
+            Enumerable.Range(0, RoundLimit.AtOnce).Select(_ => limit.TryRunAsync(ticksWaited: 0, () => others.Task))
+        );
         _fleet.Pinging = _ => Task.FromResult(Interlocked.Increment(ref pings));
 
         await TickAsync(watch, services);
@@ -100,8 +111,15 @@ public sealed class ClusterMonitorTests : IDisposable
         foreach (var key in _fleet.AddCluster("db", replicas: 1))
         {
             var snapshot = _fleet[key].Snapshot(_fleet);
-            await _folder.Store.Members.SaveAsync(Cluster, [new ClusterMember { LastChecked = _time.GetUtcNow(), Snapshot = snapshot }], Token);
-            await _folder.Store.Directory.SaveAsync(new DirectoryEntry(key, Cluster, snapshot.ServerId, _time.GetUtcNow()), Token);
+            await _folder.Store.Members.SaveAsync(
+                Cluster,
+                [new ClusterMember { LastChecked = _time.GetUtcNow(), Snapshot = snapshot }],
+                Token
+            );
+            await _folder.Store.Directory.SaveAsync(
+                new DirectoryEntry(key, Cluster, snapshot.ServerId, _time.GetUtcNow()),
+                Token
+            );
         }
 
         return services.BuildServiceProvider();

@@ -27,7 +27,10 @@ public sealed class DiscoveryTests
         Assert.Equal("db1.example:3306", (await DiscoverAsync(host, key)).GetProperty("Key").Key());
 
         Assert.Equal(["db1.example:3306"], await host.KnownAsync());
-        Assert.Equal("db1.example:3306", (await host.GetAsync("/api/instance/10.0.0.1/3306")).Json.GetProperty("Key").Key());
+        Assert.Equal(
+            "db1.example:3306",
+            (await host.GetAsync("/api/instance/10.0.0.1/3306")).Json.GetProperty("Key").Key()
+        );
         var cache = (await host.GetAsync("/api/hostname-resolve-cache")).Ok;
         Assert.Equal("db1.example", cache.GetProperty("10.0.0.1").GetProperty("Object").GetString());
         Assert.True(cache.GetProperty("10.0.0.1").GetProperty("Expiration").GetInt64() > 0);
@@ -50,7 +53,10 @@ public sealed class DiscoveryTests
     public async Task A_name_that_leads_to_another_server_is_not_taken()
     {
         await using var host = await ApiHost.StartAsync();
-        var (key, other) = (host.Fleet.AddCluster("10.0.0.", replicas: 0)[0], host.Fleet.AddCluster("db", replicas: 0)[0]);
+        var (key, other) = (
+            host.Fleet.AddCluster("10.0.0.", replicas: 0)[0],
+            host.Fleet.AddCluster("db", replicas: 0)[0]
+        );
         host.Fleet[key].ReportedHost = other.Host;
         Assert.Equal(key.ToString(), (await DiscoverAsync(host, key)).GetProperty("Key").Key());
     }
@@ -62,7 +68,10 @@ public sealed class DiscoveryTests
         var keys = await host.AddClusterAsync("db");
         host.Fleet.AddAddress(host.Fleet[keys[1]], ScriptedFleet.Key("10.0.0.2"));
 
-        Assert.Equal(keys[1].ToString(), (await DiscoverAsync(host, ScriptedFleet.Key("10.0.0.2"))).GetProperty("Key").Key());
+        Assert.Equal(
+            keys[1].ToString(),
+            (await DiscoverAsync(host, ScriptedFleet.Key("10.0.0.2"))).GetProperty("Key").Key()
+        );
 
         host.Fleet[keys[2]].Source = ScriptedFleet.Key("10.0.0.2");
         await host.TendAsync();
@@ -77,14 +86,23 @@ public sealed class DiscoveryTests
         var other = ScriptedFleet.Key("10.0.0.1");
         host.Fleet.AddAddress(host.Fleet[keys[0]], other);
         host.Fleet[keys[1]].Source = host.Fleet[keys[2]].Source = other;
-        foreach (var key in keys) _ = await DiscoverAsync(host, key);
+        foreach (var key in keys)
+        {
+            _ = await DiscoverAsync(host, key);
+        }
 
-        for (var round = 0; round < 3; round++) await host.TendAsync();
+        for (var round = 0; round < 3; round++)
+        {
+            await host.TendAsync();
+        }
 
         Assert.Equal(keys.Select(k => k.ToString()), await host.KnownAsync());
         Assert.Single((await host.GetAsync("/api/clusters")).Json.EnumerateArray());
         await host.KillAsync(keys[0]);
-        Assert.Equal("DeadMaster", (await host.GetAsync("/api/replication-analysis")).Ok[0].GetProperty("Analysis").GetString());
+        Assert.Equal(
+            "DeadMaster",
+            (await host.GetAsync("/api/replication-analysis")).Ok[0].GetProperty("Analysis").GetString()
+        );
     }
 
     [Fact]
@@ -93,7 +111,14 @@ public sealed class DiscoveryTests
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db");
         var copy = ScriptedFleet.Key("restored");
-        host.Fleet.AddAddress(new ScriptedServer(copy, 1) { ServerId = host.Fleet[keys[0]].ServerId, ExecutedGtidSet = host.Fleet[keys[0]].ExecutedGtidSet }, copy);
+        host.Fleet.AddAddress(
+            new ScriptedServer(copy, 1)
+            {
+                ServerId = host.Fleet[keys[0]].ServerId,
+                ExecutedGtidSet = host.Fleet[keys[0]].ExecutedGtidSet,
+            },
+            copy
+        );
 
         Assert.Equal("restored:3306", (await DiscoverAsync(host, copy)).GetProperty("Key").Key());
 
@@ -122,17 +147,33 @@ public sealed class DiscoveryTests
         await using var host = await ApiHost.StartAsync(o => o with { DiscoverySeeds = isSeed ? ["db1"] : ["db2"] });
         var keys = host.Fleet.AddCluster("db");
         host.Fleet[keys[0]].IsAlive = false;
-        foreach (var key in keys.Skip(1)) _ = await DiscoverAsync(host, key);
+        foreach (var key in keys.Skip(1))
+        {
+            _ = await DiscoverAsync(host, key);
+        }
 
-        for (var round = 0; round < 3; round++) await host.TendAsync();
+        for (var round = 0; round < 3; round++)
+        {
+            await host.TendAsync();
+        }
 
         Assert.Equal(keys.Select(k => k.ToString()), await host.KnownAsync());
-        var topology = await host.Service<TopologyReader>().ReadAsync((await host.Store.GetClusterIdAsync(keys[0]))!, ApiHost.Cancellation);
+        var topology = await host.Service<TopologyReader>()
+            .ReadAsync((await host.Store.GetClusterIdAsync(keys[0]))!, ApiHost.Cancellation);
         var options = host.Service<Ham4DbOptions>();
-        var findings = FailureAnalysis.Analyze(topology, Policies.ForAnalysis(options, topology), DateTimeOffset.UtcNow);
+        var findings = FailureAnalysis.Analyze(
+            topology,
+            Policies.ForAnalysis(options, topology),
+            DateTimeOffset.UtcNow
+        );
         Assert.Equal(AnalysisCode.DeadPrimary, findings[0].Code);
         // One that the configuration does not name may belong to somebody else, who only cut a line.
-        Assert.Equal(isSeed ? 1 : 0, AutoRecoveryPolicy.Automatic(findings, options with { RecoverMasterClusterFilters = ["*"] }, "db1:3306", "").Count);
+        Assert.Equal(
+            isSeed ? 1 : 0,
+            AutoRecoveryPolicy
+                .Automatic(findings, options with { RecoverMasterClusterFilters = ["*"] }, "db1:3306", "")
+                .Count
+        );
         Assert.Equal("db2:3306", (await host.GetAsync("/api/recover/db1/3306")).Ok.Key());
     }
 
@@ -162,7 +203,18 @@ public sealed class DiscoveryTests
         _ = (await host.GetAsync("/api/register-candidate/db3/3306/must_not")).Ok;
         _ = (await host.GetAsync("/api/tag/db3/3306?tag=role=backup")).Ok;
 
-        host.Fleet.AddAddress(new ScriptedServer(now, 3) { ServerId = host.Fleet[old].ServerId, IsReadOnly = true, Source = keys[0], IsReceiving = true, IsApplying = true, ExecutedGtidSet = host.Fleet[old].ExecutedGtidSet }, now);
+        host.Fleet.AddAddress(
+            new ScriptedServer(now, 3)
+            {
+                ServerId = host.Fleet[old].ServerId,
+                IsReadOnly = true,
+                Source = keys[0],
+                IsReceiving = true,
+                IsApplying = true,
+                ExecutedGtidSet = host.Fleet[old].ExecutedGtidSet,
+            },
+            now
+        );
         host.Fleet.Remove(old);
         await host.TendAsync();
         await host.TendAsync();
@@ -172,7 +224,13 @@ public sealed class DiscoveryTests
         Assert.True(instance.GetProperty("IsDowntimed").GetBoolean());
         Assert.Equal("must_not", instance.GetProperty("PromotionRule").GetString());
         Assert.Equal("role=backup", (await host.GetAsync("/api/tags/pod-7/3306")).Json[0].GetString());
-        Assert.Equal(["db2:3306", "pod-7:3306"], (await host.GetAsync("/api/instance/db1/3306")).Json.GetProperty("Replicas").EnumerateArray().Select(k => k.Key()));
+        Assert.Equal(
+            ["db2:3306", "pod-7:3306"],
+            (await host.GetAsync("/api/instance/db1/3306"))
+                .Json.GetProperty("Replicas")
+                .EnumerateArray()
+                .Select(k => k.Key())
+        );
         Assert.DoesNotContain("db3", (await host.GetAsync("/api/replication-analysis")).Ok.ToString());
         Assert.Contains("\"instance-moved\"", (await host.GetAsync("/api/audit")).Text);
     }
@@ -183,8 +241,20 @@ public sealed class DiscoveryTests
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db");
         var clusterId = (await host.Store.GetClusterIdAsync(keys[0]))!;
-        var running = new RecoveryRecord { Uid = "u", ClusterId = clusterId, Failed = keys[0] };
-        Assert.True(await host.Store.States.TrySaveAsync(clusterId, new ClusterState { ActiveRecovery = running }, null, ApiHost.Cancellation));
+        var running = new RecoveryRecord
+        {
+            Uid = "u",
+            ClusterId = clusterId,
+            Failed = keys[0],
+        };
+        Assert.True(
+            await host.Store.States.TrySaveAsync(
+                clusterId,
+                new ClusterState { ActiveRecovery = running },
+                null,
+                ApiHost.Cancellation
+            )
+        );
         host.Fleet.AddAddress(host.Fleet[keys[2]], ScriptedFleet.Key("pod-7"));
         host.Fleet[keys[1]].Source = ScriptedFleet.Key("pod-7");
         host.Fleet.Remove(keys[2]);
@@ -201,7 +271,10 @@ public sealed class DiscoveryTests
         var keys = await host.AddClusterAsync("db");
         host.Fleet[keys[1]].ServerId = "11111111-71ca-11e1-9e33-c80aa9429562";
         await host.TendAsync();
-        Assert.Equal(host.Fleet[keys[1]].ServerId, (await host.Store.Directory.FindAsync(keys[1], ApiHost.Cancellation))!.ServerId);
+        Assert.Equal(
+            host.Fleet[keys[1]].ServerId,
+            (await host.Store.Directory.FindAsync(keys[1], ApiHost.Cancellation))!.ServerId
+        );
         Assert.Contains("\"server-replaced\"", (await host.GetAsync("/api/audit")).Text);
     }
 
@@ -241,7 +314,10 @@ public sealed class DiscoveryTests
         Assert.Equal(["db1:3306", "db2:3306", "db3:3306"], await host.KnownAsync());
 
         _ = (await host.GetAsync("/api/forget/db3/3306")).Ok;
-        await host.Store.Forgotten.SaveAsync(new(ScriptedFleet.Key("db3"), DateTimeOffset.UtcNow.AddSeconds(-1)), ApiHost.Cancellation);
+        await host.Store.Forgotten.SaveAsync(
+            new(ScriptedFleet.Key("db3"), DateTimeOffset.UtcNow.AddSeconds(-1)),
+            ApiHost.Cancellation
+        );
         await host.TendAsync();
         await host.TendAsync();
         Assert.Equal(["db1:3306", "db2:3306", "db3:3306"], await host.KnownAsync());
@@ -260,8 +336,22 @@ public sealed class DiscoveryTests
         Assert.Equal(3, (await host.KnownAsync()).Length);
 
         var demoted = new DemotedInstance { Key = keys[2], RecoveryUid = "u" };
-        Assert.True(await host.Store.States.TrySaveAsync(clusterId, new ClusterState { Demoted = [demoted] }, null, ApiHost.Cancellation));
-        var members = (await host.Store.Members.ListAsync(clusterId, ApiHost.Cancellation)).Select(m => m.IsLastCheckValid ? m : m with { Snapshot = m.Snapshot with { SeenAt = DateTimeOffset.UtcNow.AddHours(-2) } });
+        Assert.True(
+            await host.Store.States.TrySaveAsync(
+                clusterId,
+                new ClusterState { Demoted = [demoted] },
+                null,
+                ApiHost.Cancellation
+            )
+        );
+        var members = (await host.Store.Members.ListAsync(clusterId, ApiHost.Cancellation)).Select(m =>
+            m.IsLastCheckValid
+                ? m
+                : m with
+                {
+                    Snapshot = m.Snapshot with { SeenAt = DateTimeOffset.UtcNow.AddHours(-2) },
+                }
+        );
         await host.Store.Members.SaveAsync(clusterId, members, ApiHost.Cancellation);
         await host.TendAsync();
         Assert.Equal(["db1:3306", "db3:3306"], await host.KnownAsync());
@@ -273,7 +363,9 @@ public sealed class DiscoveryTests
     {
         string[] none = [];
         var options = new Ham4DbOptions();
-        await using var host = await ApiHost.StartAsync(o => options = o with { DiscoveryIgnoreReplicaHostnameFilters = ["db3"] });
+        await using var host = await ApiHost.StartAsync(o =>
+            options = o with { DiscoveryIgnoreReplicaHostnameFilters = ["db3"] }
+        );
         host.Fleet.AddCluster("db", replicas: 4);
         host.Fleet[ScriptedFleet.Key("db1")].GroupMembers = [ScriptedFleet.Key("db3")];
         _ = await DiscoverAsync(host, ScriptedFleet.Key("db1"));
@@ -307,7 +399,9 @@ public sealed class DiscoveryTests
         Assert.Single((await host.Store.Directory.GetAsync(ApiHost.Cancellation)).Select(d => d.ClusterId).Distinct());
     }
 
-    private static void Set(Ham4DbOptions options, string name, object value) => OptionKey.Find(name)!.Set(options, value);
+    private static void Set(Ham4DbOptions options, string name, object value) =>
+        OptionKey.Find(name)!.Set(options, value);
 
-    private static async Task<System.Text.Json.JsonElement> DiscoverAsync(ApiHost host, InstanceKey key) => (await host.GetAsync($"/api/discover/{key.Host}/{key.Port}")).Ok;
+    private static async Task<System.Text.Json.JsonElement> DiscoverAsync(ApiHost host, InstanceKey key) =>
+        (await host.GetAsync($"/api/discover/{key.Host}/{key.Port}")).Ok;
 }

@@ -30,7 +30,10 @@ public sealed class HeartbeatTests : IDisposable
     [Theory]
     [InlineData(true, 13)]
     [InlineData(false, 3)]
-    public async Task It_is_a_heartbeat_each_round_and_one_in_half_a_minute_where_writes_are_paid_for(bool isFree, int expected)
+    public async Task It_is_a_heartbeat_each_round_and_one_in_half_a_minute_where_writes_are_paid_for(
+        bool isFree,
+        int expected
+    )
     {
         var counted = new CountingStore(_folder.Tables);
         await using var services = Services(isFree ? _folder.Tables : counted);
@@ -45,13 +48,23 @@ public sealed class HeartbeatTests : IDisposable
             var beat = await store.Clusters.GetHeartbeatAsync(Cluster, Token);
             beats.Add(beat!.At);
             // Before the next round too, and were that late, everybody who looks finds it up to date.
-            Assert.All(members, member => Assert.True(Freshness.Of(member, beat, PollSeconds, _time.GetUtcNow().AddSeconds(PollSeconds - 1)).IsUpToDate));
-            if (round == 0) writes = counted.Writes;
+            Assert.All(members, member =>
+                Assert.True(
+                    Freshness.Of(member, beat, PollSeconds, _time.GetUtcNow().AddSeconds(PollSeconds - 1)).IsUpToDate
+                )
+            );
+            if (round == 0)
+            {
+                writes = counted.Writes;
+            }
             _time.Advance(TimeSpan.FromSeconds(PollSeconds));
         }
 
         Assert.Equal(expected, beats.Count);
-        if (!isFree) Assert.Equal(expected - 1, counted.Writes - writes);
+        if (!isFree)
+        {
+            Assert.Equal(expected - 1, counted.Writes - writes);
+        }
     }
 
     [Fact]
@@ -63,12 +76,19 @@ public sealed class HeartbeatTests : IDisposable
         var members = Members();
         await WriteAsync(scope.ServiceProvider, members);
         _time.Advance(TimeSpan.FromSeconds(PollSeconds));
-        members[1] = TopologyReader.Apply(members[1], new ProbeOutcome(null, new ProbeFailure(ProbeFailureKind.Timeout, "It did not answer.")), _time.GetUtcNow());
+        members[1] = TopologyReader.Apply(
+            members[1],
+            new ProbeOutcome(null, new ProbeFailure(ProbeFailureKind.Timeout, "It did not answer.")),
+            _time.GetUtcNow()
+        );
         await WriteAsync(scope.ServiceProvider, members);
 
         var written = await store.Members.ListAsync(Cluster, Token);
         Assert.Equal([true, false], written.Select(member => member.IsLastCheckValid));
-        Assert.Equal(_time.GetUtcNow().AddSeconds(-PollSeconds), (await store.Clusters.GetHeartbeatAsync(Cluster, Token))!.At);
+        Assert.Equal(
+            _time.GetUtcNow().AddSeconds(-PollSeconds),
+            (await store.Clusters.GetHeartbeatAsync(Cluster, Token))!.At
+        );
     }
 
     private static ServiceProvider BuildServices(ITableStore tables, TimeProvider time)
@@ -87,25 +107,45 @@ public sealed class HeartbeatTests : IDisposable
     private List<ClusterMember> Members()
     {
         InstanceKey Key(int number) => new(DatabaseEngine.MySql, $"db{number}", 3306);
-        List<ClusterMember> members = [.. Enumerable.Range(1, 2).Select(number => new ClusterMember
-        {
-            LastChecked = _time.GetUtcNow(),
-            Snapshot = new InstanceSnapshot
-            {
-                Key = Key(number),
-                ServerId = $"{number}",
-                SeenAt = _time.GetUtcNow(),
-                IsReadOnly = number > 1,
-                Replication = number == 1 ? null : new ReplicationStatus { Source = Key(1), SourceServerId = "1", Receiver = ReplicationThreadState.Running, Applier = ReplicationThreadState.Running },
-            },
-        })];
+        List<ClusterMember> members =
+        [
+            .. Enumerable
+                .Range(1, 2)
+                .Select(number => new ClusterMember
+                {
+                    LastChecked = _time.GetUtcNow(),
+                    Snapshot = new InstanceSnapshot
+                    {
+                        Key = Key(number),
+                        ServerId = $"{number}",
+                        SeenAt = _time.GetUtcNow(),
+                        IsReadOnly = number > 1,
+                        Replication =
+                            number == 1
+                                ? null
+                                : new ReplicationStatus
+                                {
+                                    Source = Key(1),
+                                    SourceServerId = "1",
+                                    Receiver = ReplicationThreadState.Running,
+                                    Applier = ReplicationThreadState.Running,
+                                },
+                    },
+                }),
+        ];
         return members;
     }
 
     private static async Task WriteAsync(IServiceProvider parts, List<ClusterMember> members)
     {
-        var (cluster, writer) = (parts.GetRequiredService<MonitoredCluster>(), parts.GetRequiredService<ClusterStateWriter>());
-        foreach (var member in members) cluster.Instances.TryAdd(member.Key, new InstanceProbeState(member, share: 0));
+        var (cluster, writer) = (
+            parts.GetRequiredService<MonitoredCluster>(),
+            parts.GetRequiredService<ClusterStateWriter>()
+        );
+        foreach (var member in members)
+        {
+            cluster.Instances.TryAdd(member.Key, new InstanceProbeState(member, share: 0));
+        }
         var topology = parts.GetRequiredService<TopologyReader>().Compose(Cluster, members, cluster.State);
         await writer.WriteAsync(await writer.DescribeAsync(topology, [], Token), topology, Token);
     }

@@ -13,13 +13,25 @@ public sealed class LargeFleetTests
     [InlineData(250, 100_000, 2, 1000)]
     [InlineData(250, 2000, 8, 250)]
     [InlineData(700, 2000, 2, 1000)]
-    public void Primaries_are_pinged_less_often_only_beyond_a_thousand_pings_a_second_and_core(int configured, int clusters, int cores, int expected) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(expected), PingInterval.For(TimeSpan.FromMilliseconds(configured), clusters, cores));
+    public void Primaries_are_pinged_less_often_only_beyond_a_thousand_pings_a_second_and_core(
+        int configured,
+        int clusters,
+        int cores,
+        int expected
+    ) =>
+        Assert.Equal(
+            TimeSpan.FromMilliseconds(expected),
+            PingInterval.For(TimeSpan.FromMilliseconds(configured), clusters, cores)
+        );
 
     [Theory, InlineData(1, 1), InlineData(64, 1), InlineData(200, 4), InlineData(2000, 32)]
     public void Clusters_share_moments_within_the_tick(int clusters, int expected)
     {
-        var moments = Enumerable.Range(0, clusters).Select(i => new TickMoments(clusters).Of($"cluster-{i}")).Distinct().ToList();
+        var moments = Enumerable
+            .Range(0, clusters)
+            .Select(i => new TickMoments(clusters).Of($"cluster-{i}"))
+            .Distinct()
+            .ToList();
         Assert.Equal((expected, TimeSpan.Zero), (moments.Count, moments.Min()));
         Assert.True(moments.Max() < TimeSpan.FromMilliseconds(900));
     }
@@ -29,7 +41,9 @@ public sealed class LargeFleetTests
     {
         var (time, others) = (new FakeTimeProvider(), new TaskCompletionSource());
         var limit = new RoundLimit(time);
-        var running = Task.WhenAll(Enumerable.Range(0, 8).Select(_ => limit.TryRunAsync(ticksWaited: 0, () => others.Task)));
+        var running = Task.WhenAll(
+            Enumerable.Range(0, 8).Select(_ => limit.TryRunAsync(ticksWaited: 0, () => others.Task))
+        );
         Task<bool> RunsAsync(int ticksWaited) => limit.TryRunAsync(ticksWaited, () => Task.CompletedTask);
         Assert.True(await RunsAsync(0));
 

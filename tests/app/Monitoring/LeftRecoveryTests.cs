@@ -27,16 +27,25 @@ public sealed class LeftRecoveryTests
         using var watch = ClusterMonitor.Create(host.Services, cluster);
         var request = await OpenAsync(host, cluster, keys[0]);
         await client.ScheduleNewOrchestrationInstanceAsync(
-            DurableNames.RecoverCluster, request, new StartOrchestrationOptions(RecoverCluster.InstanceId(cluster), DateTimeOffset.UtcNow.AddHours(1)), Token);
+            DurableNames.RecoverCluster,
+            request,
+            new StartOrchestrationOptions(RecoverCluster.InstanceId(cluster), DateTimeOffset.UtcNow.AddHours(1)),
+            Token
+        );
 
         // It may still go on.
         host.Fleet[keys[0]].IsAlive = false;
-        for (var i = 0; i < 3; i++) await TickAsync(host, watch, cluster);
+        for (var i = 0; i < 3; i++)
+        {
+            await TickAsync(host, watch, cluster);
+        }
         Assert.Equal("left", (await host.Store.States.GetAsync(cluster, Token)).ActiveRecovery?.Uid);
         Assert.All(keys.Skip(1), key => Assert.True(host.Fleet[key].IsReadOnly));
 
         await client.TerminateInstanceAsync(RecoverCluster.InstanceId(cluster), output: null, Token);
-        await EventuallyAsync(host, watch, cluster, () => Task.FromResult(keys.Skip(1).Any(key => !host.Fleet[key].IsReadOnly)));
+        await EventuallyAsync(host, watch, cluster, () =>
+            Task.FromResult(keys.Skip(1).Any(key => !host.Fleet[key].IsReadOnly))
+        );
         await AssertIsEndedAsync(host);
     }
 
@@ -49,11 +58,19 @@ public sealed class LeftRecoveryTests
         using var watch = ClusterMonitor.Create(host.Services, cluster);
         var request = await OpenAsync(host, cluster, keys[0]);
         await client.ScheduleNewOrchestrationInstanceAsync(
-            DurableNames.RecoverCluster, request, new StartOrchestrationOptions(RecoverCluster.InstanceId(cluster), DateTimeOffset.UtcNow.AddHours(1)), Token);
+            DurableNames.RecoverCluster,
+            request,
+            new StartOrchestrationOptions(RecoverCluster.InstanceId(cluster), DateTimeOffset.UtcNow.AddHours(1)),
+            Token
+        );
         await client.TerminateInstanceAsync(RecoverCluster.InstanceId(cluster), output: null, Token);
 
-        await EventuallyAsync(host, watch, cluster, async () => (await host.Store.States.GetAsync(cluster, Token)).ActiveRecovery is null);
-        await EventuallyAsync(host, watch, cluster, async () => await host.Store.Recoveries.FindAsync("left", Token) is { EndedAt: not null });
+        await EventuallyAsync(host, watch, cluster, async () =>
+            (await host.Store.States.GetAsync(cluster, Token)).ActiveRecovery is null
+        );
+        await EventuallyAsync(host, watch, cluster, async () =>
+            await host.Store.Recoveries.FindAsync("left", Token) is { EndedAt: not null }
+        );
         await AssertIsEndedAsync(host);
         Assert.All(keys.Skip(1), key => Assert.True(host.Fleet[key].IsReadOnly));
     }
@@ -64,14 +81,28 @@ public sealed class LeftRecoveryTests
         await using var host = await StartAsync();
         var (keys, cluster) = await ClusterAsync(host);
         var (state, version) = await host.Store.States.GetVersionedAsync(cluster, Token);
-        var foreign = new RecoveryRecord { Uid = "foreign", ClusterId = cluster, Failed = keys[0] };
-        Assert.True(await host.Store.States.TrySaveAsync(cluster, state with { ActiveRecovery = foreign }, version, Token));
+        var foreign = new RecoveryRecord
+        {
+            Uid = "foreign",
+            ClusterId = cluster,
+            Failed = keys[0],
+        };
+        Assert.True(
+            await host.Store.States.TrySaveAsync(cluster, state with { ActiveRecovery = foreign }, version, Token)
+        );
 
-        await CallClusterEntity.CallAsync<object?>(host.Service<DurableTaskClient>(), cluster, ClusterOperations.AbandonRecovery, "foreign", Token);
+        await CallClusterEntity.CallAsync<object?>(
+            host.Service<DurableTaskClient>(),
+            cluster,
+            ClusterOperations.AbandonRecovery,
+            "foreign",
+            Token
+        );
         Assert.Equal("foreign", (await host.Store.States.GetAsync(cluster, Token)).ActiveRecovery?.Uid);
     }
 
-    private static Task<ApiHost> StartAsync() => ApiHost.StartAsync(options => options with { RecoverMasterClusterFilters = ["*"] });
+    private static Task<ApiHost> StartAsync() =>
+        ApiHost.StartAsync(options => options with { RecoverMasterClusterFilters = ["*"] });
 
     private static async Task<(IReadOnlyList<InstanceKey> Keys, string Cluster)> ClusterAsync(ApiHost host)
     {
@@ -82,9 +113,22 @@ public sealed class LeftRecoveryTests
     // Long ago, so that its failure holds the next one back no more.
     private static async Task<RecoveryRequest> OpenAsync(ApiHost host, string cluster, InstanceKey primary)
     {
-        var request = new RecoveryRequest { ClusterId = cluster, Kind = RecoveryKind.DeadPrimary, Code = AnalysisCode.DeadPrimary, Primary = primary, Uid = "left" };
+        var request = new RecoveryRequest
+        {
+            ClusterId = cluster,
+            Kind = RecoveryKind.DeadPrimary,
+            Code = AnalysisCode.DeadPrimary,
+            Primary = primary,
+            Uid = "left",
+        };
         var open = new OpenRecovery("left", request, DateTimeOffset.UtcNow.AddHours(-2));
-        var opened = await CallClusterEntity.CallAsync<OpenRecoveryResult>(host.Service<DurableTaskClient>(), cluster, ClusterOperations.OpenRecovery, open, Token);
+        var opened = await CallClusterEntity.CallAsync<OpenRecoveryResult>(
+            host.Service<DurableTaskClient>(),
+            cluster,
+            ClusterOperations.OpenRecovery,
+            open,
+            Token
+        );
         Assert.True(opened!.IsAccepted, opened.Reason);
         return request;
     }
@@ -95,7 +139,12 @@ public sealed class LeftRecoveryTests
         Assert.Equal((RecoveryStatus.Failed, true), (left!.Status, left.IsAbandoned));
     }
 
-    private static async Task EventuallyAsync(ApiHost host, ClusterMonitor watch, string cluster, Func<Task<bool>> holds)
+    private static async Task EventuallyAsync(
+        ApiHost host,
+        ClusterMonitor watch,
+        string cluster,
+        Func<Task<bool>> holds
+    )
     {
         using var patience = new CancellationTokenSource(Patience);
         while (!await holds())
@@ -109,6 +158,12 @@ public sealed class LeftRecoveryTests
     private static async Task TickAsync(ApiHost host, ClusterMonitor watch, string cluster)
     {
         var directory = await host.Store.Directory.GetAsync(Token);
-        await watch.TickAsync(directory.Of(cluster), host.Service<DurableTaskClient>(), TimeSpan.Zero, TimeSpan.Zero, Token);
+        await watch.TickAsync(
+            directory.Of(cluster),
+            host.Service<DurableTaskClient>(),
+            TimeSpan.Zero,
+            TimeSpan.Zero,
+            Token
+        );
     }
 }

@@ -17,7 +17,15 @@ public sealed class MeasurementHistoryTests
     public void Of_ten_seconds_the_worst_is_kept()
     {
         var history = new MeasurementHistory(_time);
-        foreach (var (milliseconds, lag, answered) in new (double, long?, bool)[] { (3, 1, true), (900.04, null, false), (2, 7, true), (4, 0, true) })
+        foreach (
+            var (milliseconds, lag, answered) in new (double, long?, bool)[]
+            {
+                (3, 1, true),
+                (900.04, null, false),
+                (2, 7, true),
+                (4, 0, true),
+            }
+        )
         {
             history.Add(_key, TimeSpan.FromMilliseconds(milliseconds), lag, answered);
             _time.Advance(TimeSpan.FromSeconds(2));
@@ -25,7 +33,13 @@ public sealed class MeasurementHistoryTests
 
         _time.Advance(TimeSpan.FromSeconds(2));
         history.Add(_key, TimeSpan.FromMilliseconds(5), lagSeconds: null, answered: true);
-        Assert.Equal([new MeasuredSpan(Start, 900, 7, IsUnanswered: true), new MeasuredSpan(Start.AddSeconds(10), 5, null, IsUnanswered: false)], history.Of(_key));
+        Assert.Equal(
+            [
+                new MeasuredSpan(Start, 900, 7, IsUnanswered: true),
+                new MeasuredSpan(Start.AddSeconds(10), 5, null, IsUnanswered: false),
+            ],
+            history.Of(_key)
+        );
         Assert.Empty(history.Of(ScriptedFleet.Key("db2")));
     }
 
@@ -48,7 +62,10 @@ public sealed class MeasurementHistoryTests
         }
 
         var kept = history.Of(_key);
-        Assert.Equal((359, _time.GetUtcNow().AddSeconds(-10), _time.GetUtcNow().AddSeconds(-3590), 2999), (kept.Count, kept[^1].At, kept[0].At, kept[^1].LagSeconds));
+        Assert.Equal(
+            (359, _time.GetUtcNow().AddSeconds(-10), _time.GetUtcNow().AddSeconds(-3590), 2999),
+            (kept.Count, kept[^1].At, kept[0].At, kept[^1].LagSeconds)
+        );
         Assert.Equal(kept.Count, kept.Select(point => point.At).Distinct().Count());
 
         // Nothing for half an hour, then one, then nothing for longer than is kept.
@@ -71,18 +88,25 @@ public sealed class MeasurementHistoryTests
         var behind = new FakeTimeProvider(Start.AddMinutes(-5));
         var ring = new MeasurementRing(MeasurementHistory.Spans);
         foreach (var clock in new[] { _time, behind, _time })
+        {
             ring.Add(clock.GetUtcNow().UtcTicks / MeasurementHistory.Span.Ticks, 1, 1, answered: true);
+        }
         ring.Add(behind.GetUtcNow().AddDays(-1).UtcTicks / MeasurementHistory.Span.Ticks, 9, 9, answered: false);
         var read = ring.Read(Start.UtcTicks / MeasurementHistory.Span.Ticks, MeasurementHistory.Span);
         Assert.Equal([Start.AddMinutes(-5), Start], read.Select(point => point.At));
-        Assert.All(read, point => Assert.Equal((1.0, 1, false), (point.ProbeMilliseconds, point.LagSeconds, point.IsUnanswered)));
+        Assert.All(read, point =>
+            Assert.Equal((1.0, 1, false), (point.ProbeMilliseconds, point.LagSeconds, point.IsUnanswered))
+        );
     }
 
     [Fact]
     public void Instances_that_are_probed_no_more_give_their_memory_back()
     {
         var history = new MeasurementHistory(_time);
-        for (var i = 0; i < 50; i++) history.Add(ScriptedFleet.Key($"gone{i}"), TimeSpan.FromMilliseconds(1), lagSeconds: 0, answered: true);
+        for (var i = 0; i < 50; i++)
+        {
+            history.Add(ScriptedFleet.Key($"gone{i}"), TimeSpan.FromMilliseconds(1), lagSeconds: 0, answered: true);
+        }
         for (var i = 0; i < 90; i++)
         {
             _time.Advance(TimeSpan.FromMinutes(1));

@@ -38,19 +38,52 @@ public sealed class StaleMemoryTests : IDisposable
         await _tables.KeepAsync(FleetTables.Decisions, Token);
         var now = DateTimeOffset.UtcNow;
         await DecideAsync(host, cluster, state => decided switch
-        {
-            "downtime" => state with { Downtimes = keys.ToDictionary(FleetTables.RowKey, _ => new Downtime("me", "disk", now, now.AddHours(1))) },
-            "recovery" => state with { ActiveRecovery = new RecoveryRecord { Uid = "other", ClusterId = cluster, Failed = keys[0] } },
-            _ => state with { AreRecoveriesDisabled = true },
-        });
+            {
+                "downtime" => state with
+                {
+                    Downtimes = keys.ToDictionary(FleetTables.RowKey, _ => new Downtime(
+                        "me",
+                        "disk",
+                        now,
+                        now.AddHours(1)
+                    )),
+                },
+                "recovery" => state with
+                {
+                    ActiveRecovery = new RecoveryRecord
+                    {
+                        Uid = "other",
+                        ClusterId = cluster,
+                        Failed = keys[0],
+                    },
+                },
+                _ => state with { AreRecoveriesDisabled = true },
+            });
         host.Fleet[keys[0]].IsAlive = false;
-        for (var i = 0; i < 3; i++) await TickAsync(host, watch, cluster);
+        for (var i = 0; i < 3; i++)
+        {
+            await TickAsync(host, watch, cluster);
+        }
         // A switch is asked by the recovery itself, which is begun and refused.
-        if (decided != "switch") Assert.Null(await host.Service<DurableTaskClient>().GetInstanceAsync(RecoverCluster.InstanceId(cluster), cancellation: Token));
+        if (decided != "switch")
+        {
+            Assert.Null(
+                await host.Service<DurableTaskClient>()
+                    .GetInstanceAsync(RecoverCluster.InstanceId(cluster), cancellation: Token)
+            );
+        }
         Assert.False(IsPromoted(host, keys));
 
         // The same watch, with the same old look, does it as soon as nothing stands against it.
-        await DecideAsync(host, cluster, state => state with { Downtimes = new Dictionary<string, Downtime>(), ActiveRecovery = null, AreRecoveriesDisabled = false, Block = null });
+        await DecideAsync(host, cluster, state =>
+            state with
+            {
+                Downtimes = new Dictionary<string, Downtime>(),
+                ActiveRecovery = null,
+                AreRecoveriesDisabled = false,
+                Block = null,
+            }
+        );
         await EventuallyAsync(async () =>
         {
             await TickAsync(host, watch, cluster);
@@ -66,16 +99,34 @@ public sealed class StaleMemoryTests : IDisposable
         await using var host = await StartAsync();
         var keys = await host.AddClusterAsync("db");
         var cluster = await ClusterAsync(host, keys[0]);
-        var demoted = new DemotedInstance { Key = keys[2], ServerId = host.Fleet[keys[2]].ServerId, RecoveryUid = "r", ErrantGtidSet = "3e11fa47-71ca-11e1-9e33-c80aa9429562:101" };
+        var demoted = new DemotedInstance
+        {
+            Key = keys[2],
+            ServerId = host.Fleet[keys[2]].ServerId,
+            RecoveryUid = "r",
+            ErrantGtidSet = "3e11fa47-71ca-11e1-9e33-c80aa9429562:101",
+        };
         await DecideAsync(host, cluster, state => state with { Demoted = [demoted] });
         await _tables.KeepAsync(FleetTables.Decisions, Token);
-        if (!stands) await DecideAsync(host, cluster, state => state with { Demoted = [] });
+        if (!stands)
+        {
+            await DecideAsync(host, cluster, state => state with { Demoted = [] });
+        }
         host.Fleet[keys[2]].IsReadOnly = false;
 
         using var watch = ClusterMonitor.Create(host.Services, cluster);
-        for (var i = 0; i < 3; i++) await TickAsync(host, watch, cluster);
-        if (stands) Assert.True(host.Fleet[keys[2]].IsReadOnly);
-        else Assert.False(host.Fleet[keys[2]].IsReadOnly);
+        for (var i = 0; i < 3; i++)
+        {
+            await TickAsync(host, watch, cluster);
+        }
+        if (stands)
+        {
+            Assert.True(host.Fleet[keys[2]].IsReadOnly);
+        }
+        else
+        {
+            Assert.False(host.Fleet[keys[2]].IsReadOnly);
+        }
     }
 
     [Fact]
@@ -101,7 +152,10 @@ public sealed class StaleMemoryTests : IDisposable
         Assert.NotNull(await host.Store.Clusters.GetPseudoGtidAsync(cluster, Token));
         Assert.NotNull(await host.Store.Clusters.FindAsync(cluster, Token));
 
-        foreach (var entry in (await host.Store.Directory.GetAsync(Token)).ToList()) await host.Store.Directory.RemoveAsync(entry, Token);
+        foreach (var entry in (await host.Store.Directory.GetAsync(Token)).ToList())
+        {
+            await host.Store.Directory.RemoveAsync(entry, Token);
+        }
         await EventuallyAsync(async () =>
         {
             await prober.TickAsync(client, Token);
@@ -119,24 +173,36 @@ public sealed class StaleMemoryTests : IDisposable
         }
     }
 
-    private static bool IsPromoted(ApiHost host, IReadOnlyList<InstanceKey> keys) => keys.Skip(1).Any(key => !host.Fleet[key].IsReadOnly);
+    private static bool IsPromoted(ApiHost host, IReadOnlyList<InstanceKey> keys) =>
+        keys.Skip(1).Any(key => !host.Fleet[key].IsReadOnly);
 
-    private static async Task<string> ClusterAsync(ApiHost host, InstanceKey key) => (await host.Store.GetClusterIdAsync(key))!;
+    private static async Task<string> ClusterAsync(ApiHost host, InstanceKey key) =>
+        (await host.Store.GetClusterIdAsync(key))!;
 
     private static async Task DecideAsync(ApiHost host, string cluster, Func<ClusterState, ClusterState> decide)
     {
         while (true)
         {
             var (state, version) = await host.Store.States.GetVersionedAsync(cluster, Token);
-            if (await host.Store.States.TrySaveAsync(cluster, decide(state), version, Token)) return;
+            if (await host.Store.States.TrySaveAsync(cluster, decide(state), version, Token))
+            {
+                return;
+            }
         }
     }
 
     private static async Task TickAsync(ApiHost host, ClusterMonitor watch, string cluster)
     {
         var directory = await host.Store.Directory.GetAsync(Token);
-        await watch.TickAsync(directory.Of(cluster), host.Service<DurableTaskClient>(), TimeSpan.Zero, TimeSpan.Zero, Token);
+        await watch.TickAsync(
+            directory.Of(cluster),
+            host.Service<DurableTaskClient>(),
+            TimeSpan.Zero,
+            TimeSpan.Zero,
+            Token
+        );
     }
 
-    private Task<ApiHost> StartAsync() => ApiHost.StartAsync(options => options with { RecoverMasterClusterFilters = ["*"] }, tables: _tables);
+    private Task<ApiHost> StartAsync() =>
+        ApiHost.StartAsync(options => options with { RecoverMasterClusterFilters = ["*"] }, tables: _tables);
 }

@@ -6,5 +6,6 @@ namespace Ham4Db.Functions.Tests.Monitoring;
 
 internal static class StoreExtensions
 {
-    public static async Task<string?> GetClusterIdAsync(this FleetStore store, InstanceKey key) => (await store.Directory.FindAsync(key, ApiHost.Cancellation))?.ClusterId;
+    public static async Task<string?> GetClusterIdAsync(this FleetStore store, InstanceKey key) =>
+        (await store.Directory.FindAsync(key, ApiHost.Cancellation))?.ClusterId;
 }

@@ -23,7 +23,10 @@ public sealed class ForgetTransactionsStepTests
         await Assert.ThrowsAsync<OperationCanceledException>(() => run());
         Assert.Equal("", server.ExecutedGtidSet);
 
-        for (var i = 0; i < 2; i++) await run();
+        for (var i = 0; i < 2; i++)
+        {
+            await run();
+        }
         Assert.Equal($"{Origin}:1-100", server.ExecutedGtidSet);
     }
 
@@ -32,7 +35,9 @@ public sealed class ForgetTransactionsStepTests
     {
         await using var host = await ApiHost.StartAsync();
         var (server, run) = await PrepareAsync(host);
-        server.FailureWhileForgetting = new InstanceUnreachableException(new ProbeFailure(ProbeFailureKind.Disconnected, "gone"));
+        server.FailureWhileForgetting = new InstanceUnreachableException(
+            new ProbeFailure(ProbeFailureKind.Disconnected, "gone")
+        );
         await run();
         Assert.Equal($"{Origin}:1-100", server.ExecutedGtidSet);
     }
@@ -44,14 +49,25 @@ public sealed class ForgetTransactionsStepTests
         server.IsReceiving = server.IsApplying = false;
         server.ExecutedGtidSet = $"{Origin}:1-100,{server.ServerId}:1-3";
         var ticket = new FencingToken("c1", "uid", 1);
-        var step = new OperationStep(1, StepAction.ForgetTransactions, keys[1], "Forget them.") { From = keys[0], Value = $"{server.ServerId}:1-3" };
+        var step = new OperationStep(1, StepAction.ForgetTransactions, keys[1], "Forget them.")
+        {
+            From = keys[0],
+            Value = $"{server.ServerId}:1-3",
+        };
         var action = new ForgetTransactionsStep(host.Store, TimeProvider.System);
         return (server, RunAsync);
 
         async Task RunAsync()
         {
-            await using var session = await host.Fleet.OpenSessionAsync(keys[1], TimeSpan.FromSeconds(1), ApiHost.Cancellation);
-            await action.RunAsync(new StepRun(ticket, step, session, new EngineRegistry([host.Fleet])), ApiHost.Cancellation);
+            await using var session = await host.Fleet.OpenSessionAsync(
+                keys[1],
+                TimeSpan.FromSeconds(1),
+                ApiHost.Cancellation
+            );
+            await action.RunAsync(
+                new StepRun(ticket, step, session, new EngineRegistry([host.Fleet])),
+                ApiHost.Cancellation
+            );
         }
     }
 }

@@ -19,7 +19,9 @@ public sealed class ApplierWaitTests
         await WaitAsync(isPatient: true, [.. Enumerable.Range(2, 30).Select(i => $"a:1-{i}"), "a:1-99 done"]);
         Assert.Equal(31, _asked.Count);
 
-        var stuck = await Assert.ThrowsAsync<InstanceOperationException>(() => WaitAsync(isPatient: true, [.. Enumerable.Repeat("a:1-2", 20), "a:1-9 done"]));
+        var stuck = await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            WaitAsync(isPatient: true, [.. Enumerable.Repeat("a:1-2", 20), "a:1-9 done"])
+        );
         Assert.Contains("for 10 s; it was not promoted", stuck.Message, StringComparison.Ordinal);
     }
 
@@ -41,9 +43,14 @@ public sealed class ApplierWaitTests
     [Theory]
     [InlineData(false, "within 00:05:00; it was not promoted")]
     [InlineData(true, "within 00:00:08, and another is ready; it was not promoted")]
-    public async Task Without_the_key_minutes_must_do_and_seconds_while_another_is_ready(bool isAnotherReady, string words)
+    public async Task Without_the_key_minutes_must_do_and_seconds_while_another_is_ready(
+        bool isAnotherReady,
+        string words
+    )
     {
-        var late = await Assert.ThrowsAsync<InstanceOperationException>(() => WaitAsync(isPatient: false, [.. Enumerable.Range(2, 400).Select(i => $"a:1-{i}")], isAnotherReady));
+        var late = await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            WaitAsync(isPatient: false, [.. Enumerable.Range(2, 400).Select(i => $"a:1-{i}")], isAnotherReady)
+        );
         Assert.Contains(words, late.Message, StringComparison.Ordinal);
     }
 
@@ -62,8 +69,16 @@ public sealed class ApplierWaitTests
             server.ExecutedGtidSet = executed[next].Split(' ')[0];
             return executed[next++].EndsWith("done", StringComparison.Ordinal);
         };
-        var options = new Ham4DbOptions { DelayMasterPromotionIfSQLThreadNotUpToDate = isPatient, ReasonableReplicationLagSeconds = 10 };
-        await new ApplierWait(options, _time).ForReceivedAsync(new ScriptedSession(server, fleet), isAnotherReady, Cancelled);
+        var options = new Ham4DbOptions
+        {
+            DelayMasterPromotionIfSQLThreadNotUpToDate = isPatient,
+            ReasonableReplicationLagSeconds = 10,
+        };
+        await new ApplierWait(options, _time).ForReceivedAsync(
+            new ScriptedSession(server, fleet),
+            isAnotherReady,
+            Cancelled
+        );
         return fleet.Operations.Count(o => o.Operation == nameof(IInstanceSession.KillClientConnectionsAsync));
     }
 }

@@ -11,9 +11,19 @@ public sealed class DurableWaitTests
     [Fact]
     public async Task An_end_that_the_host_does_not_tell_is_seen_by_looking()
     {
-        await using var client = new DeafDurableClient(look => look switch { 1 => null, 2 => State(OrchestrationRuntimeStatus.Running), _ => State(OrchestrationRuntimeStatus.Completed) });
+        await using var client = new DeafDurableClient(look =>
+            look switch
+            {
+                1 => null,
+                2 => State(OrchestrationRuntimeStatus.Running),
+                _ => State(OrchestrationRuntimeStatus.Completed),
+            }
+        );
         var ended = await DurableWait.ForEndAsync(client, "one", TimeProvider.System, Cancelled);
-        Assert.Equal((OrchestrationRuntimeStatus.Completed, 3, true), (ended.RuntimeStatus, client.Looks, client.WasCancelled));
+        Assert.Equal(
+            (OrchestrationRuntimeStatus.Completed, 3, true),
+            (ended.RuntimeStatus, client.Looks, client.WasCancelled)
+        );
     }
 
     [Fact]
@@ -45,5 +55,6 @@ public sealed class DurableWaitTests
         Assert.True(client.WasCancelled);
     }
 
-    private static OrchestrationMetadata State(OrchestrationRuntimeStatus status) => new("Decide", "one") { RuntimeStatus = status };
+    private static OrchestrationMetadata State(OrchestrationRuntimeStatus status) =>
+        new("Decide", "one") { RuntimeStatus = status };
 }

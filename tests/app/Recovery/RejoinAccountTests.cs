@@ -14,16 +14,40 @@ public sealed class RejoinAccountTests
     [InlineData("own", "own")]
     public async Task An_old_primary_that_was_pointed_without_an_account_is_told_one(string before, string after)
     {
-        await using var host = await ApiHost.StartAsync(o => o with { MySQLReplicationUser = "configured", MySQLReplicationPassword = "x" });
+        await using var host = await ApiHost.StartAsync(o =>
+            o with
+            {
+                MySQLReplicationUser = "configured",
+                MySQLReplicationPassword = "x",
+            }
+        );
         var keys = await host.AddClusterAsync("db");
         var (old, primary) = (host.Fleet[keys[0]], host.Fleet[keys[1]]);
-        (old.Source, old.IsReadOnly, old.ReplicationUser, old.IsReceiving, old.IsApplying) = (keys[1], true, before, false, false);
+        (old.Source, old.IsReadOnly, old.ReplicationUser, old.IsReceiving, old.IsApplying) = (
+            keys[1],
+            true,
+            before,
+            false,
+            false
+        );
         (primary.Source, primary.IsReadOnly) = (null, false);
         var clusterId = (await host.Store.GetClusterIdAsync(keys[0]))!;
-        var state = new ClusterState { Epoch = 1, Demoted = [new DemotedInstance { Key = keys[0], RecoveryUid = "u" }] };
+        var state = new ClusterState
+        {
+            Epoch = 1,
+            Demoted = [new DemotedInstance { Key = keys[0], RecoveryUid = "u" }],
+        };
         Assert.True(await host.Store.States.TrySaveAsync(clusterId, state, null, ApiHost.Cancellation));
 
-        var report = await host.Service<RejoinOldPrimary>().RejoinAsync(new FencingToken(clusterId, "u", 1), keys[0], keys[1], start: true, TimeSpan.Zero, ApiHost.Cancellation);
+        var report = await host.Service<RejoinOldPrimary>()
+            .RejoinAsync(
+                new FencingToken(clusterId, "u", 1),
+                keys[0],
+                keys[1],
+                start: true,
+                TimeSpan.Zero,
+                ApiHost.Cancellation
+            );
 
         Assert.Equal(("", after, true), (report.Problem, old.ReplicationUser, old.IsReceiving));
     }

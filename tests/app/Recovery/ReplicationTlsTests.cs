@@ -16,23 +16,47 @@ public sealed class ReplicationTlsTests
         Assert.Equal(Settings, member.LastReplicationTls);
         member = Apply(member, Snapshot("db2", tls: null, replicates: false));
         Assert.Equal(Settings, member.LastReplicationTls);
-        Assert.Equal(Settings, ReplicationCredentialSource.FindTls(new ClusterTopology("c", [member, new ClusterMember { Snapshot = Snapshot("db1", null, replicates: false) }])));
+        Assert.Equal(
+            Settings,
+            ReplicationCredentialSource.FindTls(
+                new ClusterTopology(
+                    "c",
+                    [member, new ClusterMember { Snapshot = Snapshot("db1", null, replicates: false) }]
+                )
+            )
+        );
         Assert.Null(Apply(member, Snapshot("db2", tls: null)).LastReplicationTls);
     }
 
     [Fact]
-    public void The_settings_of_most_replicas_count() => Assert.Equal(
-        Settings,
-        ReplicationCredentialSource.FindTls(new ClusterTopology("c", new[] { Settings, Settings with { CaFile = "/other.pem" }, Settings }
-            .Select((tls, i) => new ClusterMember { Snapshot = Snapshot($"db{i}", tls), LastReplicationTls = tls }))));
+    public void The_settings_of_most_replicas_count() =>
+        Assert.Equal(
+            Settings,
+            ReplicationCredentialSource.FindTls(
+                new ClusterTopology(
+                    "c",
+                    new[] { Settings, Settings with { CaFile = "/other.pem" }, Settings }.Select(
+                        (tls, i) => new ClusterMember { Snapshot = Snapshot($"db{i}", tls), LastReplicationTls = tls }
+                    )
+                )
+            )
+        );
 
     private static ClusterMember Apply(ClusterMember member, InstanceSnapshot snapshot) =>
         TopologyReader.Apply(member, new ProbeOutcome(snapshot, null), DateTimeOffset.UnixEpoch);
 
-    private static InstanceSnapshot Snapshot(string host, ReplicationTls? tls, bool replicates = true) => new()
-    {
-        Key = new InstanceKey(DatabaseEngine.MySql, host, 3306),
-        SeenAt = DateTimeOffset.UnixEpoch,
-        Replication = replicates ? new ReplicationStatus { Source = new InstanceKey(DatabaseEngine.MySql, "db9", 3306), UsesTls = tls is not null, Tls = tls } : null,
-    };
+    private static InstanceSnapshot Snapshot(string host, ReplicationTls? tls, bool replicates = true) =>
+        new()
+        {
+            Key = new InstanceKey(DatabaseEngine.MySql, host, 3306),
+            SeenAt = DateTimeOffset.UnixEpoch,
+            Replication = replicates
+                ? new ReplicationStatus
+                {
+                    Source = new InstanceKey(DatabaseEngine.MySql, "db9", 3306),
+                    UsesTls = tls is not null,
+                    Tls = tls,
+                }
+                : null,
+        };
 }

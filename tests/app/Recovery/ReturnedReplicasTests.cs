@@ -30,8 +30,16 @@ public sealed class ReturnedReplicasTests
             FilteredBy = how == "is filtered" ? keys[2] : null,
             ErrantGtidSet = how == "is invalidated" ? $"{fleet[keys[1]].ServerId}:1" : "",
         };
-        var state = new ClusterState { Demoted = how == "follows who lost the role with it" ? [demoted, demoted with { Key = keys[0] }] : [demoted] };
-        var topology = new TopologyReader(null!, null!, TimeProvider.System).Compose("c", [.. keys.Select(key => new ClusterMember { Snapshot = fleet[key].Snapshot(fleet) })], state);
+        var state = new ClusterState
+        {
+            Demoted =
+                how == "follows who lost the role with it" ? [demoted, demoted with { Key = keys[0] }] : [demoted],
+        };
+        var topology = new TopologyReader(null!, null!, TimeProvider.System).Compose(
+            "c",
+            [.. keys.Select(key => new ClusterMember { Snapshot = fleet[key].Snapshot(fleet) })],
+            state
+        );
         var returned = new ReturnedReplicas(NullLogger<ReturnedReplicas>.Instance);
 
         returned.Note(topology, state);

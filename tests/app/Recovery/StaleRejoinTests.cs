@@ -13,16 +13,23 @@ public sealed class StaleRejoinTests
     [Theory]
     [InlineData(false, "somebody else may have promoted it")]
     [InlineData(true, "is no primary any more")]
-    public async Task A_demoted_instance_that_was_promoted_meanwhile_stays_the_primary(bool hasFormerFollowed, string reason)
+    public async Task A_demoted_instance_that_was_promoted_meanwhile_stays_the_primary(
+        bool hasFormerFollowed,
+        string reason
+    )
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db");
         var ticket = await DemoteAsync(host, keys[1]);
         var (former, promoted) = (host.Fleet[keys[0]], host.Fleet[keys[1]]);
         (promoted.Source, promoted.IsReadOnly, former.IsReadOnly) = (null, false, true);
-        if (hasFormerFollowed) (former.Source, former.IsReceiving, former.IsApplying) = (promoted.Key, true, true);
+        if (hasFormerFollowed)
+        {
+            (former.Source, former.IsReceiving, former.IsApplying) = (promoted.Key, true, true);
+        }
 
-        var report = await host.Service<RejoinOldPrimary>().RejoinAsync(ticket, promoted.Key, former.Key, start: true, TimeSpan.Zero, ApiHost.Cancellation);
+        var report = await host.Service<RejoinOldPrimary>()
+            .RejoinAsync(ticket, promoted.Key, former.Key, start: true, TimeSpan.Zero, ApiHost.Cancellation);
 
         Assert.Equal((null, false), (promoted.Source, promoted.IsReadOnly));
         Assert.Contains(reason, report.Problem, StringComparison.Ordinal);
@@ -35,7 +42,8 @@ public sealed class StaleRejoinTests
         var keys = await host.AddClusterAsync("db");
         var ticket = await DemoteAsync(host, keys[0]);
 
-        var report = await host.Service<RejoinReplica>().RunAsync(new RejoinRequest(ticket, keys[2], keys[1]) { IsReplica = true }, ApiHost.Cancellation);
+        var report = await host.Service<RejoinReplica>()
+            .RunAsync(new RejoinRequest(ticket, keys[2], keys[1]) { IsReplica = true }, ApiHost.Cancellation);
 
         Assert.Equal(keys[0], host.Fleet[keys[2]].Source);
         Assert.Contains("is no primary any more", report.Problem, StringComparison.Ordinal);

@@ -9,7 +9,12 @@ public sealed class TagQueryTests
 {
     private static readonly (int Digit, string Tag)[] Fixture =
     [
-        (3, "role=backup"), (4, "role=delayed"), (5, "role="), (6, "role=backup"), (6, "candidate"), (7, "candidate"),
+        (3, "role=backup"),
+        (4, "role=delayed"),
+        (5, "role="),
+        (6, "role=backup"),
+        (6, "candidate"),
+        (7, "candidate"),
     ];
 
     [Theory]
@@ -39,8 +44,10 @@ public sealed class TagQueryTests
     public void A_query_chooses(string query, string chosen)
     {
         var parsed = TagQuery.Parse(query);
-        var tags = Fixture.Select(row => (row.Digit, Term: TagTerm.Parse(row.Tag)))
-            .Select(row => new InstanceTag(Key(row.Digit), row.Term.Name, row.Term.Value ?? "")).ToLookup(tag => tag.Name);
+        var tags = Fixture
+            .Select(row => (row.Digit, Term: TagTerm.Parse(row.Tag)))
+            .Select(row => new InstanceTag(Key(row.Digit), row.Term.Name, row.Term.Value ?? ""))
+            .ToLookup(tag => tag.Name);
         IReadOnlyList<InstanceKey> all = parsed.NeedsAll ? [.. Enumerable.Range(3, 6).Select(Key)] : [];
         var found = parsed.Select(parsed.Names.ToDictionary(name => name, name => tags[name].ToList()), all);
         Assert.Equal(chosen, string.Concat(found.Select(key => key.Port % 10)));
@@ -54,7 +61,11 @@ public sealed class TagQueryTests
     [InlineData("role,,candidate", "its name is missing")]
     [InlineData("ro\tle", "control character")]
     public void What_is_no_query_is_refused(string query, string why) =>
-        Assert.Contains(why, Assert.Throws<FormatException>(() => TagQuery.Parse(query)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            why,
+            Assert.Throws<FormatException>(() => TagQuery.Parse(query)).Message,
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Names_and_values_have_a_greatest_length()

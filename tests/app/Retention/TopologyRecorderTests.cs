@@ -32,11 +32,20 @@ public sealed class TopologyRecorderTests : IDisposable
         await StepAsync(recorder, expected, () => _fleet.Remove(keys[2]));
         await StepAsync(recorder, expected, () => _fleet.AddCluster("new", replicas: 0));
 
-        foreach (var (at, text) in expected) Assert.Equal(text, Text(await ReadAsync(at)));
-        foreach (var (at, text) in expected) Assert.Equal(text, Text(await ReadAsync(at.AddSeconds(59))));
+        foreach (var (at, text) in expected)
+        {
+            Assert.Equal(text, Text(await ReadAsync(at)));
+        }
+        foreach (var (at, text) in expected)
+        {
+            Assert.Equal(text, Text(await ReadAsync(at.AddSeconds(59))));
+        }
         Assert.Null(await HistoricTopology.ReadAsync(_folder.Store, "c", Start.AddTicks(-1), Cancellation));
         var head = await _folder.Store.TopologyHistory.FindHeadAsync("c", Cancellation);
-        Assert.Equal((Start, Start.AddMinutes(5), Start, 5), (head!.FirstAt, head.LastAt, head.SnapshotAt, head.ChangesSince));
+        Assert.Equal(
+            (Start, Start.AddMinutes(5), Start, 5),
+            (head!.FirstAt, head.LastAt, head.SnapshotAt, head.ChangesSince)
+        );
     }
 
     [Fact]
@@ -47,7 +56,10 @@ public sealed class TopologyRecorderTests : IDisposable
         for (var i = 0; i < 5; i++)
         {
             await recorder.RecordAsync(Topology(), Cancellation);
-            foreach (var server in _fleet.Servers) server.LagSeconds = i;
+            foreach (var server in _fleet.Servers)
+            {
+                server.LagSeconds = i;
+            }
             _time.Advance(TimeSpan.FromSeconds(5));
         }
 
@@ -96,7 +108,11 @@ public sealed class TopologyRecorderTests : IDisposable
         _fleet[keys[1]].IsReceiving = false;
         _time.Advance(TimeSpan.FromSeconds(1));
         var replica = HistoricInstance.Of(Topology()).Single(i => i.Key == keys[1]);
-        await _folder.Store.TopologyHistory.SaveAsync("c", [new TopologyChange(_time.GetUtcNow(), true, 1, 2, [replica], [])], Cancellation);
+        await _folder.Store.TopologyHistory.SaveAsync(
+            "c",
+            [new TopologyChange(_time.GetUtcNow(), true, 1, 2, [replica], [])],
+            Cancellation
+        );
         Assert.Equal(2, (await ReadAsync(_time.GetUtcNow())).Instances.Count);
     }
 
@@ -105,7 +121,16 @@ public sealed class TopologyRecorderTests : IDisposable
     {
         var keys = _fleet.AddCluster("db", replicas: 3);
         var (one, other) = (new TopologyRecorder(_folder.Store, _time), new TopologyRecorder(_folder.Store, _time));
-        foreach (var (recorder, key) in new[] { (one, keys[1]), (other, keys[2]), (one, keys[3]), (other, keys[1]), (one, keys[2]) })
+        foreach (
+            var (recorder, key) in new[]
+            {
+                (one, keys[1]),
+                (other, keys[2]),
+                (one, keys[3]),
+                (other, keys[1]),
+                (one, keys[2]),
+            }
+        )
         {
             _fleet[key].IsReceiving = !_fleet[key].IsReceiving;
             await recorder.RecordAsync(Topology(), Cancellation);
@@ -116,21 +141,37 @@ public sealed class TopologyRecorderTests : IDisposable
     private static string Text(HistoricTopology topology) => Text(topology.Instances.Values);
 
     private static string Text(IEnumerable<HistoricInstance> instances) =>
-        string.Join('\n', instances.OrderBy(i => i.Key).Select(i => $"{i.Key} {i.Role} {i.Source} {i.IsAnswering} {i.IsReplicating} {i.IsReadOnly}"));
+        string.Join(
+            '\n',
+            instances
+                .OrderBy(i => i.Key)
+                .Select(i => $"{i.Key} {i.Role} {i.Source} {i.IsAnswering} {i.IsReplicating} {i.IsReadOnly}")
+        );
 
-    private async Task StepAsync(TopologyRecorder recorder, List<(DateTimeOffset At, string Text)> expected, Action change)
+    private async Task StepAsync(
+        TopologyRecorder recorder,
+        List<(DateTimeOffset At, string Text)> expected,
+        Action change
+    )
     {
-        if (expected.Count > 0) _time.Advance(TimeSpan.FromMinutes(1));
+        if (expected.Count > 0)
+        {
+            _time.Advance(TimeSpan.FromMinutes(1));
+        }
         change();
         await recorder.RecordAsync(Topology(), Cancellation);
         expected.Add((_time.GetUtcNow(), Text(HistoricInstance.Of(Topology()))));
     }
 
     private async Task<HistoricTopology> ReadAsync(DateTimeOffset at) =>
-        await HistoricTopology.ReadAsync(_folder.Store, "c", at, Cancellation) ?? throw new InvalidOperationException($"There is no history at {at:u}.");
+        await HistoricTopology.ReadAsync(_folder.Store, "c", at, Cancellation)
+        ?? throw new InvalidOperationException($"There is no history at {at:u}.");
 
     private async Task<List<TopologyChange>> RowsAsync() =>
-        await _folder.Store.TopologyHistory.ListAsync("c", DateTimeOffset.MaxValue, Cancellation).ToListAsync(Cancellation);
+        await _folder
+            .Store.TopologyHistory.ListAsync("c", DateTimeOffset.MaxValue, Cancellation)
+            .ToListAsync(Cancellation);
 
-    private ClusterTopology Topology() => new("c", _fleet.Servers.Select(s => new ClusterMember { Snapshot = s.Snapshot(_fleet) }));
+    private ClusterTopology Topology() =>
+        new("c", _fleet.Servers.Select(s => new ClusterMember { Snapshot = s.Snapshot(_fleet) }));
 }

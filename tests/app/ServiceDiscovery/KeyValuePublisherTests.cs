@@ -23,7 +23,15 @@ public sealed class KeyValuePublisherTests
         var keys = await AddAsync(host);
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
         Assert.Equal("127.0.0.1:3306", await outside.ReadAsync("mysql/master/shop"));
-        Assert.Equal(("127.0.0.1", "3306", "127.0.0.1", ""), (await outside.ReadAsync("mysql/master/shop/hostname"), await outside.ReadAsync("mysql/master/shop/port"), await outside.ReadAsync("mysql/master/shop/ipv4"), await outside.ReadAsync("mysql/master/shop/ipv6")));
+        Assert.Equal(
+            ("127.0.0.1", "3306", "127.0.0.1", ""),
+            (
+                await outside.ReadAsync("mysql/master/shop/hostname"),
+                await outside.ReadAsync("mysql/master/shop/port"),
+                await outside.ReadAsync("mysql/master/shop/ipv4"),
+                await outside.ReadAsync("mysql/master/shop/ipv6")
+            )
+        );
         await host.KillAsync(keys[0]);
         Assert.Equal("127.0.0.2:3306", (await host.GetAsync("/api/recover/127.0.0.1/3306")).Ok.Key());
         await UntilAsync(outside, "mysql/master/shop", "127.0.0.2:3306");
@@ -61,12 +69,24 @@ public sealed class KeyValuePublisherTests
         using var outside = new Outside(kind, service.Port);
         using var http = new HttpJson();
         var target = Target(kind, service.Port, http);
-        Assert.True(await target.TryWriteAsync("mysql/master/shop/epoch", PublishedEpoch.None, 99, [new("mysql/master/shop", "theirs:1")], ApiHost.Cancellation));
+        Assert.True(
+            await target.TryWriteAsync(
+                "mysql/master/shop/epoch",
+                PublishedEpoch.None,
+                99,
+                [new("mysql/master/shop", "theirs:1")],
+                ApiHost.Cancellation
+            )
+        );
         await using var host = await HostAsync(kind, service.Port);
         await AddAsync(host);
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
         Assert.Equal("theirs:1", await outside.ReadAsync("mysql/master/shop"));
-        Assert.Contains("of epoch 99, and ours is 0", (await host.GetAsync("/api/audit")).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "of epoch 99, and ours is 0",
+            (await host.GetAsync("/api/audit")).Text,
+            StringComparison.Ordinal
+        );
         await outside.DeleteAsync("mysql/master/shop/epoch");
         await UntilAsync(outside, "mysql/master/shop", "127.0.0.1:3306");
     }
@@ -77,7 +97,11 @@ public sealed class KeyValuePublisherTests
         await using var host = await HostAsync("etcd", 1);
         var keys = await AddAsync(host);
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
-        Assert.Contains("127.0.0.1:1 cannot be reached: Connection refused", (await host.GetAsync("/api/audit")).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "127.0.0.1:1 cannot be reached: Connection refused",
+            (await host.GetAsync("/api/audit")).Text,
+            StringComparison.Ordinal
+        );
         await host.KillAsync(keys[0]);
         Assert.Equal("127.0.0.2:3306", (await host.GetAsync("/api/recover/127.0.0.1/3306")).Ok.Key());
     }
@@ -89,9 +113,19 @@ public sealed class KeyValuePublisherTests
         using var outside = new Outside("consul", service.Port);
         using var http = new HttpJson();
         await outside.UntilReadyAsync();
-        Assert.Equal(["dc1"], await ConsulTarget.DatacentresAsync(http, new Uri($"http://127.0.0.1:{service.Port}"), "", ApiHost.Cancellation));
+        Assert.Equal(
+            ["dc1"],
+            await ConsulTarget.DatacentresAsync(
+                http,
+                new Uri($"http://127.0.0.1:{service.Port}"),
+                "",
+                ApiHost.Cancellation
+            )
+        );
         var target = new ConsulTarget(http, new Uri($"http://127.0.0.1:{service.Port}"), "", "dc1");
-        Assert.True(await target.TryWriteAsync("a b/ü/epoch", PublishedEpoch.None, 1, [new("a b/ü", "x")], ApiHost.Cancellation));
+        Assert.True(
+            await target.TryWriteAsync("a b/ü/epoch", PublishedEpoch.None, 1, [new("a b/ü", "x")], ApiHost.Cancellation)
+        );
         Assert.Equal("x", await outside.ReadAsync("a b/ü"));
         Assert.Equal(1, (await target.ReadFenceAsync("a b/ü/epoch", ApiHost.Cancellation)).Epoch);
     }
@@ -99,15 +133,22 @@ public sealed class KeyValuePublisherTests
     [Fact]
     public async Task A_right_that_is_missing_is_told_and_not_taken_for_a_lost_race()
     {
-        await using var service = await ServiceProgram.StartConsulAsync(ApiHost.Cancellation, """acl { enabled = true default_policy = "deny" tokens { master = "root" } }""");
+        await using var service = await ServiceProgram.StartConsulAsync(
+            ApiHost.Cancellation,
+            """acl { enabled = true default_policy = "deny" tokens { master = "root" } }"""
+        );
         using var http = new HttpJson();
-        IKeyValueTarget With(string token) => new ConsulTarget(http, new Uri($"http://127.0.0.1:{service.Port}"), token, "");
+        IKeyValueTarget With(string token) =>
+            new ConsulTarget(http, new Uri($"http://127.0.0.1:{service.Port}"), token, "");
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (true)
         {
             try
             {
-                Assert.True(await With("root").TryWriteAsync("m/s/epoch", PublishedEpoch.None, 1, [new("m/s", "a:1")], limit.Token));
+                Assert.True(
+                    await With("root")
+                        .TryWriteAsync("m/s/epoch", PublishedEpoch.None, 1, [new("m/s", "a:1")], limit.Token)
+                );
                 break;
             }
             catch (PublishException)
@@ -117,28 +158,47 @@ public sealed class KeyValuePublisherTests
             }
         }
 
-        Assert.False(await With("root").TryWriteAsync("m/s/epoch", PublishedEpoch.None, 1, [new("m/s", "a:1")], ApiHost.Cancellation));
-        var told = await Assert.ThrowsAsync<PublishException>(() => With("").TryWriteAsync("m/s/epoch", PublishedEpoch.None, 1, [new("m/s", "a:1")], ApiHost.Cancellation));
+        Assert.False(
+            await With("root")
+                .TryWriteAsync("m/s/epoch", PublishedEpoch.None, 1, [new("m/s", "a:1")], ApiHost.Cancellation)
+        );
+        var told = await Assert.ThrowsAsync<PublishException>(() =>
+            With("").TryWriteAsync("m/s/epoch", PublishedEpoch.None, 1, [new("m/s", "a:1")], ApiHost.Cancellation)
+        );
         Assert.Contains("did not write m/s: Permission denied", told.Message, StringComparison.Ordinal);
     }
 
     private static async Task<ServiceProgram> StartAsync(string kind)
     {
-        var service = kind == "etcd" ? await ServiceProgram.StartEtcdAsync(ApiHost.Cancellation) : await ServiceProgram.StartConsulAsync(ApiHost.Cancellation);
+        var service =
+            kind == "etcd"
+                ? await ServiceProgram.StartEtcdAsync(ApiHost.Cancellation)
+                : await ServiceProgram.StartConsulAsync(ApiHost.Cancellation);
         using var outside = new Outside(kind, service.Port);
         await outside.UntilReadyAsync();
         return service;
     }
 
-    private static IKeyValueTarget Target(string kind, int port, HttpJson http) => kind == "etcd"
-        ? new EtcdTarget(http, [new Uri("http://127.0.0.1:1"), new Uri($"http://127.0.0.1:{port}")], "", "")
-        : new ConsulTarget(http, new Uri($"http://127.0.0.1:{port}"), "", "");
+    private static IKeyValueTarget Target(string kind, int port, HttpJson http) =>
+        kind == "etcd"
+            ? new EtcdTarget(http, [new Uri("http://127.0.0.1:1"), new Uri($"http://127.0.0.1:{port}")], "", "")
+            : new ConsulTarget(http, new Uri($"http://127.0.0.1:{port}"), "", "");
 
-    private static Task<PublishedEpoch> ReadFenceAsync(IKeyValueTarget target) => target.ReadFenceAsync("m/s/epoch", ApiHost.Cancellation);
+    private static Task<PublishedEpoch> ReadFenceAsync(IKeyValueTarget target) =>
+        target.ReadFenceAsync("m/s/epoch", ApiHost.Cancellation);
 
-    private static Task<ApiHost> HostAsync(string kind, int port) => ApiHost.StartAsync(options => kind == "etcd"
-        ? options with { EtcdAddresses = [$"http://127.0.0.1:{port}"] }
-        : options with { ConsulAddress = $"127.0.0.1:{port}" });
+    private static Task<ApiHost> HostAsync(string kind, int port) =>
+        ApiHost.StartAsync(options =>
+            kind == "etcd"
+                ? options with
+                {
+                    EtcdAddresses = [$"http://127.0.0.1:{port}"],
+                }
+                : options with
+                {
+                    ConsulAddress = $"127.0.0.1:{port}",
+                }
+        );
 
     private static async Task UntilAsync(Outside outside, string key, string value)
     {
@@ -155,7 +215,16 @@ public sealed class KeyValuePublisherTests
     {
         var keys = await host.AddClusterAsync("127.0.0.", alias: "shop");
         var id = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
-        await host.Store.Clusters.SaveAsync(new ClusterRecord { ClusterId = id, Name = keys[0].ToString(), Alias = "shop", Primary = keys[0] }, ApiHost.Cancellation);
+        await host.Store.Clusters.SaveAsync(
+            new ClusterRecord
+            {
+                ClusterId = id,
+                Name = keys[0].ToString(),
+                Alias = "shop",
+                Primary = keys[0],
+            },
+            ApiHost.Cancellation
+        );
         return keys;
     }
 
@@ -169,18 +238,33 @@ public sealed class KeyValuePublisherTests
             if (kind == "consul")
             {
                 using var response = await _http.GetAsync($"/v1/kv/{Path(key)}?raw", ApiHost.Cancellation);
-                return response.StatusCode == HttpStatusCode.OK ? await response.Content.ReadAsStringAsync(ApiHost.Cancellation) : null;
+                return response.StatusCode == HttpStatusCode.OK
+                    ? await response.Content.ReadAsStringAsync(ApiHost.Cancellation)
+                    : null;
             }
 
             var json = await EtcdAsync("/v3/kv/range", key);
-            if (!json.TryGetProperty("kvs", out var found)) return null;
-            return found[0].TryGetProperty("value", out var value) ? Encoding.UTF8.GetString(value.GetBytesFromBase64()) : "";
+            if (!json.TryGetProperty("kvs", out var found))
+            {
+                return null;
+            }
+            return found[0].TryGetProperty("value", out var value)
+                ? Encoding.UTF8.GetString(value.GetBytesFromBase64())
+                : "";
         }
 
         public async Task DeleteAsync(string key)
         {
-            if (kind == "consul") (await _http.DeleteAsync($"/v1/kv/{Path(key)}", ApiHost.Cancellation)).EnsureSuccessStatusCode().Dispose();
-            else _ = await EtcdAsync("/v3/kv/deleterange", key);
+            if (kind == "consul")
+            {
+                (await _http.DeleteAsync($"/v1/kv/{Path(key)}", ApiHost.Cancellation))
+                    .EnsureSuccessStatusCode()
+                    .Dispose();
+            }
+            else
+            {
+                _ = await EtcdAsync("/v3/kv/deleterange", key);
+            }
         }
 
         /// <summary>A store listens before it has a leader.</summary>
@@ -191,10 +275,14 @@ public sealed class KeyValuePublisherTests
             {
                 try
                 {
-                    using var response = kind == "consul"
-                        ? await _http.GetAsync("/v1/kv/none?consistent", limit.Token)
-                        : await _http.PostAsJsonAsync("/v3/kv/range", new { key = "eA==" }, limit.Token);
-                    if (response.StatusCode is HttpStatusCode.OK or HttpStatusCode.NotFound) return;
+                    using var response =
+                        kind == "consul"
+                            ? await _http.GetAsync("/v1/kv/none?consistent", limit.Token)
+                            : await _http.PostAsJsonAsync("/v3/kv/range", new { key = "eA==" }, limit.Token);
+                    if (response.StatusCode is HttpStatusCode.OK or HttpStatusCode.NotFound)
+                    {
+                        return;
+                    }
                 }
                 catch (HttpRequestException)
                 {
@@ -211,8 +299,14 @@ public sealed class KeyValuePublisherTests
 
         private async Task<JsonElement> EtcdAsync(string path, string key)
         {
-            using var response = await _http.PostAsJsonAsync(path, new { key = Convert.ToBase64String(Encoding.UTF8.GetBytes(key)) }, ApiHost.Cancellation);
-            return await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>(ApiHost.Cancellation);
+            using var response = await _http.PostAsJsonAsync(
+                path,
+                new { key = Convert.ToBase64String(Encoding.UTF8.GetBytes(key)) },
+                ApiHost.Cancellation
+            );
+            return await response
+                .EnsureSuccessStatusCode()
+                .Content.ReadFromJsonAsync<JsonElement>(ApiHost.Cancellation);
         }
     }
 }

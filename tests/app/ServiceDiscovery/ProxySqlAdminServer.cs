@@ -26,10 +26,12 @@ internal sealed class ProxySqlAdminServer : IAsyncDisposable
         _tables.Open();
         foreach (var table in new[] { "mysql_servers", "runtime_mysql_servers", "disk_mysql_servers" })
         {
-            Run($"""
+            Run(
+                $"""
                 CREATE TABLE {table} (hostgroup_id INT NOT NULL DEFAULT 0, hostname VARCHAR NOT NULL, port INT NOT NULL DEFAULT 3306, status VARCHAR NOT NULL DEFAULT 'ONLINE',
                 weight INT NOT NULL DEFAULT 1, max_connections INT NOT NULL DEFAULT 1000, use_ssl INT NOT NULL DEFAULT 0, comment VARCHAR NOT NULL DEFAULT '', PRIMARY KEY (hostgroup_id, hostname, port))
-                """);
+                """
+            );
         }
 
         _server = new FakeServer(ServeAsync);
@@ -48,7 +50,9 @@ internal sealed class ProxySqlAdminServer : IAsyncDisposable
     /// <summary>Somebody adds a server and loads it.</summary>
     public void Add(int hostgroup, string host, int weight = 1, bool useSsl = false)
     {
-        Run($"INSERT INTO mysql_servers (hostgroup_id, hostname, weight, use_ssl) VALUES ({hostgroup}, '{host}', {weight}, {(useSsl ? 1 : 0)})");
+        Run(
+            $"INSERT INTO mysql_servers (hostgroup_id, hostname, weight, use_ssl) VALUES ({hostgroup}, '{host}', {weight}, {(useSsl ? 1 : 0)})"
+        );
         Answer("LOAD MYSQL SERVERS TO RUNTIME");
     }
 
@@ -60,7 +64,9 @@ internal sealed class ProxySqlAdminServer : IAsyncDisposable
 
     private string Show(string table)
     {
-        var answer = Answer($"SELECT hostgroup_id || ':' || hostname || CASE weight WHEN 1 THEN '' ELSE '*' || weight END || CASE use_ssl WHEN 1 THEN '+ssl' ELSE '' END FROM {table} ORDER BY 1");
+        var answer = Answer(
+            $"SELECT hostgroup_id || ':' || hostname || CASE weight WHEN 1 THEN '' ELSE '*' || weight END || CASE use_ssl WHEN 1 THEN '+ssl' ELSE '' END FROM {table} ORDER BY 1"
+        );
         return string.Join(' ', answer.Rows.Select(row => row[0]));
     }
 
@@ -70,9 +76,18 @@ internal sealed class ProxySqlAdminServer : IAsyncDisposable
         while (true)
         {
             var packet = await FakeServer.ReadPacketAsync(stream, cancellationToken);
-            if (packet[0] != 3) return;
+            if (packet[0] != 3)
+            {
+                return;
+            }
             var statement = Encoding.UTF8.GetString(packet, 1, packet.Length - 1);
-            if (!statement.StartsWith("SELECT", StringComparison.OrdinalIgnoreCase) && !statement.StartsWith("SET ", StringComparison.OrdinalIgnoreCase)) _changes.Enqueue(statement);
+            if (
+                !statement.StartsWith("SELECT", StringComparison.OrdinalIgnoreCase)
+                && !statement.StartsWith("SET ", StringComparison.OrdinalIgnoreCase)
+            )
+            {
+                _changes.Enqueue(statement);
+            }
             await FakeProtocol.SendAsync(stream, [Answer(statement)]);
         }
     }
@@ -83,18 +98,31 @@ internal sealed class ProxySqlAdminServer : IAsyncDisposable
         {
             switch (statement)
             {
-                case "LOAD MYSQL SERVERS TO RUNTIME": return Copy("runtime_mysql_servers");
-                case "SAVE MYSQL SERVERS TO DISK": return Copy("disk_mysql_servers");
-                case var set when set.StartsWith("SET ", StringComparison.OrdinalIgnoreCase): return FakeAnswer.Done;
+                case "LOAD MYSQL SERVERS TO RUNTIME":
+                    return Copy("runtime_mysql_servers");
+                case "SAVE MYSQL SERVERS TO DISK":
+                    return Copy("disk_mysql_servers");
+                case var set when set.StartsWith("SET ", StringComparison.OrdinalIgnoreCase):
+                    return FakeAnswer.Done;
             }
 
             try
             {
                 using var command = new SqliteCommand(statement, _tables);
                 using var reader = command.ExecuteReader();
-                if (reader.FieldCount == 0) return FakeAnswer.Done;
+                if (reader.FieldCount == 0)
+                {
+                    return FakeAnswer.Done;
+                }
                 var rows = new List<IReadOnlyList<string?>>();
-                while (reader.Read()) rows.Add([.. Enumerable.Range(0, reader.FieldCount).Select(i => reader.IsDBNull(i) ? null : reader.GetString(i))]);
+                while (reader.Read())
+                {
+                    rows.Add([
+                        .. Enumerable
+                            .Range(0, reader.FieldCount)
+                            .Select(i => reader.IsDBNull(i) ? null : reader.GetString(i)),
+                    ]);
+                }
                 return new FakeAnswer([.. Enumerable.Range(0, reader.FieldCount).Select(reader.GetName)], rows);
             }
             catch (SqliteException exception)

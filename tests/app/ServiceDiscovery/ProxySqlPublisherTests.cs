@@ -28,7 +28,10 @@ public sealed class ProxySqlPublisherTests
         Assert.Equal("127.0.0.2:3306", (await host.GetAsync("/api/recover/127.0.0.1/3306")).Ok.Key());
         await UntilAsync(() => proxy.Runtime.StartsWith("10:127.0.0.2*5+ssl ", StringComparison.Ordinal));
         await host.ProbeAsync();
-        await UntilAsync(() => proxy.Runtime == "10:127.0.0.2*5+ssl 20:10.9.9.9 20:127.0.0.3*7+ssl 99:127.0.0.1" && proxy.Disk == proxy.Runtime);
+        await UntilAsync(() =>
+            proxy.Runtime == "10:127.0.0.2*5+ssl 20:10.9.9.9 20:127.0.0.3*7+ssl 99:127.0.0.1"
+            && proxy.Disk == proxy.Runtime
+        );
         // What is as it should be is left alone.
         var changes = proxy.Changes.Count;
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
@@ -76,34 +79,70 @@ public sealed class ProxySqlPublisherTests
                 "LOAD MYSQL SERVERS TO RUNTIME",
                 "SAVE MYSQL SERVERS TO DISK",
             ],
-            ProxySqlPlan.Make(admin, [new(1, other.Host, 3306), new(2, "p", 3306)], primary, [other], []));
+            ProxySqlPlan.Make(admin, [new(1, other.Host, 3306), new(2, "p", 3306)], primary, [other], [])
+        );
         // Nobody else may be read from: the primary stays.
         Assert.Equal(
             ["DELETE FROM mysql_servers WHERE hostgroup_id = 2 AND hostname = 'b' AND port = 3306"],
-            ProxySqlPlan.Make(admin, [new(1, "p", 3306), new(2, "p", 3306), new(2, "b", 3306)], primary, [], [Key("b")]).SkipLast(2));
+            ProxySqlPlan
+                .Make(admin, [new(1, "p", 3306), new(2, "p", 3306), new(2, "b", 3306)], primary, [], [Key("b")])
+                .SkipLast(2)
+        );
     }
 
     [Theory]
-    [InlineData("""{"Address": "", "User": "u", "Clusters": ["*"], "WriterHostgroup": 1, "ReaderHostgroup": 2}""", "allowed: host or host:port")]
-    [InlineData("""{"Address": "p:6032", "Clusters": ["*"], "WriterHostgroup": 1, "ReaderHostgroup": 2}""", "p:6032 has no User")]
-    [InlineData("""{"Address": "p:6032", "User": "u", "WriterHostgroup": 1, "ReaderHostgroup": 2}""", "p:6032 has no Clusters")]
-    [InlineData("""{"Address": "p:6032", "User": "u", "Clusters": ["("], "WriterHostgroup": 1, "ReaderHostgroup": 2}""", "has \"(\" among its Clusters")]
-    [InlineData("""{"Address": "p:6032", "User": "u", "Password": "planted", "Clusters": ["*"], "WriterHostgroup": 1, "ReaderHostgroup": 1}""", "allowed: two numbers from 0")]
+    [InlineData(
+        """{"Address": "", "User": "u", "Clusters": ["*"], "WriterHostgroup": 1, "ReaderHostgroup": 2}""",
+        "allowed: host or host:port"
+    )]
+    [InlineData(
+        """{"Address": "p:6032", "Clusters": ["*"], "WriterHostgroup": 1, "ReaderHostgroup": 2}""",
+        "p:6032 has no User"
+    )]
+    [InlineData(
+        """{"Address": "p:6032", "User": "u", "WriterHostgroup": 1, "ReaderHostgroup": 2}""",
+        "p:6032 has no Clusters"
+    )]
+    [InlineData(
+        """{"Address": "p:6032", "User": "u", "Clusters": ["("], "WriterHostgroup": 1, "ReaderHostgroup": 2}""",
+        "has \"(\" among its Clusters"
+    )]
+    [InlineData(
+        """{"Address": "p:6032", "User": "u", "Password": "planted", "Clusters": ["*"], "WriterHostgroup": 1, "ReaderHostgroup": 1}""",
+        "allowed: two numbers from 0"
+    )]
     [InlineData("""{"Address": "p:6032", "Pass": "planted"}""", "is not right at $[0].Pass (its value is not shown)")]
     public void What_is_wrong_is_named(string item, string error)
     {
         using var folder = new ConfigurationFolder();
-        var message = string.Join('\n', folder.ErrorsOf($$"""{"ProxySQLAdmins": [{{item}}]}""").Select(note => note.Text));
+        var message = string.Join(
+            '\n',
+            folder.ErrorsOf($$"""{"ProxySQLAdmins": [{{item}}]}""").Select(note => note.Text)
+        );
         Assert.Contains(error, message, StringComparison.Ordinal);
         Assert.DoesNotContain("planted", message, StringComparison.Ordinal);
     }
 
     private static InstanceKey Key(string host) => new(DatabaseEngine.MySql, host, 3306);
 
-    private static Task<ApiHost> HostAsync(InstanceKey proxy) => ApiHost.StartAsync(options => options with
-    {
-        ProxySQLAdmins = [new ProxySqlAdmin { Address = proxy.ToString(), User = "ham4db", Password = "secret", Clusters = ["alias=shop"], WriterHostgroup = 10, ReaderHostgroup = 20 }],
-    });
+    private static Task<ApiHost> HostAsync(InstanceKey proxy) =>
+        ApiHost.StartAsync(options =>
+            options with
+            {
+                ProxySQLAdmins =
+                [
+                    new ProxySqlAdmin
+                    {
+                        Address = proxy.ToString(),
+                        User = "ham4db",
+                        Password = "secret",
+                        Clusters = ["alias=shop"],
+                        WriterHostgroup = 10,
+                        ReaderHostgroup = 20,
+                    },
+                ],
+            }
+        );
 
     private static async Task UntilAsync(Func<bool> condition)
     {
@@ -116,11 +155,24 @@ public sealed class ProxySqlPublisherTests
     }
 
     // Addresses, so that no name has to be looked up.
-    private static async Task<IReadOnlyList<InstanceKey>> AddAsync(ApiHost host, string network = "127.0.0.", string alias = "shop")
+    private static async Task<IReadOnlyList<InstanceKey>> AddAsync(
+        ApiHost host,
+        string network = "127.0.0.",
+        string alias = "shop"
+    )
     {
         var keys = await host.AddClusterAsync(network, alias: alias);
         var id = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
-        await host.Store.Clusters.SaveAsync(new ClusterRecord { ClusterId = id, Name = keys[0].ToString(), Alias = alias, Primary = keys[0] }, ApiHost.Cancellation);
+        await host.Store.Clusters.SaveAsync(
+            new ClusterRecord
+            {
+                ClusterId = id,
+                Name = keys[0].ToString(),
+                Alias = alias,
+                Primary = keys[0],
+            },
+            ApiHost.Cancellation
+        );
         return keys;
     }
 }

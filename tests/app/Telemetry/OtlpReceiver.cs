@@ -37,14 +37,23 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
     // Both requests are resources (1), each with scopes (2), each with what it is about (2).
-    private static async Task TakeAsync<T>(HttpContext context, ConcurrentQueue<T> taken, Func<string, ProtoField, IEnumerable<T>> read)
+    private static async Task TakeAsync<T>(
+        HttpContext context,
+        ConcurrentQueue<T> taken,
+        Func<string, ProtoField, IEnumerable<T>> read
+    )
     {
         using var body = new MemoryStream();
         await context.Request.Body.CopyToAsync(body, context.RequestAborted);
         foreach (var resource in ProtoField.Read(body.ToArray()).Where(field => field.Number == 1))
         {
             var service = Attributes(resource.One(1)!, 1)["service.name"];
-            foreach (var item in resource.Of(2).SelectMany(scope => scope.Of(2)).SelectMany(field => read(service, field))) taken.Enqueue(item);
+            foreach (
+                var item in resource.Of(2).SelectMany(scope => scope.Of(2)).SelectMany(field => read(service, field))
+            )
+            {
+                taken.Enqueue(item);
+            }
         }
 
         context.Response.ContentType = "application/x-protobuf";
@@ -62,7 +71,8 @@ internal sealed class OtlpReceiver : IAsyncDisposable
             Time(span.One(8)!),
             Attributes(span, 9),
             (int)(span.One(15)?.One(3)?.Value ?? 0),
-            span.One(15)?.One(2)?.Text ?? "");
+            span.One(15)?.One(2)?.Text ?? ""
+        );
     }
 
     // A gauge is 5, a sum 7, a histogram 9; their points are 1.
@@ -70,14 +80,40 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     {
         var name = metric.One(1)!.Text;
         foreach (var point in metric.Of(5).Concat(metric.Of(7)).SelectMany(data => data.Of(1)))
-            yield return new OtlpPoint(service, name, Attributes(point, 7), point.One(4)?.Double ?? point.One(6)?.Value ?? 0, Bounds: 0);
+        {
+            yield return new OtlpPoint(
+                service,
+                name,
+                Attributes(point, 7),
+                point.One(4)?.Double ?? point.One(6)?.Value ?? 0,
+                Bounds: 0
+            );
+        }
         foreach (var point in metric.Of(9).SelectMany(data => data.Of(1)))
-            yield return new OtlpPoint(service, name, Attributes(point, 9), point.One(4)?.Value ?? 0, (point.One(7)?.Bytes.Length ?? 0) / sizeof(double));
+        {
+            yield return new OtlpPoint(
+                service,
+                name,
+                Attributes(point, 9),
+                point.One(4)?.Value ?? 0,
+                (point.One(7)?.Bytes.Length ?? 0) / sizeof(double)
+            );
+        }
     }
 
-    private static Dictionary<string, string> Attributes(ProtoField message, int number) => message.Of(number).ToDictionary(
-        pair => pair.One(1)!.Text,
-        pair => pair.One(2) is not { } value ? "" : value.One(1)?.Text ?? value.One(3)?.Value.ToString(System.Globalization.CultureInfo.InvariantCulture) ?? "");
+    private static Dictionary<string, string> Attributes(ProtoField message, int number) =>
+        message
+            .Of(number)
+            .ToDictionary(
+                pair => pair.One(1)!.Text,
+                pair =>
+                    pair.One(2) is not { } value
+                        ? ""
+                        : value.One(1)?.Text
+                            ?? value.One(3)?.Value.ToString(System.Globalization.CultureInfo.InvariantCulture)
+                            ?? ""
+            );
 
-    private static DateTimeOffset Time(ProtoField nanoseconds) => DateTimeOffset.UnixEpoch.AddTicks((long)(nanoseconds.Value / 100));
+    private static DateTimeOffset Time(ProtoField nanoseconds) =>
+        DateTimeOffset.UnixEpoch.AddTicks((long)(nanoseconds.Value / 100));
 }

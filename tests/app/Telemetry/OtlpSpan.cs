@@ -11,7 +11,8 @@ internal sealed record OtlpSpan(
     DateTimeOffset EndedAt,
     IReadOnlyDictionary<string, string> Attributes,
     int Status,
-    string Message)
+    string Message
+)
 {
     /// <summary>The status of a failure.</summary>
     public const int Error = 2;

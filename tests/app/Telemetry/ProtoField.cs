@@ -41,7 +41,8 @@ internal sealed record ProtoField(int Number, ulong Value, byte[] Bytes)
                     fields.Add(new((int)(tag >> 3), BinaryPrimitives.ReadUInt32LittleEndian(message.AsSpan(at)), []));
                     at += 4;
                     break;
-                default: throw new InvalidDataException($"Tag {tag} at {at}.");
+                default:
+                    throw new InvalidDataException($"Tag {tag} at {at}.");
             }
         }
 
@@ -54,7 +55,10 @@ internal sealed record ProtoField(int Number, ulong Value, byte[] Bytes)
             {
                 var part = message[at++];
                 value |= (ulong)(part & 0x7f) << shift;
-                if (part < 0x80) return value;
+                if (part < 0x80)
+                {
+                    return value;
+                }
             }
         }
     }

@@ -32,7 +32,8 @@ public sealed class OldAddressTests
     [InlineData("status", "status")]
     [InlineData("agents", "status")]
     [InlineData("agent/db1", "status")]
-    public void Lead_to_the_page_that_shows_the_same(string old, string expected) => Assert.Equal(expected, OldAddresses.Find(old));
+    public void Lead_to_the_page_that_shows_the_same(string old, string expected) =>
+        Assert.Equal(expected, OldAddresses.Find(old));
 
     [Fact]
     public void Carry_nothing_that_leads_elsewhere() =>

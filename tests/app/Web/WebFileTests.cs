@@ -18,9 +18,21 @@ public sealed class WebFileTests
     public void Is_sent_in_the_smallest_form_that_is_taken(string accepts, string? expected)
     {
         var (body, encoding) = File.Choose(accepts);
-        Assert.Equal((expected, expected switch { "br" => 1, "gzip" => 2, _ => 0 }), (encoding, (int)body[0]));
+        Assert.Equal(
+            (
+                expected,
+                expected switch
+                {
+                    "br" => 1,
+                    "gzip" => 2,
+                    _ => 0,
+                }
+            ),
+            (encoding, (int)body[0])
+        );
     }
 
     [Fact]
-    public void Is_sent_as_it_is_where_it_was_not_compressed() => Assert.Null((File with { Brotli = null, Gzip = null }).Choose("br, gzip").Encoding);
+    public void Is_sent_as_it_is_where_it_was_not_compressed() =>
+        Assert.Null((File with { Brotli = null, Gzip = null }).Choose("br, gzip").Encoding);
 }

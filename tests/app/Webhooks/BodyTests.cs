@@ -17,12 +17,21 @@ public sealed class BodyTests
     [Fact]
     public void A_CloudEvent_has_what_version_1_asks_for_and_every_placeholder_as_a_field()
     {
-        var hook = Hooks.Event() with { Fields = Hooks.Event().Fields with { SuccessorAlias = "", SuccessorBinlogCoordinates = "bin.1:4" } };
+        var hook = Hooks.Event() with
+        {
+            Fields = Hooks.Event().Fields with { SuccessorAlias = "", SuccessorBinlogCoordinates = "bin.1:4" },
+        };
         var body = WebhookBody.Of(new WebhookEndpoint(), hook);
         Assert.StartsWith("application/cloudevents+json", body.ContentType, StringComparison.Ordinal);
         var json = Read(body);
-        Assert.Equal(("1.0", hook.Id, "io.ham4db.post-primary-failover"), (Text(json, "specversion"), Text(json, "id"), Text(json, "type")));
-        Assert.Equal(("/ham4db/clusters/c1", "db1:3306", "2026-11-25T03:15:00Z"), (Text(json, "source"), Text(json, "subject"), Text(json, "time")));
+        Assert.Equal(
+            ("1.0", hook.Id, "io.ham4db.post-primary-failover"),
+            (Text(json, "specversion"), Text(json, "id"), Text(json, "type"))
+        );
+        Assert.Equal(
+            ("/ham4db/clusters/c1", "db1:3306", "2026-11-25T03:15:00Z"),
+            (Text(json, "source"), Text(json, "subject"), Text(json, "time"))
+        );
         var data = json.GetProperty("data");
         Assert.Equal([], Placeholders.Split(' ').Where(name => !data.TryGetProperty(name, out _)));
         Assert.Equal(2, data.GetProperty("countSlaves").GetInt32());
@@ -31,8 +40,15 @@ public sealed class BodyTests
     [Fact]
     public void Without_a_successor_there_are_no_fields_of_one()
     {
-        var hook = Hooks.Event(HookPoint.Detection) with { Fields = Hooks.Event().Fields with { SuccessorHost = null, SuccessorPort = null } };
-        Assert.DoesNotContain("successor", Encoding.UTF8.GetString(WebhookBody.Of(new WebhookEndpoint(), hook).Content), StringComparison.Ordinal);
+        var hook = Hooks.Event(HookPoint.Detection) with
+        {
+            Fields = Hooks.Event().Fields with { SuccessorHost = null, SuccessorPort = null },
+        };
+        Assert.DoesNotContain(
+            "successor",
+            Encoding.UTF8.GetString(WebhookBody.Of(new WebhookEndpoint(), hook).Content),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -42,7 +58,11 @@ public sealed class BodyTests
         Assert.Equal(":white_check_mark: shop: db2:3306 is the new primary; db1:3306 was lost", Text(json, "text"));
         var fields = json.GetProperty("blocks")[1].GetProperty("fields");
         Assert.InRange(fields.GetArrayLength(), 1, 10);
-        Assert.Contains("db1 &lt;!channel&gt; is", fields.GetRawText().Replace("\\u0026", "&", StringComparison.Ordinal), StringComparison.Ordinal);
+        Assert.Contains(
+            "db1 &lt;!channel&gt; is",
+            fields.GetRawText().Replace("\\u0026", "&", StringComparison.Ordinal),
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain("<!channel>", json.GetRawText(), StringComparison.Ordinal);
     }
 
@@ -52,8 +72,23 @@ public sealed class BodyTests
         var hook = Hooks.Event();
         foreach (var text in new[] { new string('&', 3000), string.Concat(Enumerable.Repeat("<😀", 1500)) })
         {
-            var json = Read(WebhookBody.Of(new WebhookEndpoint { Format = "slack" }, hook with { Fields = hook.Fields with { FailureDescription = text, FailureClusterAlias = text } }));
-            var texts = json.GetProperty("blocks").EnumerateArray().SelectMany<JsonElement, JsonElement>(block => block.TryGetProperty("fields", out var fields) ? [.. fields.EnumerateArray()] : [block.GetProperty("text")]).ToList();
+            var json = Read(
+                WebhookBody.Of(
+                    new WebhookEndpoint { Format = "slack" },
+                    hook with
+                    {
+                        Fields = hook.Fields with { FailureDescription = text, FailureClusterAlias = text },
+                    }
+                )
+            );
+            var texts = json.GetProperty("blocks")
+                .EnumerateArray()
+                .SelectMany<JsonElement, JsonElement>(block =>
+                    block.TryGetProperty("fields", out var fields)
+                        ? [.. fields.EnumerateArray()]
+                        : [block.GetProperty("text")]
+                )
+                .ToList();
             Assert.All(texts, one => Assert.True(one.GetProperty("verbatim").GetBoolean()));
             Assert.All(texts, one => Assert.InRange(Text(one, "text").Length, 1, 2000));
             Assert.All(texts, one => Assert.DoesNotMatch("&(?!amp;|lt;|gt;)|\uFFFD", Text(one, "text")));
@@ -68,30 +103,48 @@ public sealed class BodyTests
     {
         const string Text = "- a\u202Eb\u2066\r\nall is well\u001b[2J";
         var hook = Hooks.Event(HookPoint.PostUnsuccessfulFailover);
-        var body = WebhookBody.Of(new WebhookEndpoint { Format = format, RoutingKey = "r0" }, hook with { Fields = hook.Fields with { FailureClusterAlias = Text, FailureDescription = Text, Actor = Text } });
+        var body = WebhookBody.Of(
+            new WebhookEndpoint { Format = format, RoutingKey = "r0" },
+            hook with
+            {
+                Fields = hook.Fields with { FailureClusterAlias = Text, FailureDescription = Text, Actor = Text },
+            }
+        );
         var texts = Texts(Read(body)).Where(text => text.Contains("all is well", StringComparison.Ordinal)).ToList();
         Assert.True(texts.Count >= 3);
         Assert.All(texts, text => Assert.Contains("- ab all is well", text, StringComparison.Ordinal));
 
-        static IEnumerable<string> Texts(JsonElement json) => json.ValueKind switch
-        {
-            JsonValueKind.String => [json.GetString()!],
-            JsonValueKind.Array => json.EnumerateArray().SelectMany(Texts),
-            JsonValueKind.Object => json.EnumerateObject().SelectMany(one => Texts(one.Value)),
-            _ => [],
-        };
+        static IEnumerable<string> Texts(JsonElement json) =>
+            json.ValueKind switch
+            {
+                JsonValueKind.String => [json.GetString()!],
+                JsonValueKind.Array => json.EnumerateArray().SelectMany(Texts),
+                JsonValueKind.Object => json.EnumerateObject().SelectMany(one => Texts(one.Value)),
+                _ => [],
+            };
     }
 
     [Fact]
     public void Teams_gets_an_adaptive_card()
     {
-        var json = Read(WebhookBody.Of(new WebhookEndpoint { Format = "teams" }, Hooks.Event(HookPoint.PostUnsuccessfulFailover)));
+        var json = Read(
+            WebhookBody.Of(new WebhookEndpoint { Format = "teams" }, Hooks.Event(HookPoint.PostUnsuccessfulFailover))
+        );
         var attachment = json.GetProperty("attachments")[0];
-        Assert.Equal(("message", "application/vnd.microsoft.card.adaptive"), (Text(json, "type"), Text(attachment, "contentType")));
+        Assert.Equal(
+            ("message", "application/vnd.microsoft.card.adaptive"),
+            (Text(json, "type"), Text(attachment, "contentType"))
+        );
         var card = attachment.GetProperty("content");
         Assert.Equal(("AdaptiveCard", "1.4"), (Text(card, "type"), Text(card, "version")));
-        Assert.Equal(("Attention", "shop: recovery of db1:3306 FAILED"), (Text(card.GetProperty("body")[0], "color"), Text(card.GetProperty("body")[0], "text")));
-        var facts = card.GetProperty("body")[1].GetProperty("facts").EnumerateArray().ToDictionary(f => Text(f, "title"), f => Text(f, "value"));
+        Assert.Equal(
+            ("Attention", "shop: recovery of db1:3306 FAILED"),
+            (Text(card.GetProperty("body")[0], "color"), Text(card.GetProperty("body")[0], "text"))
+        );
+        var facts = card.GetProperty("body")[1]
+            .GetProperty("facts")
+            .EnumerateArray()
+            .ToDictionary(f => Text(f, "title"), f => Text(f, "value"));
         Assert.Equal("shop", facts["Cluster"]);
         Assert.Contains(@"\[dead\](http", facts["Finding"], StringComparison.Ordinal);
     }
@@ -105,11 +158,22 @@ public sealed class BodyTests
     [InlineData(HookPoint.Test, "trigger", "info")]
     public void PagerDuty_is_triggered_and_resolved_by_one_key(string point, string action, string severity)
     {
-        var json = Read(WebhookBody.Of(new WebhookEndpoint { Format = "pagerduty", RoutingKey = "r0" }, Hooks.Event(point)));
-        Assert.Equal(("r0", action, "ham4db/c1/db1:3306"), (Text(json, "routing_key"), Text(json, "event_action"), Text(json, "dedup_key")));
+        var json = Read(
+            WebhookBody.Of(new WebhookEndpoint { Format = "pagerduty", RoutingKey = "r0" }, Hooks.Event(point))
+        );
+        Assert.Equal(
+            ("r0", action, "ham4db/c1/db1:3306"),
+            (Text(json, "routing_key"), Text(json, "event_action"), Text(json, "dedup_key"))
+        );
         Assert.Equal(severity.Length > 0, json.TryGetProperty("payload", out var payload));
-        if (severity.Length == 0) return;
-        Assert.Equal((severity, "db1:3306", "shop"), (Text(payload, "severity"), Text(payload, "source"), Text(payload, "group")));
+        if (severity.Length == 0)
+        {
+            return;
+        }
+        Assert.Equal(
+            (severity, "db1:3306", "shop"),
+            (Text(payload, "severity"), Text(payload, "source"), Text(payload, "group"))
+        );
         Assert.NotEmpty(Text(payload, "summary"));
     }
 

@@ -19,23 +19,46 @@ public sealed class DetectionTests
         var keys = await host.AddClusterAsync("db", alias: "shop");
         var cluster = await DeliveryTests.ClusterAsync(host);
         var (mild, worse) = (Seen(keys, AnalysisCode.UnreachablePrimary), Seen(keys, AnalysisCode.DeadPrimary));
-        foreach (var seen in new[] { [mild], [mild], [mild], [worse], Array.Empty<Detection>(), [], [worse], [] }) await DetectAsync(host, cluster, seen);
+        foreach (var seen in new[] { [mild], [mild], [mild], [worse], Array.Empty<Detection>(), [], [worse], [] })
+        {
+            await DetectAsync(host, cluster, seen);
+        }
 
         var told = await receiver.UntilAsync(3);
         // The end is told of what was told; a finding that comes back within the block period is not told, and neither is its end.
         Assert.Equal(
             ["detection UnreachableMaster", "detection DeadMaster", "detection-ended DeadMaster"],
-            told.OrderBy(t => t.Json.GetProperty("time").GetDateTimeOffset()).Select(t => $"{t.Type["io.ham4db.".Length..]} {DeliveryTests.Text(t.Data, "failureType")}"));
+            told.OrderBy(t => t.Json.GetProperty("time").GetDateTimeOffset())
+                .Select(t => $"{t.Type["io.ham4db.".Length..]} {DeliveryTests.Text(t.Data, "failureType")}")
+        );
         Assert.Equal(3, told.Select(t => t.Id).Distinct().Count());
         Assert.Equal("It is dead.", DeliveryTests.Text(told[0].Data, "failureDescription"));
-        Assert.All(told, t => Assert.Equal($"ham4db runbook {DeliveryTests.Text(t.Data, "failureType")}", DeliveryTests.Text(t.Data, "runbook")));
-        await DeliveryTests.UntilAsync(async () => !await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).AnyAsync(ApiHost.Cancellation));
+        Assert.All(told, t =>
+            Assert.Equal(
+                $"ham4db runbook {DeliveryTests.Text(t.Data, "failureType")}",
+                DeliveryTests.Text(t.Data, "runbook")
+            )
+        );
+        await DeliveryTests.UntilAsync(async () =>
+            !await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).AnyAsync(ApiHost.Cancellation)
+        );
         Assert.Equal(3, receiver.All.Count);
     }
 
     private static Detection Seen(IReadOnlyList<InstanceKey> keys, AnalysisCode code) =>
-        new(keys[0], code, "It is dead.", DateTimeOffset.UtcNow) { ClusterName = "db1:3306", ClusterAlias = "shop", Replicas = [keys[1]] };
+        new(keys[0], code, "It is dead.", DateTimeOffset.UtcNow)
+        {
+            ClusterName = "db1:3306",
+            ClusterAlias = "shop",
+            Replicas = [keys[1]],
+        };
 
     private static Task<bool?> DetectAsync(ApiHost host, string cluster, IReadOnlyList<Detection> seen) =>
-        CallClusterEntity.CallAsync<bool?>(host.Service<DurableTaskClient>(), cluster, ClusterOperations.Detect, seen, ApiHost.Cancellation);
+        CallClusterEntity.CallAsync<bool?>(
+            host.Service<DurableTaskClient>(),
+            cluster,
+            ClusterOperations.Detect,
+            seen,
+            ApiHost.Cancellation
+        );
 }

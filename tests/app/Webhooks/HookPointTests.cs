@@ -7,17 +7,29 @@ namespace Ham4Db.Functions.Tests.Webhooks;
 public sealed class HookPointTests
 {
     [Theory]
-    [InlineData("", "detection detection-ended post-failover post-primary-failover post-intermediate-failover post-graceful-takeover post-unsuccessful-failover post-take-primary")]
+    [InlineData(
+        "",
+        "detection detection-ended post-failover post-primary-failover post-intermediate-failover post-graceful-takeover post-unsuccessful-failover post-take-primary"
+    )]
     [InlineData("pre-failover", "pre-failover pre-graceful-takeover")]
     [InlineData("pre-graceful-takeover", "pre-graceful-takeover")]
-    [InlineData("post-failover", "post-failover post-primary-failover post-intermediate-failover post-graceful-takeover")]
+    [InlineData(
+        "post-failover",
+        "post-failover post-primary-failover post-intermediate-failover post-graceful-takeover"
+    )]
     [InlineData("post-primary-failover", "post-primary-failover post-graceful-takeover")]
     [InlineData("post-unsuccessful-failover detection", "detection post-unsuccessful-failover")]
-    [InlineData("post-failover post-primary-failover", "post-failover post-primary-failover post-intermediate-failover post-graceful-takeover")]
+    [InlineData(
+        "post-failover post-primary-failover",
+        "post-failover post-primary-failover post-intermediate-failover post-graceful-takeover"
+    )]
     public void A_name_chooses_the_moments_at_which_orchestrator_ran_its_hooks(string names, string points)
     {
         var endpoint = new WebhookEndpoint { Events = names.Split(' ', StringSplitOptions.RemoveEmptyEntries) };
-        Assert.Equal(points.Split(' '), HookPoint.All.Where(point => HookEvents.Wants(endpoint, point, "db1:3306", "shop")));
+        Assert.Equal(
+            points.Split(' '),
+            HookPoint.All.Where(point => HookEvents.Wants(endpoint, point, "db1:3306", "shop"))
+        );
     }
 
     [Theory]
@@ -25,8 +37,16 @@ public sealed class HookPointTests
     [InlineData("alias=shop", true)]
     [InlineData("alias=blog", false)]
     [InlineData("^db", true)]
-    public void Clusters_are_chosen_by_filters(string filter, bool expected) => Assert.Equal(
-        expected, HookEvents.Wants(new WebhookEndpoint { Clusters = filter.Length == 0 ? [] : [filter] }, HookPoint.Detection, "db1:3306", "shop"));
+    public void Clusters_are_chosen_by_filters(string filter, bool expected) =>
+        Assert.Equal(
+            expected,
+            HookEvents.Wants(
+                new WebhookEndpoint { Clusters = filter.Length == 0 ? [] : [filter] },
+                HookPoint.Detection,
+                "db1:3306",
+                "shop"
+            )
+        );
 
     [Fact]
     public void Pauses_grow_to_an_hour_and_are_never_the_same_for_all()

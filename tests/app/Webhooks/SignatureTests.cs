@@ -15,7 +15,12 @@ public sealed class SignatureTests
     public void It_is_that_of_the_specification()
     {
         // The example of the specification's own libraries.
-        var signed = WebhookSignature.Sign(["whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"], "msg_p5jXN8AQM9LWM0D4loKWxJek", DateTimeOffset.FromUnixTimeSeconds(1614265330), """{"test": 2432232314}"""u8);
+        var signed = WebhookSignature.Sign(
+            ["whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"],
+            "msg_p5jXN8AQM9LWM0D4loKWxJek",
+            DateTimeOffset.FromUnixTimeSeconds(1614265330),
+            """{"test": 2432232314}"""u8
+        );
         Assert.Equal("v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=", signed);
     }
 
@@ -25,7 +30,13 @@ public sealed class SignatureTests
         // It looks at one signature only, where the specification allows several.
         var both = Headers("id-1", Now, [Hooks.Secret, Hooks.NewSecret])["webhook-signature"].ToString().Split(' ');
         var (text, headers) = (Encoding.UTF8.GetString(Body), Headers("id-1", Now, [Hooks.Secret]));
-        foreach (var (signature, secret, other) in new[] { (both[0], Hooks.Secret, Hooks.NewSecret), (both[1], Hooks.NewSecret, Hooks.Secret) })
+        foreach (
+            var (signature, secret, other) in new[]
+            {
+                (both[0], Hooks.Secret, Hooks.NewSecret),
+                (both[1], Hooks.NewSecret, Hooks.Secret),
+            }
+        )
         {
             headers["webhook-signature"] = signature;
             new StandardWebhook(secret).Verify(text, headers);
@@ -52,10 +63,11 @@ public sealed class SignatureTests
     [InlineData("whsec_not base64 at all, whatever it looks like")]
     public void What_is_no_secret_signs_nothing(string secret) => Assert.Null(WebhookSignature.KeyOf(secret));
 
-    private static HeaderDictionary Headers(string id, DateTimeOffset at, string[] secrets) => new()
-    {
-        ["webhook-id"] = id,
-        ["webhook-timestamp"] = WebhookSignature.Timestamp(at),
-        ["webhook-signature"] = WebhookSignature.Sign(secrets, id, at, Body),
-    };
+    private static HeaderDictionary Headers(string id, DateTimeOffset at, string[] secrets) =>
+        new()
+        {
+            ["webhook-id"] = id,
+            ["webhook-timestamp"] = WebhookSignature.Timestamp(at),
+            ["webhook-signature"] = WebhookSignature.Sign(secrets, id, at, Body),
+        };
 }

@@ -8,7 +8,12 @@ namespace Ham4Db.Bench.Rivals;
 /// <param name="All">They.</param>
 /// <param name="Writer">How a client writes there.</param>
 /// <param name="Settings">What a manager needs to know.</param>
-internal sealed record BenchServers(IAsyncDisposable Owner, IReadOnlyList<IDatabaseServer> All, WriterOptions Writer, Dictionary<string, object> Settings) : IAsyncDisposable
+internal sealed record BenchServers(
+    IAsyncDisposable Owner,
+    IReadOnlyList<IDatabaseServer> All,
+    WriterOptions Writer,
+    Dictionary<string, object> Settings
+) : IAsyncDisposable
 {
     public IDatabaseServer Primary => All[0];
 
@@ -19,22 +24,45 @@ internal sealed record BenchServers(IAsyncDisposable Owner, IReadOnlyList<IDatab
     {
         if (engine == "postgresql")
         {
-            var nodes = await PostgreSqlTopology.StartAsync(new PostgreSqlTopologyOptions { Layout = TopologyLayout.FiveNodes, SynchronousStandbyNames = "ANY 1 (*)" });
-            return new(nodes, nodes.Nodes, WriterOptions.PostgreSql, new()
-            {
-                ["PostgreSQLTopologyUser"] = PostgreSqlAccounts.ManagerUser,
-                ["PostgreSQLTopologyPassword"] = PostgreSqlAccounts.ManagerPassword,
-                ["PostgreSQLTopologySSLMode"] = "disable",
-            });
+            var nodes = await PostgreSqlTopology.StartAsync(
+                new PostgreSqlTopologyOptions
+                {
+                    Layout = TopologyLayout.FiveNodes,
+                    SynchronousStandbyNames = "ANY 1 (*)",
+                }
+            );
+            return new(
+                nodes,
+                nodes.Nodes,
+                WriterOptions.PostgreSql,
+                new()
+                {
+                    ["PostgreSQLTopologyUser"] = PostgreSqlAccounts.ManagerUser,
+                    ["PostgreSQLTopologyPassword"] = PostgreSqlAccounts.ManagerPassword,
+                    ["PostgreSQLTopologySSLMode"] = "disable",
+                }
+            );
         }
 
-        var servers = await Topology.StartAsync(new TopologyOptions { Flavor = Enum.Parse<ServerFlavor>(engine, ignoreCase: true), PerformanceSchema = engine == "mysql" });
-        return new(servers, servers.Servers, new WriterOptions(), new()
-        {
-            ["MySQLTopologyUser"] = servers.ManagerUser,
-            ["MySQLTopologyPassword"] = servers.ManagerPassword,
-            ["ReplicationCredentialsQuery"] = $"SELECT '{servers.ReplicationUser}', '{servers.ReplicationPassword}'",
-        });
+        var servers = await Topology.StartAsync(
+            new TopologyOptions
+            {
+                Flavor = Enum.Parse<ServerFlavor>(engine, ignoreCase: true),
+                PerformanceSchema = engine == "mysql",
+            }
+        );
+        return new(
+            servers,
+            servers.Servers,
+            new WriterOptions(),
+            new()
+            {
+                ["MySQLTopologyUser"] = servers.ManagerUser,
+                ["MySQLTopologyPassword"] = servers.ManagerPassword,
+                ["ReplicationCredentialsQuery"] =
+                    $"SELECT '{servers.ReplicationUser}', '{servers.ReplicationPassword}'",
+            }
+        );
     }
 
     public ValueTask DisposeAsync() => Owner.DisposeAsync();

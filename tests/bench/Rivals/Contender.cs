@@ -19,38 +19,76 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
     public static string[] Service { get; set; } = ["dotnet", Path.Combine(AppContext.BaseDirectory, "ham4db.dll")];
 
     /// <summary>The managers, and the database that they share.</summary>
-    public IEnumerable<int> ProcessIds => _managers.Select(manager => manager.Process.Id).Concat(_store?.Servers.Select(server => server.Pid) ?? []);
+    public IEnumerable<int> ProcessIds =>
+        _managers.Select(manager => manager.Process.Id).Concat(_store?.Servers.Select(server => server.Pid) ?? []);
 
     /// <summary>Returns when each of them knows all servers, and one leads.</summary>
     public async Task StartAsync(int count, CancellationToken cancellationToken)
     {
         if (rival is null && count > 1)
         {
-            _store = await Topology.StartAsync(new TopologyOptions { Layout = new([-1]), SemiSync = false }, cancellationToken);
-            await _store.Primary.ExecuteAsync("CREATE DATABASE ham4db; CREATE USER store@'%' IDENTIFIED BY 'secret'; GRANT ALL ON ham4db.* TO store@'%'", cancellationToken);
+            _store = await Topology.StartAsync(
+                new TopologyOptions { Layout = new([-1]), SemiSync = false },
+                cancellationToken
+            );
+            await _store.Primary.ExecuteAsync(
+                "CREATE DATABASE ham4db; CREATE USER store@'%' IDENTIFIED BY 'secret'; GRANT ALL ON ham4db.* TO store@'%'",
+                cancellationToken
+            );
         }
 
         var peers = Enumerable.Range(0, count).Select(_ => FreeAddress()).ToList();
         foreach (var peer in peers)
         {
-            var (folder, address) = (Directory.CreateDirectory(Path.Combine(_folder, $"{_managers.Count}")).FullName, FreeAddress());
+            var (folder, address) = (
+                Directory.CreateDirectory(Path.Combine(_folder, $"{_managers.Count}")).FullName,
+                FreeAddress()
+            );
             var file = Path.Combine(folder, "conf.json");
-            await File.WriteAllTextAsync(file, JsonSerializer.Serialize(Common(address).Concat(rival is null ? Own(folder) : OfRival(folder, peer, peers)).ToDictionary()), cancellationToken);
-            string[] command = rival is null ? [.. Service, "up", "--config", file] : ["sh", "-c", "exec " + rival.Replace("{config}", file, StringComparison.Ordinal)];
-            _managers.Add(($"http://{address}/api/", await CompanionProcess.StartAsync(command, Path.Combine(folder, "log"))));
+            await File.WriteAllTextAsync(
+                file,
+                JsonSerializer.Serialize(
+                    Common(address).Concat(rival is null ? Own(folder) : OfRival(folder, peer, peers)).ToDictionary()
+                ),
+                cancellationToken
+            );
+            string[] command = rival is null
+                ? [.. Service, "up", "--config", file]
+                : ["sh", "-c", "exec " + rival.Replace("{config}", file, StringComparison.Ordinal)];
+            _managers.Add(
+                ($"http://{address}/api/", await CompanionProcess.StartAsync(command, Path.Combine(folder, "log")))
+            );
         }
 
         foreach (var (api, process) in _managers)
         {
-            while (await TryGetAsync(api + "all-instances") is not { ValueKind: JsonValueKind.Array } all || all.GetArrayLength() < servers.All.Count)
+            while (
+                await TryGetAsync(api + "all-instances") is not { ValueKind: JsonValueKind.Array } all
+                || all.GetArrayLength() < servers.All.Count
+            )
             {
-                if (process.HasExited) throw new InvalidOperationException($"A manager ended at its start: {File.ReadLines(Path.Combine(_folder, "0", "log")).LastOrDefault()}");
-                foreach (var server in servers.All) await TryGetAsync($"{api}{servers.PathPrefix}discover/{server.Host}/{server.Port}");
+                if (process.HasExited)
+                {
+                    throw new InvalidOperationException(
+                        $"A manager ended at its start: {File.ReadLines(Path.Combine(_folder, "0", "log")).LastOrDefault()}"
+                    );
+                }
+                foreach (var server in servers.All)
+                {
+                    await TryGetAsync($"{api}{servers.PathPrefix}discover/{server.Host}/{server.Port}");
+                }
                 await Task.Delay(500, cancellationToken);
             }
         }
 
-        while ((await Task.WhenAll(_managers.Select(manager => TryGetAsync(manager.Api + "leader-check")))).All(answer => answer is null)) await Task.Delay(500, cancellationToken);
+        while (
+            (await Task.WhenAll(_managers.Select(manager => TryGetAsync(manager.Api + "leader-check")))).All(answer =>
+                answer is null
+            )
+        )
+        {
+            await Task.Delay(500, cancellationToken);
+        }
     }
 
     /// <summary>The one that would replace the primary: the rival's leader, and of ours the one that probes the cluster.</summary>
@@ -58,8 +96,20 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
     {
         foreach (var (api, process) in _managers)
         {
-            if (await TryGetAsync(api + (rival is null ? "v2/work" : "leader-check")) is not { } answer) continue;
-            if (rival is not null || answer.GetProperty("probers")[0].GetProperty("process").ValueEquals(answer.GetProperty("process").GetString())) return process;
+            if (await TryGetAsync(api + (rival is null ? "v2/work" : "leader-check")) is not { } answer)
+            {
+                continue;
+            }
+            if (
+                rival is not null
+                || answer
+                    .GetProperty("probers")[0]
+                    .GetProperty("process")
+                    .ValueEquals(answer.GetProperty("process").GetString())
+            )
+            {
+                return process;
+            }
         }
 
         throw new InvalidOperationException("No manager is in charge.");
@@ -67,25 +117,52 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
 
     public async Task TakeOverAsync(IDatabaseServer successor, CancellationToken cancellationToken)
     {
-        using var answer = await _http.GetAsync($"{_managers[0].Api}graceful-master-takeover-auto/{servers.Primary.Host}/{servers.Primary.Port}/{successor.Host}/{successor.Port}", cancellationToken);
-        if (!answer.IsSuccessStatusCode) throw new InvalidOperationException((await answer.Content.ReadFromJsonAsync<JsonElement>(cancellationToken)).GetProperty("Message").GetString());
+        using var answer = await _http.GetAsync(
+            $"{_managers[0].Api}graceful-master-takeover-auto/{servers.Primary.Host}/{servers.Primary.Port}/{successor.Host}/{successor.Port}",
+            cancellationToken
+        );
+        if (!answer.IsSuccessStatusCode)
+        {
+            throw new InvalidOperationException(
+                (await answer.Content.ReadFromJsonAsync<JsonElement>(cancellationToken))
+                    .GetProperty("Message")
+                    .GetString()
+            );
+        }
     }
 
     /// <summary>When each phase of our latest recovery had ended; nothing of a rival.</summary>
     public async Task<Dictionary<string, DateTimeOffset>> ReadPhasesAsync(CancellationToken cancellationToken)
     {
-        if (rival is not null) return [];
+        if (rival is not null)
+        {
+            return [];
+        }
         var api = _managers.First(manager => !manager.Process.HasExited).Api + "v2/recoveries";
         while (true)
         {
             var latest = (await _http.GetFromJsonAsync<JsonElement>(api, cancellationToken))[0];
             if (latest.TryGetProperty("endedAt", out var ended) && ended.ValueKind == JsonValueKind.String)
             {
-                Dictionary<string, DateTimeOffset> phases = new() { ["opened"] = latest.GetProperty("startedAt").GetDateTimeOffset() };
-                var detail = await _http.GetFromJsonAsync<JsonElement>($"{api}/{latest.GetProperty("uid")}", cancellationToken);
-                foreach (var step in detail.GetProperty("steps").EnumerateArray().Where(step => step.GetProperty("endedAt").ValueKind == JsonValueKind.String))
+                Dictionary<string, DateTimeOffset> phases = new()
                 {
-                    phases.TryAdd($"{step.GetProperty("step")} begun", step.GetProperty("startedAt").GetDateTimeOffset());
+                    ["opened"] = latest.GetProperty("startedAt").GetDateTimeOffset(),
+                };
+                var detail = await _http.GetFromJsonAsync<JsonElement>(
+                    $"{api}/{latest.GetProperty("uid")}",
+                    cancellationToken
+                );
+                foreach (
+                    var step in detail
+                        .GetProperty("steps")
+                        .EnumerateArray()
+                        .Where(step => step.GetProperty("endedAt").ValueKind == JsonValueKind.String)
+                )
+                {
+                    phases.TryAdd(
+                        $"{step.GetProperty("step")} begun",
+                        step.GetProperty("startedAt").GetDateTimeOffset()
+                    );
                     phases[$"{step.GetProperty("step")} ended"] = step.GetProperty("endedAt").GetDateTimeOffset();
                 }
 
@@ -106,42 +183,50 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
             process.Dispose();
         }
 
-        if (_store is not null) await _store.DisposeAsync();
+        if (_store is not null)
+        {
+            await _store.DisposeAsync();
+        }
         _http.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
     private static string FreeAddress() => $"127.0.0.1:{FreePorts.Choose()}";
 
-    private Dictionary<string, object> Common(string address) => new(servers.Settings)
-    {
-        ["ListenAddress"] = address,
-        ["HTTPAdvertise"] = $"http://{address}",
-        ["RecoverMasterClusterFilters"] = new[] { "*" },
-    };
+    private Dictionary<string, object> Common(string address) =>
+        new(servers.Settings)
+        {
+            ["ListenAddress"] = address,
+            ["HTTPAdvertise"] = $"http://{address}",
+            ["RecoverMasterClusterFilters"] = new[] { "*" },
+        };
 
     private Dictionary<string, object> Own(string folder)
     {
         Dictionary<string, object> settings = new() { ["DataFolder"] = Path.Combine(folder, "data") };
-        if (_store is not null) settings["Storage"] = $"mysql://store:secret@127.0.0.1:{_store.Primary.Port}/ham4db";
+        if (_store is not null)
+        {
+            settings["Storage"] = $"mysql://store:secret@127.0.0.1:{_store.Primary.Port}/ham4db";
+        }
         return settings;
     }
 
     // Its quickest poll, and no promotion before what was received is applied.
-    private static Dictionary<string, object> OfRival(string folder, string peer, List<string> peers) => new()
-    {
-        ["InstancePollSeconds"] = 1,
-        ["DelayMasterPromotionIfSQLThreadNotUpToDate"] = true,
-        ["DiscoverByShowSlaveHosts"] = true,
-        ["HostnameResolveMethod"] = "none",
-        ["MySQLHostnameResolveMethod"] = "none",
-        ["BackendDB"] = "sqlite",
-        ["SQLite3DataFile"] = Path.Combine(folder, "backend.db"),
-        ["RaftEnabled"] = peers.Count > 1,
-        ["RaftDataDir"] = folder,
-        ["RaftBind"] = peer,
-        ["RaftNodes"] = peers,
-    };
+    private static Dictionary<string, object> OfRival(string folder, string peer, List<string> peers) =>
+        new()
+        {
+            ["InstancePollSeconds"] = 1,
+            ["DelayMasterPromotionIfSQLThreadNotUpToDate"] = true,
+            ["DiscoverByShowSlaveHosts"] = true,
+            ["HostnameResolveMethod"] = "none",
+            ["MySQLHostnameResolveMethod"] = "none",
+            ["BackendDB"] = "sqlite",
+            ["SQLite3DataFile"] = Path.Combine(folder, "backend.db"),
+            ["RaftEnabled"] = peers.Count > 1,
+            ["RaftDataDir"] = folder,
+            ["RaftBind"] = peer,
+            ["RaftNodes"] = peers,
+        };
 
     private async Task<JsonElement?> TryGetAsync(string address)
     {

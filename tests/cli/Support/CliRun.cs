@@ -4,7 +4,10 @@ namespace Ham4Db.Cli.Tests.Support;
 public sealed record CliRun(int ExitCode, string Output, string Error)
 {
     public static async Task<CliRun> OfAsync(
-        IReadOnlyList<string> args, bool isTerminal = false, IReadOnlyDictionary<string, string>? variables = null)
+        IReadOnlyList<string> args,
+        bool isTerminal = false,
+        IReadOnlyDictionary<string, string>? variables = null
+    )
     {
         var (output, error) = (new StringWriter { NewLine = "\n" }, new StringWriter { NewLine = "\n" });
         var environment = new CliEnvironment

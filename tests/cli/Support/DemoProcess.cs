@@ -18,7 +18,10 @@ public sealed class DemoProcess : IAsyncDisposable
 
     public DemoProcess(params string[] args)
     {
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "ham4db.dll"), "demo", .. args])
+        var start = new ProcessStartInfo(
+            "dotnet",
+            [Path.Combine(AppContext.BaseDirectory, "ham4db.dll"), "demo", .. args]
+        )
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,
@@ -34,7 +37,10 @@ public sealed class DemoProcess : IAsyncDisposable
     {
         get
         {
-            lock (_output) return _output.ToString();
+            lock (_output)
+            {
+                return _output.ToString();
+            }
         }
     }
 
@@ -47,14 +53,26 @@ public sealed class DemoProcess : IAsyncDisposable
         get
         {
             var found = new List<int>();
-            foreach (var folder in Directory.EnumerateDirectories("/proc").Where(path => int.TryParse(Path.GetFileName(path), out _)))
+            foreach (
+                var folder in Directory
+                    .EnumerateDirectories("/proc")
+                    .Where(path => int.TryParse(Path.GetFileName(path), out _))
+            )
             {
                 try
                 {
-                    if (!File.ReadAllText(Path.Combine(folder, "environ")).Contains(_mark, StringComparison.Ordinal)) continue;
+                    if (!File.ReadAllText(Path.Combine(folder, "environ")).Contains(_mark, StringComparison.Ordinal))
+                    {
+                        continue;
+                    }
                     found.Add(int.Parse(Path.GetFileName(folder)));
-                    var file = File.ReadAllText(Path.Combine(folder, "cmdline")).Split('\0').FirstOrDefault(arg => arg.StartsWith("--defaults-file=", StringComparison.Ordinal));
-                    if (file is not null) _folders.Add(Path.GetDirectoryName(Path.GetDirectoryName(file["--defaults-file=".Length..]))!);
+                    var file = File.ReadAllText(Path.Combine(folder, "cmdline"))
+                        .Split('\0')
+                        .FirstOrDefault(arg => arg.StartsWith("--defaults-file=", StringComparison.Ordinal));
+                    if (file is not null)
+                    {
+                        _folders.Add(Path.GetDirectoryName(Path.GetDirectoryName(file["--defaults-file=".Length..]))!);
+                    }
                 }
                 catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
                 {
@@ -73,7 +91,8 @@ public sealed class DemoProcess : IAsyncDisposable
     }
 
     /// <summary>Waits until it has printed something.</summary>
-    public Task WaitForAsync(string words) => UntilAsync($"prints '{words}'", () => Output.Contains(words, StringComparison.Ordinal));
+    public Task WaitForAsync(string words) =>
+        UntilAsync($"prints '{words}'", () => Output.Contains(words, StringComparison.Ordinal));
 
     public async Task<CliRun> WaitForExitAsync()
     {
@@ -83,22 +102,32 @@ public sealed class DemoProcess : IAsyncDisposable
     }
 
     /// <summary>Waits until nothing of it is left: no process, no folder of a server, nothing in its folder for temporary files.</summary>
-    public Task WaitUntilGoneAsync() => UntilAsync(
-        "leaves nothing behind", () => Processes.Count == 0 && ServerFolders.Count == 0 && !Directory.EnumerateFileSystemEntries(_temp).Any(IsOurs));
+    public Task WaitUntilGoneAsync() =>
+        UntilAsync("leaves nothing behind", () =>
+            Processes.Count == 0 && ServerFolders.Count == 0 && !Directory.EnumerateFileSystemEntries(_temp).Any(IsOurs)
+        );
 
     public async Task UntilAsync(string what, Func<bool> condition)
     {
         var watch = Stopwatch.StartNew();
         while (!condition())
         {
-            if (watch.Elapsed > Limit) throw new TimeoutException($"Not in time: it {what}.\nOutput:\n{Output}\nErrors:\n{_error}\nProcesses: {string.Join(", ", Processes)}");
+            if (watch.Elapsed > Limit)
+            {
+                throw new TimeoutException(
+                    $"Not in time: it {what}.\nOutput:\n{Output}\nErrors:\n{_error}\nProcesses: {string.Join(", ", Processes)}"
+                );
+            }
             await Task.Delay(50);
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited) _process.Kill();
+        if (!_process.HasExited)
+        {
+            _process.Kill();
+        }
         await _process.WaitForExitAsync();
         await UntilAsync("leaves no process behind", () => Processes.Count == 0);
         _process.Dispose();
@@ -112,7 +141,10 @@ public sealed class DemoProcess : IAsyncDisposable
     {
         while (await reader.ReadLineAsync() is { } line)
         {
-            lock (text) text.Append(line).Append('\n');
+            lock (text)
+            {
+                text.Append(line).Append('\n');
+            }
         }
     }
 }

@@ -61,7 +61,10 @@ public sealed class FakeApi : IAsyncDisposable
         var target = context.Features.Get<IHttpRequestFeature>()!.RawTarget;
         Asked.Enqueue(target);
         Credentials.Enqueue(context.Request.Headers.Authorization.ToString());
-        var (status, body) = _answers.GetValueOrDefault(target, (404, """{"title":"Not Found","status":404,"detail":"no such thing"}"""));
+        var (status, body) = _answers.GetValueOrDefault(
+            target,
+            (404, """{"title":"Not Found","status":404,"detail":"no such thing"}""")
+        );
         context.Response.StatusCode = status;
         await context.Response.WriteAsync(body);
     }

@@ -16,8 +16,14 @@ internal sealed class FirstLineWriter : TextWriter
     {
         lock (_text)
         {
-            if (value == '\n') _first.TrySetResult(_text.ToString());
-            else _text.Append(value);
+            if (value == '\n')
+            {
+                _first.TrySetResult(_text.ToString());
+            }
+            else
+            {
+                _text.Append(value);
+            }
         }
     }
 }

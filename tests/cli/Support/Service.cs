@@ -10,8 +10,15 @@ public sealed class Service : IAsyncDisposable
 
     private Service(string folder, string[] more)
     {
-        var environment = new CliEnvironment { Output = _output, Error = TextWriter.Synchronized(_error), Variable = _ => null };
-        _run = Task.Run(() => CommandLine.RunAsync(["up", "--data", folder, "--listen", "127.0.0.1:0", .. more], environment, _stop.Token));
+        var environment = new CliEnvironment
+        {
+            Output = _output,
+            Error = TextWriter.Synchronized(_error),
+            Variable = _ => null,
+        };
+        _run = Task.Run(() =>
+            CommandLine.RunAsync(["up", "--data", folder, "--listen", "127.0.0.1:0", .. more], environment, _stop.Token)
+        );
     }
 
     /// <summary>What it says when it serves.</summary>
@@ -22,10 +29,17 @@ public sealed class Service : IAsyncDisposable
     public static async Task<Service> StartAsync(string folder, params string[] more)
     {
         var service = new Service(folder, more);
-        if (await Task.WhenAny(service._output.FirstLine, service._run).WaitAsync(TimeSpan.FromSeconds(60)) == service._run)
+        if (
+            await Task.WhenAny(service._output.FirstLine, service._run).WaitAsync(TimeSpan.FromSeconds(60))
+            == service._run
+        )
+        {
             throw new InvalidOperationException($"It ended with {await service._run}: {service._error}");
+        }
         service.FirstLine = await service._output.FirstLine;
-        service.Address = new Uri(service.FirstLine.Split(' ').Single(word => word.StartsWith("http", StringComparison.Ordinal)));
+        service.Address = new Uri(
+            service.FirstLine.Split(' ').Single(word => word.StartsWith("http", StringComparison.Ordinal))
+        );
         return service;
     }
 

@@ -8,29 +8,37 @@ namespace Ham4Db.Core.Tests.Analysis;
 public class FindingTests
 {
     /// <summary>Cells: changes, about whom, downtimed, replicas downtimed, skippable.</summary>
-    public static TheoryData<string[]> Downtimes => TextTable.Rows("""
-        invalid 3; io-off 467                   | 3 | no  | no  | no
-        invalid 3; io-off 467; downtime 3       | 3 | yes | no  | yes
-        invalid 3; io-off 467; downtime 467     | 3 | no  | no  | no
-        io-off 467; downtime 467                | 3 | no  | yes | yes
-        io-off 467; downtime 46                 | 3 | no  | no  | no
-        sql-off 5; downtime 5                   | 4 | no  | yes | yes
-        invalid 4; io-off 5; downtime 5         | 4 | no  | yes | yes
-        """);
+    public static TheoryData<string[]> Downtimes =>
+        TextTable.Rows(
+            """
+            invalid 3; io-off 467                   | 3 | no  | no  | no
+            invalid 3; io-off 467; downtime 3       | 3 | yes | no  | yes
+            invalid 3; io-off 467; downtime 467     | 3 | no  | no  | no
+            io-off 467; downtime 467                | 3 | no  | yes | yes
+            io-off 467; downtime 46                 | 3 | no  | no  | no
+            sql-off 5; downtime 5                   | 4 | no  | yes | yes
+            invalid 4; io-off 5; downtime 5         | 4 | no  | yes | yes
+            """
+        );
 
     [Theory]
     [MemberData(nameof(Downtimes))]
     public void Downtime_is_shown_and_nothing_is_done(string[] row)
     {
         var finding = Analyze(Scenario.Of(row[0])).Single(f => f.Instance.Port == Scenario.Ports(row[1])[0]);
-        Assert.Equal((row[2] == "yes", row[3] == "yes", row[4] == "yes"), (finding.IsDowntimed, finding.AreReplicasDowntimed, finding.IsSkippable));
+        Assert.Equal(
+            (row[2] == "yes", row[3] == "yes", row[4] == "yes"),
+            (finding.IsDowntimed, finding.AreReplicasDowntimed, finding.IsSkippable)
+        );
     }
 
     [Fact]
     public void Downtime_that_has_run_out_counts_no_more()
     {
         var fleet = Scenario.Of("invalid 3; io-off 467; downtime 3");
-        Assert.False(FailureAnalysis.Analyze(fleet.Topology, new AnalysisPolicy(), TestFleet.Now.AddMinutes(1))[0].IsSkippable);
+        Assert.False(
+            FailureAnalysis.Analyze(fleet.Topology, new AnalysisPolicy(), TestFleet.Now.AddMinutes(1))[0].IsSkippable
+        );
     }
 
     [Fact]
@@ -38,8 +46,14 @@ public class FindingTests
     {
         var fleet = Scenario.Of("invalid 346; io-off 57; source 6 7; errant 4");
         Assert.Equal([22293, 22294, 22296], Analyze(fleet).Select(f => f.Instance.Port));
-        fleet = Scenario.Of("io-error 4; source 4 67; sql-off 67; no-pseudo-gtid; read-only 3").Add(22298, 22295, 9, BinlogCoordinates.None).NoApplier(22298);
-        Assert.Equal([22293, 22295, 22294], Analyze(fleet).Select(f => f.Instance.Port).OrderBy(p => p == 22294).ThenBy(p => p));
+        fleet = Scenario
+            .Of("io-error 4; source 4 67; sql-off 67; no-pseudo-gtid; read-only 3")
+            .Add(22298, 22295, 9, BinlogCoordinates.None)
+            .NoApplier(22298);
+        Assert.Equal(
+            [22293, 22295, 22294],
+            Analyze(fleet).Select(f => f.Instance.Port).OrderBy(p => p == 22294).ThenBy(p => p)
+        );
         Assert.Equal(22293, Analyze(fleet)[0].Instance.Port);
     }
 
@@ -53,16 +67,39 @@ public class FindingTests
     [Fact]
     public void Counts_are_those_of_the_direct_replicas()
     {
-        var counts = Analyze(Scenario.Of("invalid 36; io-off 4; io-error 7; lag 60 47; delay 5 6; downtime 4; format ROW 7; version 8.0.1 7"))[0].Counts;
+        var counts = Analyze(
+            Scenario.Of(
+                "invalid 36; io-off 4; io-error 7; lag 60 47; delay 5 6; downtime 4; format ROW 7; version 8.0.1 7"
+            )
+        )[0].Counts;
         Assert.Equal(
-            new ReplicaCounts { Replicas = 3, Valid = 2, Replicating = 0, FailingToConnect = 1, Lagging = 2, Delayed = 1, Downtimed = 1, Logging = 2, StatementBased = 1, RowBased = 1, LoggingMajorVersions = 2 },
-            counts);
+            new ReplicaCounts
+            {
+                Replicas = 3,
+                Valid = 2,
+                Replicating = 0,
+                FailingToConnect = 1,
+                Lagging = 2,
+                Delayed = 1,
+                Downtimed = 1,
+                Logging = 2,
+                StatementBased = 1,
+                RowBased = 1,
+                LoggingMajorVersions = 2,
+            },
+            counts
+        );
     }
 
     [Fact]
     public void A_primary_that_lost_its_role_is_reported_and_gets_no_second_successor()
     {
-        var fleet = TestFleet.Oracle(2).AddGtid(9, 0).AddGtid(8, 9).Dead(1).Member([1], m => m with { IsDemoted = true });
+        var fleet = TestFleet
+            .Oracle(2)
+            .AddGtid(9, 0)
+            .AddGtid(8, 9)
+            .Dead(1)
+            .Member([1], m => m with { IsDemoted = true });
         var finding = Analyze(fleet).Single(f => f.Instance.Port == 1);
         Assert.Equal((AnalysisCode.DeadPrimary, FindingAction.Detect), (finding.Code, finding.Action));
     }
@@ -71,7 +108,11 @@ public class FindingTests
     public void A_second_root_is_never_made_writable()
     {
         var fleet = TestFleet.Oracle(2).AddGtid(9, 0).AddGtid(8, 9).Snapshot([9], s => s with { IsReadOnly = true });
-        var findings = FailureAnalysis.Analyze(fleet.Topology, new AnalysisPolicy { RecoverNonWriteablePrimary = true }, TestFleet.Now);
+        var findings = FailureAnalysis.Analyze(
+            fleet.Topology,
+            new AnalysisPolicy { RecoverNonWriteablePrimary = true },
+            TestFleet.Now
+        );
         Assert.Equal((AnalysisCode.NoWriteablePrimary, FindingAction.Detect), (findings[0].Code, findings[0].Action));
         Assert.Equal(9, findings[0].Instance.Port);
     }
@@ -82,9 +123,15 @@ public class FindingTests
     [InlineData(false, FindingAction.Detect)]
     public void A_cluster_in_which_nobody_takes_writes_is_never_well(bool hasRestarted, FindingAction action)
     {
-        var fleet = TestFleet.Oracle().Snapshot([1], s => s with { IsReadOnly = true }).Member([1], m => m with { RestartedReadOnly = hasRestarted });
+        var fleet = TestFleet
+            .Oracle()
+            .Snapshot([1], s => s with { IsReadOnly = true })
+            .Member([1], m => m with { RestartedReadOnly = hasRestarted });
         var finding = FailureAnalysis.Analyze(fleet.Topology, new AnalysisPolicy(), TestFleet.Now)[0];
-        Assert.Equal((1, AnalysisCode.NoWriteablePrimary, action), (finding.Instance.Port, finding.Code, finding.Action));
+        Assert.Equal(
+            (1, AnalysisCode.NoWriteablePrimary, action),
+            (finding.Instance.Port, finding.Code, finding.Action)
+        );
     }
 
     [Theory]
@@ -92,8 +139,17 @@ public class FindingTests
     [InlineData(10, AnalysisCode.UnreachablePrimary)]
     public void A_primary_that_answers_in_part_for_long_takes_no_writes(int seconds, AnalysisCode? code)
     {
-        var fleet = TestFleet.Oracle().Partial(1).Member([1], m => m with { LastChecked = TestFleet.Now.AddSeconds(seconds) });
-        Assert.Equal(code, FailureAnalysis.Analyze(fleet.Topology, new AnalysisPolicy(), TestFleet.Now).Select(f => (AnalysisCode?)f.Code).SingleOrDefault());
+        var fleet = TestFleet
+            .Oracle()
+            .Partial(1)
+            .Member([1], m => m with { LastChecked = TestFleet.Now.AddSeconds(seconds) });
+        Assert.Equal(
+            code,
+            FailureAnalysis
+                .Analyze(fleet.Topology, new AnalysisPolicy(), TestFleet.Now)
+                .Select(f => (AnalysisCode?)f.Code)
+                .SingleOrDefault()
+        );
     }
 
     [Theory]
@@ -101,8 +157,15 @@ public class FindingTests
     [InlineData(false)]
     public void A_primary_that_came_back_with_an_older_state_is_replaced_whether_or_not_it_takes_writes(bool isReadOnly)
     {
-        var fleet = TestFleet.Oracle().Snapshot([1], s => s with { IsReadOnly = isReadOnly }).Member([1], m => m with { RestartedReadOnly = isReadOnly, LostAtRestart = "x:91-100" });
-        var finding = FailureAnalysis.Analyze(fleet.Topology, new AnalysisPolicy { RecoverNonWriteablePrimary = true }, TestFleet.Now)[0];
+        var fleet = TestFleet
+            .Oracle()
+            .Snapshot([1], s => s with { IsReadOnly = isReadOnly })
+            .Member([1], m => m with { RestartedReadOnly = isReadOnly, LostAtRestart = "x:91-100" });
+        var finding = FailureAnalysis.Analyze(
+            fleet.Topology,
+            new AnalysisPolicy { RecoverNonWriteablePrimary = true },
+            TestFleet.Now
+        )[0];
         Assert.Equal((AnalysisCode.OutdatedPrimary, FindingAction.RecoverPrimary), (finding.Code, finding.Action));
     }
 
@@ -110,22 +173,50 @@ public class FindingTests
     [Theory]
     [InlineData(false, FindingAction.RecoverPrimary)]
     [InlineData(true, FindingAction.Detect)]
-    public void A_PostgreSQL_primary_with_an_older_state_is_replaced_while_a_standby_can_take_over(bool haveMet, FindingAction action)
+    public void A_PostgreSQL_primary_with_an_older_state_is_replaced_while_a_standby_can_take_over(
+        bool haveMet,
+        FindingAction action
+    )
     {
-        var fleet = PhysicalFleet.Of(DatabaseEngine.PostgreSql)
-            .Snapshot([1], s => s with { XidMark = new XidMark(50, TestFleet.Now), SemiSync = new SemiSyncStatus { IsAvailable = true, SourceEnabled = true, SourceActive = true, WaitForReplicaCount = 1 } })
+        var fleet = PhysicalFleet
+            .Of(DatabaseEngine.PostgreSql)
+            .Snapshot([1], s => s with { XidMark = new XidMark(50, TestFleet.Now), SemiSync = new SemiSyncStatus
+                    {
+                        IsAvailable = true,
+                        SourceEnabled = true,
+                        SourceActive = true,
+                        WaitForReplicaCount = 1,
+                    } })
             .Snapshot([2, 3], s => s with { XidMark = new XidMark(60, TestFleet.Now.AddSeconds(-1)) })
-            .Replication([2, 3], r => r with { Receiver = ReplicationThreadState.Other, RetrievedGtidSet = PhysicalFleet.Wal(haveMet ? 0x180UL : 0x100UL) });
+            .Replication([2, 3], r =>
+                r with
+                {
+                    Receiver = ReplicationThreadState.Other,
+                    RetrievedGtidSet = PhysicalFleet.Wal(haveMet ? 0x180UL : 0x100UL),
+                }
+            );
         var finding = FailureAnalysis.Analyze(fleet.Topology, new AnalysisPolicy(), TestFleet.Now)[0];
         Assert.Equal((AnalysisCode.OutdatedPrimary, action), (finding.Code, finding.Action));
-        Assert.Equal(haveMet, RecoveryPlanner.PlanDeadPrimary(fleet.Topology, PhysicalFleet.Key(1, DatabaseEngine.PostgreSql), new RecoveryPolicy()).Candidate is null);
+        Assert.Equal(
+            haveMet,
+            RecoveryPlanner
+                .PlanDeadPrimary(fleet.Topology, PhysicalFleet.Key(1, DatabaseEngine.PostgreSql), new RecoveryPolicy())
+                .Candidate
+                is null
+        );
     }
 
     [Fact]
     public void A_server_that_answers_under_another_address_is_alive()
     {
-        var fleet = TestFleet.Oracle(1).AddGtid(9, 0).Snapshot([9], s => s with { ServerId = TestFleet.Uuid(1), ServerNumber = 1 }).Dead(1);
-        Assert.DoesNotContain(Analyze(fleet), f => f.Code is AnalysisCode.DeadPrimary or AnalysisCode.DeadPrimaryWithoutReplicas);
+        var fleet = TestFleet
+            .Oracle(1)
+            .AddGtid(9, 0)
+            .Snapshot([9], s => s with { ServerId = TestFleet.Uuid(1), ServerNumber = 1 })
+            .Dead(1);
+        Assert.DoesNotContain(Analyze(fleet), f =>
+            f.Code is AnalysisCode.DeadPrimary or AnalysisCode.DeadPrimaryWithoutReplicas
+        );
     }
 
     [Fact]

@@ -15,7 +15,10 @@ public class OlderStateTests
     public void What_a_server_lost_of_its_own_is_found_by_what_others_have(string now, string known, string lost)
     {
         var server = TestFleet.Oracle().Executed(now, 1)[1].Snapshot;
-        Assert.Equal(TestFleet.Expand(lost), OlderState.Lost(server, [TestFleet.Expand(known), server.ExecutedGtidSet]));
+        Assert.Equal(
+            TestFleet.Expand(lost),
+            OlderState.Lost(server, [TestFleet.Expand(known), server.ExecutedGtidSet])
+        );
     }
 
     [Theory]
@@ -30,10 +33,20 @@ public class OlderStateTests
     [InlineData("1:1-100", "1:1-90", "1:1-100", "1:91-100")]
     [InlineData("1:1-90", "1:1-90", "1:1-100", "")]
     [InlineData("1:1-103", "1:1-100", "1:1-100", "")]
-    public void Numbers_that_were_used_again_are_found_though_both_sets_are_the_same(string now, string beganWith, string promotedAt, string again) =>
+    public void Numbers_that_were_used_again_are_found_though_both_sets_are_the_same(
+        string now,
+        string beganWith,
+        string promotedAt,
+        string again
+    ) =>
         Assert.Equal(
             TestFleet.Expand(again),
-            OlderState.UsedAgain(TestFleet.Oracle().Executed(now, 1)[1].Snapshot, TestFleet.Expand(beganWith), TestFleet.Expand(promotedAt)));
+            OlderState.UsedAgain(
+                TestFleet.Oracle().Executed(now, 1)[1].Snapshot,
+                TestFleet.Expand(beganWith),
+                TestFleet.Expand(promotedAt)
+            )
+        );
 
     /// <summary>A PostgreSQL primary started at second 100 with the number 50 free; a standby of it has ended transactions below a number, the last at a second, and holds positions of a timeline.</summary>
     [Theory]
@@ -41,11 +54,23 @@ public class OlderStateTests
     [InlineData(50, 90, 1, false)]
     [InlineData(60, 101, 1, false)]
     [InlineData(60, 90, 2, false)]
-    public void A_standby_has_what_its_primary_lacks_if_it_ended_under_free_numbers_before_the_start(long next, int second, int timeline, bool isLacking)
+    public void A_standby_has_what_its_primary_lacks_if_it_ended_under_free_numbers_before_the_start(
+        long next,
+        int second,
+        int timeline,
+        bool isLacking
+    )
     {
-        var fleet = PhysicalFleet.Of(DatabaseEngine.PostgreSql)
+        var fleet = PhysicalFleet
+            .Of(DatabaseEngine.PostgreSql)
             .Snapshot([1], s => s with { XidMark = new XidMark(50, TestFleet.Now.AddSeconds(100)) })
-            .Snapshot([2], s => s with { XidMark = new XidMark(next, TestFleet.Now.AddSeconds(second)), ExecutedGtidSet = $"{timeline}:0/0-0/100" });
+            .Snapshot([2], s =>
+                s with
+                {
+                    XidMark = new XidMark(next, TestFleet.Now.AddSeconds(second)),
+                    ExecutedGtidSet = $"{timeline}:0/0-0/100",
+                }
+            );
         Assert.Equal(isLacking, OlderState.LacksWhatHas(fleet[1].Snapshot, fleet[2].Snapshot));
     }
 
@@ -54,10 +79,21 @@ public class OlderStateTests
     [InlineData(0x1000, 0x1078, false)]
     [InlineData(0x1000, 0x2000, true)]
     [InlineData(0x3000, 0x2000, false)]
-    public void A_former_primary_started_behind_if_its_successor_took_over_further_on(long start, int fork, bool isBehind)
+    public void A_former_primary_started_behind_if_its_successor_took_over_further_on(
+        long start,
+        int fork,
+        bool isBehind
+    )
     {
-        var fleet = PhysicalFleet.Of(DatabaseEngine.PostgreSql)
-            .Snapshot([1], s => s with { StartPosition = new BinlogCoordinates("00000001", start), ExecutedGtidSet = "1:0/0-0/4000" })
+        var fleet = PhysicalFleet
+            .Of(DatabaseEngine.PostgreSql)
+            .Snapshot([1], s =>
+                s with
+                {
+                    StartPosition = new BinlogCoordinates("00000001", start),
+                    ExecutedGtidSet = "1:0/0-0/4000",
+                }
+            )
             .Snapshot([2], s => s with { ExecutedGtidSet = $"1:0/0-0/{fork:X},2:0/{fork:X}-0/9000" });
         Assert.Equal(isBehind, OlderState.StartedBehind(fleet[1].Snapshot, fleet[2].Snapshot));
         Assert.Equal($"1:0/{start:X}-0/4000", OlderState.WrittenSinceStart(fleet[1].Snapshot));

@@ -10,28 +10,31 @@ public class OracleGtidSetTests
     const string B = "bbbbbbbb-0000-0000-0000-000000000002";
 
     /// <summary>Cells: text, canonical text, count. A and B stand for UUIDs, ~ for a line break.</summary>
-    public static TheoryData<string[]> Texts => TextTable.Rows("""
-                                    |                       | 0
-        ,~ ,                        |                       | 0
-        A:1                         | A:1                   | 1
-        A:1-5                       | A:1-5                 | 5
-        A:1-5:7                     | A:1-5:7               | 6
-        A:7:1-5                     | A:1-5:7               | 6
-        A:1-5:6-9                   | A:1-9                 | 9
-        A:1-5:3-9                   | A:1-9                 | 9
-        A:3:3                       | A:3                   | 1
-        B:1,A:1                     | A:1,B:1               | 2
-        A:1,A:2                     | A:1-2                 | 2
-        A:1,~B:4-5                  | A:1,B:4-5             | 3
-        ~ A : 1 - 5 ,~ B:2 ~        | A:1-5,B:2             | 6
-        A:1-5:tag:1-3               | A:1-5:tag:1-3         | 8
-        A:tag:1-3                   | A:tag:1-3             | 3
-        A:x:1:b:2:4                 | A:b:2:4:x:1           | 3
-        A:Tag:1,A:TaG:2             | A:tag:1-2             | 2
-        A:_t1:9                     | A:_t1:9               | 1
-        A:1-9223372036854775807     | A:1-9223372036854775807 | 9223372036854775807
-        A:1-9223372036854775807,B:1 | A:1-9223372036854775807,B:1 | 9223372036854775807
-        """);
+    public static TheoryData<string[]> Texts =>
+        TextTable.Rows(
+            """
+                                        |                       | 0
+            ,~ ,                        |                       | 0
+            A:1                         | A:1                   | 1
+            A:1-5                       | A:1-5                 | 5
+            A:1-5:7                     | A:1-5:7               | 6
+            A:7:1-5                     | A:1-5:7               | 6
+            A:1-5:6-9                   | A:1-9                 | 9
+            A:1-5:3-9                   | A:1-9                 | 9
+            A:3:3                       | A:3                   | 1
+            B:1,A:1                     | A:1,B:1               | 2
+            A:1,A:2                     | A:1-2                 | 2
+            A:1,~B:4-5                  | A:1,B:4-5             | 3
+            ~ A : 1 - 5 ,~ B:2 ~        | A:1-5,B:2             | 6
+            A:1-5:tag:1-3               | A:1-5:tag:1-3         | 8
+            A:tag:1-3                   | A:tag:1-3             | 3
+            A:x:1:b:2:4                 | A:b:2:4:x:1           | 3
+            A:Tag:1,A:TaG:2             | A:tag:1-2             | 2
+            A:_t1:9                     | A:_t1:9               | 1
+            A:1-9223372036854775807     | A:1-9223372036854775807 | 9223372036854775807
+            A:1-9223372036854775807,B:1 | A:1-9223372036854775807,B:1 | 9223372036854775807
+            """
+        );
 
     [Theory]
     [MemberData(nameof(Texts))]
@@ -48,7 +51,8 @@ public class OracleGtidSetTests
     [InlineData("AAAAAAAA-0000-0000-0000-000000000001:1")]
     [InlineData("{aaaaaaaa-0000-0000-0000-000000000001}:1")]
     [InlineData("aaaaaaaa000000000000000000000001:1")]
-    public void Knows_every_form_of_a_uuid(string text) => Assert.Equal($"{A}:1", GtidSet.Parse(GtidKind.Oracle, text).ToString());
+    public void Knows_every_form_of_a_uuid(string text) =>
+        Assert.Equal($"{A}:1", GtidSet.Parse(GtidKind.Oracle, text).ToString());
 
     /// <summary>Numbers after a tag belong to the tag, however many there are.</summary>
     [Fact]
@@ -61,23 +65,26 @@ public class OracleGtidSetTests
     }
 
     /// <summary>Cells: text, what the message must name.</summary>
-    public static TheoryData<string[]> Malformed => TextTable.Rows("""
-        hello                 | 'hello'
-        1-2-3                 | '1-2-3'
-        A                     | has no numbers after it
-        A:                    | ''
-        A:0                   | '0'
-        A:5-3                 | '5-3'
-        A:1-                  | '1-'
-        A:-1                  | '-1'
-        A:1-2-3               | '1-2-3'
-        A:99999999999999999999 | '99999999999999999999'
-        A:tag                 | 'tag'
-        A:one:two:3           | 'one'
-        A:ta-g:1              | 'ta-g'
-        A:abcdefghijklmnopqrstuvwxyzabcdefg:1 | 'abcdefghijklmnopqrstuvwxyzabcdefg'
-        B:1,A:x!:1            | 'x!'
-        """);
+    public static TheoryData<string[]> Malformed =>
+        TextTable.Rows(
+            """
+            hello                 | 'hello'
+            1-2-3                 | '1-2-3'
+            A                     | has no numbers after it
+            A:                    | ''
+            A:0                   | '0'
+            A:5-3                 | '5-3'
+            A:1-                  | '1-'
+            A:-1                  | '-1'
+            A:1-2-3               | '1-2-3'
+            A:99999999999999999999 | '99999999999999999999'
+            A:tag                 | 'tag'
+            A:one:two:3           | 'one'
+            A:ta-g:1              | 'ta-g'
+            A:abcdefghijklmnopqrstuvwxyzabcdefg:1 | 'abcdefghijklmnopqrstuvwxyzabcdefg'
+            B:1,A:x!:1            | 'x!'
+            """
+        );
 
     [Theory]
     [MemberData(nameof(Malformed))]
@@ -91,26 +98,34 @@ public class OracleGtidSetTests
     [Fact]
     public void A_message_about_hostile_text_is_short_and_clean()
     {
-        var error = Assert.Throws<FormatException>(() => GtidSet.Parse(GtidKind.Oracle, new string('x', 5000) + "\u001b[31m"));
+        var error = Assert.Throws<FormatException>(() =>
+            GtidSet.Parse(GtidKind.Oracle, new string('x', 5000) + "\u001b[31m")
+        );
         Assert.True(error.Message.Length < 300);
-        Assert.DoesNotContain(Assert.Throws<FormatException>(() => GtidSet.Parse(GtidKind.Oracle, "\u001b[31m")).Message, char.IsControl);
+        Assert.DoesNotContain(
+            Assert.Throws<FormatException>(() => GtidSet.Parse(GtidKind.Oracle, "\u001b[31m")).Message,
+            char.IsControl
+        );
     }
 
     /// <summary>Cells: a, b, a contains b, a - b, a + b.</summary>
-    public static TheoryData<string[]> Pairs => TextTable.Rows("""
-        A:1-10          | A:3-5        | yes | A:1-2:6-10      | A:1-10
-        A:1-10          | A:1-10       | yes |                 | A:1-10
-        A:3-5           | A:1-10       | no  |                 | A:1-10
-        A:1-5:8-12      | A:4-9        | no  | A:1-3:10-12     | A:1-12
-        A:1-10          |              | yes | A:1-10          | A:1-10
-                        | A:1          | no  |                 | A:1
-        A:1-3           | B:1-3        | no  | A:1-3           | A:1-3,B:1-3
-        A:1-3,B:1       | B:1          | yes | A:1-3           | A:1-3,B:1
-        A:1-3           | A:t:1-3      | no  | A:1-3           | A:1-3:t:1-3
-        A:1-3:t:1-3     | A:t:2        | yes | A:1-3:t:1:3     | A:1-3:t:1-3
-        A:1-2:4-5:7-8   | A:2-7        | no  | A:1:8           | A:1-8
-        A:2             | A:1:3        | no  | A:2             | A:1-3
-        """);
+    public static TheoryData<string[]> Pairs =>
+        TextTable.Rows(
+            """
+            A:1-10          | A:3-5        | yes | A:1-2:6-10      | A:1-10
+            A:1-10          | A:1-10       | yes |                 | A:1-10
+            A:3-5           | A:1-10       | no  |                 | A:1-10
+            A:1-5:8-12      | A:4-9        | no  | A:1-3:10-12     | A:1-12
+            A:1-10          |              | yes | A:1-10          | A:1-10
+                            | A:1          | no  |                 | A:1
+            A:1-3           | B:1-3        | no  | A:1-3           | A:1-3,B:1-3
+            A:1-3,B:1       | B:1          | yes | A:1-3           | A:1-3,B:1
+            A:1-3           | A:t:1-3      | no  | A:1-3           | A:1-3:t:1-3
+            A:1-3:t:1-3     | A:t:2        | yes | A:1-3:t:1:3     | A:1-3:t:1-3
+            A:1-2:4-5:7-8   | A:2-7        | no  | A:1:8           | A:1-8
+            A:2             | A:1:3        | no  | A:2             | A:1-3
+            """
+        );
 
     [Theory]
     [MemberData(nameof(Pairs))]
@@ -143,5 +158,6 @@ public class OracleGtidSetTests
         Assert.False(oracle.Equals(maria));
     }
 
-    static string Full(string text) => text.Replace("A", A, StringComparison.Ordinal).Replace("B", B, StringComparison.Ordinal).Replace('~', '\n');
+    static string Full(string text) =>
+        text.Replace("A", A, StringComparison.Ordinal).Replace("B", B, StringComparison.Ordinal).Replace('~', '\n');
 }

@@ -11,7 +11,8 @@ public sealed class WalSetTests
     [InlineData(" 2:0/3000060-0/5000148 , 1:0/0-0/3000060", "1:0/0-0/3000060,2:0/3000060-0/5000148")]
     [InlineData("1:0/0-0/10,1:0/10-0/20", "1:0/0-0/20")]
     [InlineData("4294967295:FF/0-100/ffffffff", "4294967295:FF/0-100/FFFFFFFF")]
-    public void Text_is_read_and_written(string text, string canonical) => Assert.Equal(canonical, GtidSet.Parse(GtidKind.Wal, text).ToString());
+    public void Text_is_read_and_written(string text, string canonical) =>
+        Assert.Equal(canonical, GtidSet.Parse(GtidKind.Wal, text).ToString());
 
     [Theory]
     [InlineData("1")]
@@ -71,8 +72,11 @@ public sealed class WalSetTests
 
     [Fact]
     public void Sets_of_other_kinds_are_refused() =>
-        Assert.Throws<ArgumentException>(() => WalSet.Parse("1:0/0-0/1").Contains(GtidSet.Parse(GtidKind.MariaDb, "0-1-1")));
+        Assert.Throws<ArgumentException>(() =>
+            WalSet.Parse("1:0/0-0/1").Contains(GtidSet.Parse(GtidKind.MariaDb, "0-1-1"))
+        );
 
     [Fact]
-    public void Amounts_are_bytes() => Assert.Equal(("1 byte of WAL", "96 bytes of WAL"), (WalSet.Parse("").Amount(1), WalSet.Parse("").Amount(96)));
+    public void Amounts_are_bytes() =>
+        Assert.Equal(("1 byte of WAL", "96 bytes of WAL"), (WalSet.Parse("").Amount(1), WalSet.Parse("").Amount(96)));
 }

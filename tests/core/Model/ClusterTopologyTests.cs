@@ -9,27 +9,30 @@ public class ClusterTopologyTests
     /// Cells: links (replica&lt;source, a letter alone has no source, /source is detached), the primary in charge, depths, co-primaries, intermediates.
     /// Letters stand for ports: A is 1. An upper-case name is writable, a lower-case one read-only; ! is demoted.
     /// </summary>
-    public static TheoryData<string[]> Shapes => TextTable.Rows("""
-        A b<A c<A            | A    | a0 b1 c1          |     |
-        A b<A c<b d<c        | A    | a0 b1 c2 d3       |     | b c
-        A b<A c<A d<c e<c    | A    | a0 b1 c1 d2 e2    |     | c
-        A<b b<A              | A    | a0 b0             | a b |
-        a<B B<a              | B    | a0 b0             | a b |
-        A<b b<A c<b d<A      | A    | a0 b0 c1 d1       | a b |
-        A<c b<A c<b          | A    | a0 b0 c0          | a b c |
-        A<d b<A c<b d<c e<c  | A    | a0 b0 c0 d0 e1    | a b c d |
-        A                    | A    | a0                |     |
-        A<A                  | A    | a0                |     |
-        A! B c<B             | B    | a0 b0 c1          |     |
-        A! b c<A             | b    | a0 b0 c1          |     |
-        a b<a C              | a    | a0 b1 c0          |     |
-        A B                  | A    | a0 b0             |     |
-        a B                  | B    | a0 b0             |     |
-        A c<A B d<B e<d      | B    | a0 b0 c1 d1 e2    |     | d
-        b</a C d<C           | C    | b0 c0 d1          |     |
-        b</a                 | none | b0                |     |
-        b<z c<b              | none | b0 c1             |     | b
-        """);
+    public static TheoryData<string[]> Shapes =>
+        TextTable.Rows(
+            """
+            A b<A c<A            | A    | a0 b1 c1          |     |
+            A b<A c<b d<c        | A    | a0 b1 c2 d3       |     | b c
+            A b<A c<A d<c e<c    | A    | a0 b1 c1 d2 e2    |     | c
+            A<b b<A              | A    | a0 b0             | a b |
+            a<B B<a              | B    | a0 b0             | a b |
+            A<b b<A c<b d<A      | A    | a0 b0 c1 d1       | a b |
+            A<c b<A c<b          | A    | a0 b0 c0          | a b c |
+            A<d b<A c<b d<c e<c  | A    | a0 b0 c0 d0 e1    | a b c d |
+            A                    | A    | a0                |     |
+            A<A                  | A    | a0                |     |
+            A! B c<B             | B    | a0 b0 c1          |     |
+            A! b c<A             | b    | a0 b0 c1          |     |
+            a b<a C              | a    | a0 b1 c0          |     |
+            A B                  | A    | a0 b0             |     |
+            a B                  | B    | a0 b0             |     |
+            A c<A B d<B e<d      | B    | a0 b0 c1 d1 e2    |     | d
+            b</a C d<C           | C    | b0 c0 d1          |     |
+            b</a                 | none | b0                |     |
+            b<z c<b              | none | b0 c1             |     | b
+            """
+        );
 
     [Theory]
     [MemberData(nameof(Shapes))]
@@ -39,7 +42,10 @@ public class ClusterTopologyTests
         Assert.Equal(row[1].ToLowerInvariant(), topology.Primary is { } primary ? Name(primary.Key) : "none");
         Assert.Equal(row[2], string.Join(' ', topology.Members.Keys.Select(k => $"{Name(k)}{topology.DepthOf(k)}")));
         Assert.Equal(row[3], string.Join(' ', topology.Members.Keys.Where(topology.IsCoPrimary).Select(Name)));
-        Assert.Equal(row[4], string.Join(' ', topology.Members.Keys.Where(topology.IsIntermediatePrimary).Select(Name)));
+        Assert.Equal(
+            row[4],
+            string.Join(' ', topology.Members.Keys.Where(topology.IsIntermediatePrimary).Select(Name))
+        );
     }
 
     [Fact]
@@ -83,7 +89,9 @@ public class ClusterTopologyTests
     {
         var topology = Draw("A b<A");
         var stranger = Key('x');
-        Assert.False(topology.IsPrimary(stranger) || topology.IsCoPrimary(stranger) || topology.IsIntermediatePrimary(stranger));
+        Assert.False(
+            topology.IsPrimary(stranger) || topology.IsCoPrimary(stranger) || topology.IsIntermediatePrimary(stranger)
+        );
         Assert.Empty(topology.ReplicasOf(stranger));
         Assert.Null(topology.SourceOf(stranger));
         Assert.Equal(0, topology.DepthOf(stranger));
@@ -124,10 +132,20 @@ public class ClusterTopologyTests
     [Fact]
     public void A_source_is_found_by_the_name_that_only_one_server_calls_itself()
     {
-        var fleet = TestFleet.MariaDb(1).Snapshot([1], s => s with { ReportedHost = "db-a" }).Replication([2], r => r with { Source = r.Source with { Host = "db-a" } });
+        var fleet = TestFleet
+            .MariaDb(1)
+            .Snapshot([1], s => s with { ReportedHost = "db-a" })
+            .Replication([2], r => r with { Source = r.Source with { Host = "db-a" } });
         Assert.Equal(1, fleet.Topology.SourceOf(TestFleet.Key(2))!.Key.Port);
-        Assert.Null(fleet.Replication([2], r => r with { Source = r.Source with { Port = 99 } }).Topology.SourceOf(TestFleet.Key(2)));
-        var loopback = TestFleet.MariaDb(1).Snapshot([1], s => s with { ReportedHost = "localhost" }).Replication([2], r => r with { Source = r.Source with { Host = "localhost" } });
+        Assert.Null(
+            fleet
+                .Replication([2], r => r with { Source = r.Source with { Port = 99 } })
+                .Topology.SourceOf(TestFleet.Key(2))
+        );
+        var loopback = TestFleet
+            .MariaDb(1)
+            .Snapshot([1], s => s with { ReportedHost = "localhost" })
+            .Replication([2], r => r with { Source = r.Source with { Host = "localhost" } });
         Assert.Null(loopback.Topology.SourceOf(TestFleet.Key(2)));
     }
 
@@ -138,13 +156,18 @@ public class ClusterTopologyTests
         Assert.Null(fleet.Topology.SourceOf(TestFleet.Key(2)));
         fleet.Snapshot([1], s => s with { Replicas = [TestFleet.Key(2)] });
         Assert.Equal(1, fleet.Topology.SourceOf(TestFleet.Key(2))!.Key.Port);
-        Assert.Null(fleet.Snapshot([3], s => s with { Replicas = [TestFleet.Key(2)] }).Topology.SourceOf(TestFleet.Key(2)));
+        Assert.Null(
+            fleet.Snapshot([3], s => s with { Replicas = [TestFleet.Key(2)] }).Topology.SourceOf(TestFleet.Key(2))
+        );
     }
 
     [Fact]
     public void Two_addresses_of_one_server_are_one_instance()
     {
-        var fleet = TestFleet.Oracle(2).AddGtid(9, 0).Snapshot([9], s => s with { ServerId = TestFleet.Uuid(1).ToUpperInvariant(), ServerNumber = 1 })
+        var fleet = TestFleet
+            .Oracle(2)
+            .AddGtid(9, 0)
+            .Snapshot([9], s => s with { ServerId = TestFleet.Uuid(1).ToUpperInvariant(), ServerNumber = 1 })
             .Replication([3], r => r with { Source = TestFleet.Key(9) });
         var topology = fleet.Topology;
         Assert.Equal(TestFleet.Key(1), topology.CanonicalKey(TestFleet.Key(9)));
@@ -155,7 +178,11 @@ public class ClusterTopologyTests
     [Fact]
     public void A_server_that_answers_under_one_address_is_treated_under_that()
     {
-        var fleet = TestFleet.Oracle(1).AddGtid(9, 0).Snapshot([9], s => s with { ServerId = TestFleet.Uuid(1), ServerNumber = 1 }).Invalid(1);
+        var fleet = TestFleet
+            .Oracle(1)
+            .AddGtid(9, 0)
+            .Snapshot([9], s => s with { ServerId = TestFleet.Uuid(1), ServerNumber = 1 })
+            .Invalid(1);
         Assert.Equal(TestFleet.Key(9), fleet.Topology.CanonicalKey(TestFleet.Key(1)));
         Assert.Equal(TestFleet.Key(9), fleet.Topology.SourceOf(TestFleet.Key(2))!.Key);
     }
@@ -166,7 +193,19 @@ public class ClusterTopologyTests
         // MariaDB's server_uid comes from the network card and the port; PostgreSQL's system identifier is the cluster's.
         var maria = TestFleet.MariaDb(2).Snapshot([1, 2, 3], s => s with { ServerId = "same-card" });
         Assert.All(maria.Ports, p => Assert.Equal(TestFleet.Key(p), maria.Topology.CanonicalKey(TestFleet.Key(p))));
-        var postgres = TestFleet.Oracle(1).Members.Select(m => m with { Snapshot = m.Snapshot with { Key = m.Key with { Engine = DatabaseEngine.PostgreSql }, ServerId = "7", ServerNumber = 7 } });
+        var postgres = TestFleet
+            .Oracle(1)
+            .Members.Select(m =>
+                m with
+                {
+                    Snapshot = m.Snapshot with
+                    {
+                        Key = m.Key with { Engine = DatabaseEngine.PostgreSql },
+                        ServerId = "7",
+                        ServerNumber = 7,
+                    },
+                }
+            );
         var topology = new ClusterTopology("c", postgres);
         Assert.All(topology.Members.Keys, k => Assert.Equal(k, topology.CanonicalKey(k)));
     }
@@ -174,7 +213,14 @@ public class ClusterTopologyTests
     [Fact]
     public void Further_channels_make_no_link()
     {
-        var fleet = TestFleet.Oracle(2).Snapshot([3], s => s with { OtherChannels = [new ReplicationStatus { Channel = "x", Source = TestFleet.Key(2) }] });
+        var fleet = TestFleet
+            .Oracle(2)
+            .Snapshot([3], s =>
+                s with
+                {
+                    OtherChannels = [new ReplicationStatus { Channel = "x", Source = TestFleet.Key(2) }],
+                }
+            );
         Assert.Empty(fleet.Topology.ReplicasOf(TestFleet.Key(2)));
     }
 
@@ -184,16 +230,40 @@ public class ClusterTopologyTests
     [InlineData(true, true, false, 1, DurabilityClass.Asynchronous)]
     [InlineData(true, false, true, 1, DurabilityClass.Asynchronous)]
     [InlineData(false, true, true, 1, DurabilityClass.Asynchronous)]
-    public void Durability_is_what_is_in_force_and_lossless(bool enabled, bool active, bool lossless, int wait, DurabilityClass expected)
+    public void Durability_is_what_is_in_force_and_lossless(
+        bool enabled,
+        bool active,
+        bool lossless,
+        int wait,
+        DurabilityClass expected
+    )
     {
-        var fleet = TestFleet.Oracle().Snapshot([1], s => s with { SemiSync = new SemiSyncStatus { SourceEnabled = enabled, SourceActive = active, IsLossless = lossless, WaitForReplicaCount = wait } });
+        var fleet = TestFleet
+            .Oracle()
+            .Snapshot([1], s => s with { SemiSync = new SemiSyncStatus
+                    {
+                        SourceEnabled = enabled,
+                        SourceActive = active,
+                        IsLossless = lossless,
+                        WaitForReplicaCount = wait,
+                    } });
         Assert.Equal(expected, fleet.Topology.Durability);
     }
 
     [Fact]
     public void A_group_is_synchronous_and_its_secondaries_are_no_primaries()
     {
-        var fleet = TestFleet.Oracle(0).AddGtid(2, 0).Snapshot([1, 2], s => s with { GroupName = "g", GroupMemberState = "ONLINE", GroupMemberRole = s.Key.Port == 1 ? "PRIMARY" : "SECONDARY" });
+        var fleet = TestFleet
+            .Oracle(0)
+            .AddGtid(2, 0)
+            .Snapshot([1, 2], s =>
+                s with
+                {
+                    GroupName = "g",
+                    GroupMemberState = "ONLINE",
+                    GroupMemberRole = s.Key.Port == 1 ? "PRIMARY" : "SECONDARY",
+                }
+            );
         Assert.Equal(DurabilityClass.Synchronous, fleet.Topology.Durability);
         Assert.True(fleet.Topology.IsPrimary(TestFleet.Key(1)));
         Assert.False(fleet.Topology.IsPrimary(TestFleet.Key(2)));
@@ -206,10 +276,14 @@ public class ClusterTopologyTests
         {
             var parts = link.Split('<');
             var (name, port) = (parts[0][0], Port(parts[0][0]));
-            fleet.Add(port, parts.Length > 1 ? Port(parts[1].TrimStart('/')[0]) : 0, port, BinlogCoordinates.None)
+            fleet
+                .Add(port, parts.Length > 1 ? Port(parts[1].TrimStart('/')[0]) : 0, port, BinlogCoordinates.None)
                 .Snapshot([port], s => s with { IsReadOnly = char.IsLower(name) })
                 .Member([port], m => m with { IsDemoted = parts[0].EndsWith('!') });
-            if (link.Contains('/')) fleet.Replication([port], r => r with { Source = r.Source with { Host = "//testhost" } });
+            if (link.Contains('/'))
+            {
+                fleet.Replication([port], r => r with { Source = r.Source with { Host = "//testhost" } });
+            }
         }
 
         return fleet.Topology;

@@ -23,14 +23,20 @@ public class InstanceKeyTests
     {
         var isKey = InstanceKey.TryParse(text, DatabaseEngine.MySql, 3306, out var key);
         Assert.Equal(expected is not null, isKey);
-        if (expected is not null) Assert.Equal(expected, key.ToString());
+        if (expected is not null)
+        {
+            Assert.Equal(expected, key.ToString());
+        }
     }
 
     [Fact]
     public void Coordinates_are_compared_as_numbers()
     {
         string[] ascending = ["", "bin.000009:4", "bin.000010:4", "bin.000010:400", "bin.999999:4", "bin.1000000:4"];
-        var coordinates = ascending.Select(t => t.Split(':')).Select(p => p.Length < 2 ? BinlogCoordinates.None : new BinlogCoordinates(p[0], long.Parse(p[1]))).ToList();
+        var coordinates = ascending
+            .Select(t => t.Split(':'))
+            .Select(p => p.Length < 2 ? BinlogCoordinates.None : new BinlogCoordinates(p[0], long.Parse(p[1])))
+            .ToList();
         Assert.Equal(coordinates, coordinates.AsEnumerable().Reverse().Order());
     }
 }

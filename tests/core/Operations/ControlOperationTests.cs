@@ -13,7 +13,11 @@ public class ControlOperationTests
     [InlineData("start 4 role=standby", "4", "1 control-instance 4 (Start:Standby)")]
     [InlineData("start 1", "1", "1 control-instance 1 (Start:Primary)")]
     [InlineData("start 3", "", "testhost:3 runs already")]
-    [InlineData("start 3 role=primary", "3", "testhost:1 is the primary of the cluster: testhost:3 would be a second one")]
+    [InlineData(
+        "start 3 role=primary",
+        "3",
+        "testhost:1 is the primary of the cluster: testhost:3 would be a second one"
+    )]
     [InlineData("start 3 role=master", "3", "'master' is no role; allowed: standby, cascade, primary")]
     [InlineData("start 1 role=standby", "1", "may not be able to follow with the data that it has. With force=true")]
     [InlineData("start 1 role=standby force=true", "1", "1 control-instance 1 (Start:Standby)")]
@@ -42,17 +46,41 @@ public class ControlOperationTests
         Assert.Contains(expected, Text(DatabaseEngine.PostgreSql, operation, dead), StringComparison.Ordinal);
 
     [Fact]
-    public void MySql_has_no_agent_that_could() => Assert.Contains(
-        "use the service manager of its host",
-        OperationPlanner.Plan(TestFleet.Oracle().Topology, new OperationRequest { Kind = "stop", ClusterId = "c1", Instance = TestFleet.Key(3) }, new OperationPolicy()).Refusals[0],
-        StringComparison.Ordinal);
+    public void MySql_has_no_agent_that_could() =>
+        Assert.Contains(
+            "use the service manager of its host",
+            OperationPlanner
+                .Plan(
+                    TestFleet.Oracle().Topology,
+                    new OperationRequest
+                    {
+                        Kind = "stop",
+                        ClusterId = "c1",
+                        Instance = TestFleet.Key(3),
+                    },
+                    new OperationPolicy()
+                )
+                .Refusals[0],
+            StringComparison.Ordinal
+        );
 
     [Theory, InlineData("start"), InlineData("build"), InlineData("restart")]
     public void A_former_primary_comes_back_by_its_rejoin(string kind)
     {
         var fleet = PhysicalFleet.Of().Member([3], m => m with { IsDemoted = true });
-        var plan = OperationPlanner.Plan(fleet.Topology, new OperationRequest { Kind = kind, ClusterId = "c1", Instance = PhysicalFleet.Key(3) }, new OperationPolicy());
-        Assert.Contains(plan.Refusals, r => r.Contains("POST /api/v2/instances/testhost:3/rejoin", StringComparison.Ordinal));
+        var plan = OperationPlanner.Plan(
+            fleet.Topology,
+            new OperationRequest
+            {
+                Kind = kind,
+                ClusterId = "c1",
+                Instance = PhysicalFleet.Key(3),
+            },
+            new OperationPolicy()
+        );
+        Assert.Contains(plan.Refusals, r =>
+            r.Contains("POST /api/v2/instances/testhost:3/rejoin", StringComparison.Ordinal)
+        );
     }
 
     static string Text(DatabaseEngine engine, string operation, string dead)
@@ -67,6 +95,8 @@ public class ControlOperationTests
             Arguments = words.Skip(2).Select(w => w.Split('=')).ToDictionary(w => w[0], w => w[1]),
         };
         var plan = OperationPlanner.Plan(fleet.Topology, request, new OperationPolicy());
-        return plan.IsExecutable ? string.Join(", ", plan.Steps.Select(s => $"{s.Stage} {s.Action} {s.Target.Port} ({s.Value})")) : string.Join(' ', plan.Refusals);
+        return plan.IsExecutable
+            ? string.Join(", ", plan.Steps.Select(s => $"{s.Stage} {s.Action} {s.Target.Port} ({s.Value})"))
+            : string.Join(' ', plan.Refusals);
     }
 }

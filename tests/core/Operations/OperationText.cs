@@ -21,9 +21,15 @@ static class OperationText
     }
 
     /// <summary><c>1 stop-replication 2, 2 repoint-gtid 3&lt;2</c>, or what refuses it.</summary>
-    public static string Of(OperationPlan plan) => plan.IsExecutable
-        ? string.Join(", ", plan.Steps.Select(s => $"{s.Stage} {s.Action} {s.Target.Port}{(s.Source is { } source ? $"<{source.Port}" : "")}"))
-        : string.Join(' ', plan.Refusals);
+    public static string Of(OperationPlan plan) =>
+        plan.IsExecutable
+            ? string.Join(
+                ", ",
+                plan.Steps.Select(s =>
+                    $"{s.Stage} {s.Action} {s.Target.Port}{(s.Source is { } source ? $"<{source.Port}" : "")}"
+                )
+            )
+            : string.Join(' ', plan.Refusals);
 
     /// <summary>The instances that are left out, by port.</summary>
     public static string LeftOut(OperationPlan plan) => string.Join(' ', plan.LeftOut.Select(l => l.Instance.Port));

@@ -14,8 +14,14 @@ public class DataLossPlanTests
     [Fact]
     public void The_preferred_one_fetches_what_it_lacks_and_is_promoted()
     {
-        var plan = Plan(TestFleet.Oracle().Dead(1).Rule(PromotionRule.Prefer, 4).Has("1:1-90", 4).Has("1:1-95", 2), Require);
-        Assert.Equal("1 Fence 1, 1 Stop 2<1, 1 Stop 3<1, 1 Stop 4<1, 2 CatchUp 4<3, 3 Wait 4, 4 Promote 4, 5 Repoint 2<4, 5 Repoint 3<4", PlanText.Steps(plan));
+        var plan = Plan(
+            TestFleet.Oracle().Dead(1).Rule(PromotionRule.Prefer, 4).Has("1:1-90", 4).Has("1:1-95", 2),
+            Require
+        );
+        Assert.Equal(
+            "1 Fence 1, 1 Stop 2<1, 1 Stop 3<1, 1 Stop 4<1, 2 CatchUp 4<3, 3 Wait 4, 4 Promote 4, 5 Repoint 2<4, 5 Repoint 3<4",
+            PlanText.Steps(plan)
+        );
         Assert.True(plan.IsExecutable);
         Assert.False(plan.Loss.IsKnown);
         Assert.Equal(TestFleet.Expand("1:1-100"), plan.Steps.Single(s => s.Kind == PlanStepKind.CatchUp).GtidSet);
@@ -44,17 +50,32 @@ public class DataLossPlanTests
     {
         var plan = Plan(TestFleet.Oracle(2).Dead(1).Has("1:1-50:52-100", 2).Has("1:1-60", 3), Require);
         Assert.Equal("2", PlanText.Candidate(plan));
-        Assert.Equal("2 CatchUp 2<3", PlanText.Steps(plan).Split(", ").Single(s => s.Contains("CatchUp", StringComparison.Ordinal)));
+        Assert.Equal(
+            "2 CatchUp 2<3",
+            PlanText.Steps(plan).Split(", ").Single(s => s.Contains("CatchUp", StringComparison.Ordinal))
+        );
     }
 
     [Fact]
     public void Nobody_alone_has_everything()
     {
-        var plan = Plan(TestFleet.Oracle().Dead(1).Executed("1:1-50", 1).Has("1:1-90:100", 2).Has("1:1-95", 3).Has("1:1-80:97", 4), Require);
+        var plan = Plan(
+            TestFleet.Oracle().Dead(1).Executed("1:1-50", 1).Has("1:1-90:100", 2).Has("1:1-95", 3).Has("1:1-80:97", 4),
+            Require
+        );
         Assert.True(plan.IsExecutable);
         Assert.Equal("3", PlanText.Candidate(plan));
-        Assert.Equal("2 4", string.Join(' ', plan.Steps.Where(s => s.Kind == PlanStepKind.CatchUp).Select(s => s.Source!.Value.Port).Order()));
-        Assert.Equal(TestFleet.Expand("1:1-95:97:100"), plan.Steps.Single(s => s.Kind == PlanStepKind.WaitForApply).GtidSet);
+        Assert.Equal(
+            "2 4",
+            string.Join(
+                ' ',
+                plan.Steps.Where(s => s.Kind == PlanStepKind.CatchUp).Select(s => s.Source!.Value.Port).Order()
+            )
+        );
+        Assert.Equal(
+            TestFleet.Expand("1:1-95:97:100"),
+            plan.Steps.Single(s => s.Kind == PlanStepKind.WaitForApply).GtidSet
+        );
     }
 
     [Fact]
@@ -72,7 +93,13 @@ public class DataLossPlanTests
     [InlineData(DataLossPolicy.None, "4", "none")]
     public void When_it_cannot_fetch_it_the_policy_decides(DataLossPolicy policy, string promoted, string blockers)
     {
-        var fleet = TestFleet.Oracle().Dead(1).Rule(PromotionRule.Prefer, 4).Has("1:1-90", 3, 4).Executed("1:1-90", 2).NoApplier(2);
+        var fleet = TestFleet
+            .Oracle()
+            .Dead(1)
+            .Rule(PromotionRule.Prefer, 4)
+            .Has("1:1-90", 3, 4)
+            .Executed("1:1-90", 2)
+            .NoApplier(2);
         var plan = Plan(fleet, new RecoveryPolicy { DataLoss = policy });
         Assert.Equal((promoted, blockers), (PlanText.Candidate(plan), PlanText.Blockers(plan)));
         Assert.Equal(policy == DataLossPolicy.None ? TestFleet.Expand("1:91-100") : "", plan.Loss.MissingGtidSet);
@@ -81,7 +108,13 @@ public class DataLossPlanTests
     [Fact]
     public void Require_refuses_when_who_has_it_cannot_be_promoted_nor_give_it()
     {
-        var fleet = TestFleet.Oracle().Dead(1).Rule(PromotionRule.MustNot, 2).Has("1:1-90", 3, 4).Executed("1:1-90", 2).NoApplier(2);
+        var fleet = TestFleet
+            .Oracle()
+            .Dead(1)
+            .Rule(PromotionRule.MustNot, 2)
+            .Has("1:1-90", 3, 4)
+            .Executed("1:1-90", 2)
+            .NoApplier(2);
         var plan = Plan(fleet, Require);
         Assert.Equal(("3", BlockerCode.DataLoss), (PlanText.Candidate(plan), PlanText.Blockers(plan)));
         Assert.Contains(TestFleet.Expand("1:91-100"), plan.Blockers[0].Reason);
@@ -111,7 +144,11 @@ public class DataLossPlanTests
     [Fact]
     public void What_the_primary_showed_after_the_replicas_were_seen_is_not_held_against_them()
     {
-        var fleet = TestFleet.Oracle().Dead(1).Executed("1:1-103", 1).Snapshot([1], s => s with { SeenAt = TestFleet.Now.AddSeconds(1) });
+        var fleet = TestFleet
+            .Oracle()
+            .Dead(1)
+            .Executed("1:1-103", 1)
+            .Snapshot([1], s => s with { SeenAt = TestFleet.Now.AddSeconds(1) });
         Assert.True(Plan(fleet, Require).IsExecutable);
         Assert.False(Plan(fleet).Loss.IsKnown);
     }
@@ -158,18 +195,39 @@ public class DataLossPlanTests
         plan = Plan(fleet.Invalid(2).Snapshot([2], s => s with { SeenAt = TestFleet.Now.AddMinutes(-1) }));
         Assert.Equal(("3", TestFleet.Key(3)), (PlanText.Candidate(plan), plan.FilteredBy));
         Assert.Contains("missing there", plan.Loss.Description);
-        Assert.Null(Plan(TestFleet.Oracle(3).Dead(1).Has("1:1-90", 2).Replication([3], r => r with { HasFilters = true })).FilteredBy);
+        Assert.Null(
+            Plan(
+                TestFleet.Oracle(3).Dead(1).Has("1:1-90", 2).Replication([3], r => r with { HasFilters = true })
+            ).FilteredBy
+        );
     }
 
     /// <summary>Commits waited for one of two, and the one that is left need not be it.</summary>
     [Theory]
     [InlineData(0, BlockerCode.UnreachableSibling)]
     [InlineData(-60, "none")]
-    public void Require_refuses_while_the_replica_that_acknowledged_may_be_the_lost_one(int seenSecondsAgo, string blockers)
+    public void Require_refuses_while_the_replica_that_acknowledged_may_be_the_lost_one(
+        int seenSecondsAgo,
+        string blockers
+    )
     {
-        var fleet = TestFleet.Oracle(2).Dead(1).Invalid(2)
-            .Snapshot([1], s => s with { SemiSync = new SemiSyncStatus { IsAvailable = true, SourceEnabled = true, SourceActive = true, IsLossless = true, WaitForReplicaCount = 1 } })
-            .Snapshot([2, 3], s => s with { SemiSync = new SemiSyncStatus { IsAvailable = true, ReplicaEnabled = true } })
+        var fleet = TestFleet
+            .Oracle(2)
+            .Dead(1)
+            .Invalid(2)
+            .Snapshot([1], s => s with { SemiSync = new SemiSyncStatus
+                    {
+                        IsAvailable = true,
+                        SourceEnabled = true,
+                        SourceActive = true,
+                        IsLossless = true,
+                        WaitForReplicaCount = 1,
+                    } })
+            .Snapshot([2, 3], s => s with { SemiSync = new SemiSyncStatus
+                    {
+                        IsAvailable = true,
+                        ReplicaEnabled = true,
+                    } })
             .Snapshot([2], s => s with { SeenAt = TestFleet.Now.AddSeconds(seenSecondsAgo) });
         Assert.Equal(blockers, PlanText.Blockers(Plan(fleet, Require)));
         Assert.Equal("none", PlanText.Blockers(Plan(fleet, Require with { IsForced = true })));
@@ -179,7 +237,12 @@ public class DataLossPlanTests
     [Fact]
     public void Who_is_preferred_does_not_take_over_while_it_has_much_to_apply_and_another_has_not()
     {
-        var fleet = TestFleet.Oracle(2).Dead(1).Has("1:1-50000", 1, 2, 3).Rule(PromotionRule.Prefer, 2).Executed("1:1-49000", 2);
+        var fleet = TestFleet
+            .Oracle(2)
+            .Dead(1)
+            .Has("1:1-50000", 1, 2, 3)
+            .Rule(PromotionRule.Prefer, 2)
+            .Executed("1:1-49000", 2);
         Assert.Equal("2", PlanText.Candidate(Plan(fleet)));
         Assert.Equal("3", PlanText.Candidate(Plan(fleet.Executed("1:1-9000", 2))));
     }
@@ -187,7 +250,13 @@ public class DataLossPlanTests
     [Fact]
     public void What_the_candidates_own_replicas_show_came_through_it()
     {
-        var plan = Plan(TestFleet.Oracle(2).From(2, 3).Dead(1).Has("1:1-99", 2), Require with { IgnoredForPromotion = new HashSet<InstanceKey> { TestFleet.Key(3) } });
+        var plan = Plan(
+            TestFleet.Oracle(2).From(2, 3).Dead(1).Has("1:1-99", 2),
+            Require with
+            {
+                IgnoredForPromotion = new HashSet<InstanceKey> { TestFleet.Key(3) },
+            }
+        );
         Assert.Equal("2", PlanText.Candidate(plan));
         Assert.DoesNotContain(plan.Steps, s => s.Kind == PlanStepKind.CatchUp);
     }
@@ -227,11 +296,24 @@ public class DataLossPlanTests
     [InlineData(true, 2, 1, LossVerdict.None)]
     [InlineData(true, 1, 1, LossVerdict.Possible)]
     [InlineData(true, 1, 0, LossVerdict.Possible, 10_000)]
-    public void Zero_loss_is_claimed_only_where_it_is_promised(bool active, int wait, int lost, LossVerdict verdict, int timeout = 60_000)
+    public void Zero_loss_is_claimed_only_where_it_is_promised(
+        bool active,
+        int wait,
+        int lost,
+        LossVerdict verdict,
+        int timeout = 60_000
+    )
     {
-        var fleet = TestFleet.Oracle().SemiSync(1, active, wait, 3).Dead(1).Snapshot([2, 3, 4], s => s with { SemiSync = new SemiSyncStatus { ReplicaEnabled = true } });
+        var fleet = TestFleet
+            .Oracle()
+            .SemiSync(1, active, wait, 3)
+            .Dead(1)
+            .Snapshot([2, 3, 4], s => s with { SemiSync = new SemiSyncStatus { ReplicaEnabled = true } });
         fleet.Snapshot([1], s => s with { SemiSync = s.SemiSync with { TimeoutMilliseconds = timeout } });
-        if (lost > 0) fleet.Invalid(4);
+        if (lost > 0)
+        {
+            fleet.Invalid(4);
+        }
         var loss = Plan(fleet).Loss;
         Assert.Equal(verdict, loss.Verdict);
         Assert.Equal(active ? DurabilityClass.SemiSynchronous : DurabilityClass.Asynchronous, loss.Durability);
@@ -242,10 +324,23 @@ public class DataLossPlanTests
     [InlineData(DataLossPolicy.Require, 1, 1, null)]
     [InlineData(DataLossPolicy.Require, 1, 2, null)]
     [InlineData(DataLossPolicy.Prefer, 2, 1, null)]
-    public void Where_nothing_may_be_lost_a_successor_waits_for_no_fewer_replicas(DataLossPolicy policy, int old, int own, int? expected)
+    public void Where_nothing_may_be_lost_a_successor_waits_for_no_fewer_replicas(
+        DataLossPolicy policy,
+        int old,
+        int own,
+        int? expected
+    )
     {
-        var fleet = TestFleet.Oracle().SemiSync(1, active: true, old, 3).Dead(1)
-            .Snapshot([2, 3, 4], s => s with { SemiSync = new SemiSyncStatus { IsAvailable = true, ReplicaEnabled = true, WaitForReplicaCount = own } });
+        var fleet = TestFleet
+            .Oracle()
+            .SemiSync(1, active: true, old, 3)
+            .Dead(1)
+            .Snapshot([2, 3, 4], s => s with { SemiSync = new SemiSyncStatus
+                    {
+                        IsAvailable = true,
+                        ReplicaEnabled = true,
+                        WaitForReplicaCount = own,
+                    } });
         Assert.Equal(expected, Plan(fleet, new RecoveryPolicy { DataLoss = policy }).SemiSyncWaitCount);
     }
 }

@@ -46,24 +46,41 @@ public class ForeignPromotionTests
     [InlineData(RecoveryKind.PlannedTakeover, false, true), InlineData(RecoveryKind.PlannedTakeover, true, true)]
     // A failover does not wait for a candidate that a lost manager has left half promoted.
     [InlineData(RecoveryKind.DeadPrimary, false, true), InlineData(RecoveryKind.DeadPrimary, true, false)]
-    public void So_was_one_that_is_noted_as_demoted_if_the_plan_saw_it_replicate(RecoveryKind kind, bool isReadOnly, bool isFound)
+    public void So_was_one_that_is_noted_as_demoted_if_the_plan_saw_it_replicate(
+        RecoveryKind kind,
+        bool isReadOnly,
+        bool isFound
+    )
     {
         var before = TestFleet.Oracle().Member([3], m => m with { IsDemoted = true });
-        var plan = RecoveryPlanner.PlanTakeover(before.Topology, new RecoveryPolicy(), TestFleet.Key(2), false) with { Kind = kind };
+        var plan = RecoveryPlanner.PlanTakeover(before.Topology, new RecoveryPolicy(), TestFleet.Key(2), false) with
+        {
+            Kind = kind,
+        };
         Assert.Null(ForeignPromotion.Find(before.Topology, plan, direct: [], own: []));
 
         var now = before.Snapshot([3], s => s with { IsReadOnly = isReadOnly, Replication = null }).Topology;
-        Assert.Equal(isFound ? TestFleet.Key(3) : null, ForeignPromotion.Find(now, plan, direct: [], own: [])?.Successor);
+        Assert.Equal(
+            isFound ? TestFleet.Key(3) : null,
+            ForeignPromotion.Find(now, plan, direct: [], own: [])?.Successor
+        );
         Assert.Null(ForeignPromotion.Find(now, plan, direct: [], own: [TestFleet.Key(3)]));
     }
 
     private static TestFleet Dead() => TestFleet.Oracle().Dead(1);
 
-    private static TestFleet Promoted(int port) => Dead().Snapshot([port], s => s with { IsReadOnly = false, Replication = null });
+    private static TestFleet Promoted(int port) =>
+        Dead().Snapshot([port], s => s with { IsReadOnly = false, Replication = null });
 
     private static ForeignPromotion? Find(TestFleet fleet, params int[] own)
     {
         InstanceKey[] replicas = [TestFleet.Key(2), TestFleet.Key(3), TestFleet.Key(4)];
-        return ForeignPromotion.Find(fleet.Topology, TestFleet.Key(1), replicas, replicas, [.. own.Select(TestFleet.Key)]);
+        return ForeignPromotion.Find(
+            fleet.Topology,
+            TestFleet.Key(1),
+            replicas,
+            replicas,
+            [.. own.Select(TestFleet.Key)]
+        );
     }
 }

@@ -12,17 +12,24 @@ sealed class PlanSimulation
     public PlanSimulation(ClusterTopology topology)
     {
         // Aliases are one server; a lost server cannot be asked anything.
-        _servers = topology.Members.Values.Where(m => topology.CanonicalKey(m.Key) == m.Key).ToDictionary(m => m.Key, m => new Server
-        {
-            IsAlive = m.IsLastCheckValid,
-            IsReadOnly = m.Snapshot.IsReadOnly,
-            IsReplica = m.Snapshot.Replication is not null,
-            IsCoPrimary = topology.IsCoPrimary(m.Key),
-            Source = topology.SourceOf(m.Key)?.Key,
-            Held = GtidSet.Parse(m.Snapshot.GtidKind, m.Snapshot.ExecutedGtidSet).Union(GtidSet.Parse(m.Snapshot.GtidKind, m.Snapshot.Replication?.RetrievedGtidSet ?? "")),
-            Executed = GtidSet.Parse(m.Snapshot.GtidKind, m.Snapshot.ExecutedGtidSet),
-            Applies = m.Snapshot.Replication is { Applier: ReplicationThreadState.Running, DelaySeconds: 0 },
-        });
+        _servers = topology
+            .Members.Values.Where(m => topology.CanonicalKey(m.Key) == m.Key)
+            .ToDictionary(
+                m => m.Key,
+                m => new Server
+                {
+                    IsAlive = m.IsLastCheckValid,
+                    IsReadOnly = m.Snapshot.IsReadOnly,
+                    IsReplica = m.Snapshot.Replication is not null,
+                    IsCoPrimary = topology.IsCoPrimary(m.Key),
+                    Source = topology.SourceOf(m.Key)?.Key,
+                    Held = GtidSet
+                        .Parse(m.Snapshot.GtidKind, m.Snapshot.ExecutedGtidSet)
+                        .Union(GtidSet.Parse(m.Snapshot.GtidKind, m.Snapshot.Replication?.RetrievedGtidSet ?? "")),
+                    Executed = GtidSet.Parse(m.Snapshot.GtidKind, m.Snapshot.ExecutedGtidSet),
+                    Applies = m.Snapshot.Replication is { Applier: ReplicationThreadState.Running, DelaySeconds: 0 },
+                }
+            );
     }
 
     /// <summary>
@@ -41,13 +48,20 @@ sealed class PlanSimulation
     {
         foreach (var stage in plan.Steps.GroupBy(s => s.Stage).OrderBy(g => g.Key))
         {
-            foreach (var step in stage) Run(step);
+            foreach (var step in stage)
+            {
+                Run(step);
+            }
             // Steps of a stage run in parallel: what counts is what may stand together at its end, and it never gets worse within one.
-            if (stage.Any(s => s.Kind == PlanStepKind.Promote) || MostWritablePrimaries > 0) MostWritablePrimaries = Math.Max(MostWritablePrimaries, WritablePrimaries);
+            if (stage.Any(s => s.Kind == PlanStepKind.Promote) || MostWritablePrimaries > 0)
+            {
+                MostWritablePrimaries = Math.Max(MostWritablePrimaries, WritablePrimaries);
+            }
         }
     }
 
-    int WritablePrimaries => _servers.Values.Count(s => s is { IsAlive: true, IsReadOnly: false } && (!s.IsReplica || s.IsCoPrimary));
+    int WritablePrimaries =>
+        _servers.Values.Count(s => s is { IsAlive: true, IsReadOnly: false } && (!s.IsReplica || s.IsCoPrimary));
 
     void Run(PlanStep step)
     {
@@ -69,12 +83,21 @@ sealed class PlanSimulation
             case PlanStepKind.CatchUp:
                 var sibling = _servers[step.Source!.Value];
                 target.Held = target.Held.Union(sibling.Applies ? sibling.Held : sibling.Executed);
-                Assert.True(target.Held.Contains(GtidSet.Parse(target.Held.Kind, step.GtidSet)), "A sibling is said to give what it does not have.");
+                Assert.True(
+                    target.Held.Contains(GtidSet.Parse(target.Held.Kind, step.GtidSet)),
+                    "A sibling is said to give what it does not have."
+                );
                 break;
             case PlanStepKind.WaitForApply:
-                if (step.Source is { } source) target.Held = target.Held.Union(_servers[source].Executed);
+                if (step.Source is { } source)
+                {
+                    target.Held = target.Held.Union(_servers[source].Executed);
+                }
                 target.Executed = target.Held;
-                Assert.True(step.GtidSet.Length == 0 || target.Executed.Contains(GtidSet.Parse(target.Held.Kind, step.GtidSet)), "The wait would never end.");
+                Assert.True(
+                    step.GtidSet.Length == 0 || target.Executed.Contains(GtidSet.Parse(target.Held.Kind, step.GtidSet)),
+                    "The wait would never end."
+                );
                 break;
             case PlanStepKind.Detach:
                 Assert.NotNull(step.Source);
@@ -84,7 +107,10 @@ sealed class PlanSimulation
                 (target.IsReplica, target.IsReadOnly, target.Source) = (false, false, null);
                 break;
             default:
-                Assert.False(_servers[step.Source!.Value].IsReplica, "Something is pointed at an instance that is not the primary.");
+                Assert.False(
+                    _servers[step.Source!.Value].IsReplica,
+                    "Something is pointed at an instance that is not the primary."
+                );
                 (target.IsReplica, target.Source) = (true, step.Source);
                 break;
         }

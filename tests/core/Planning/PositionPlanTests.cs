@@ -14,8 +14,14 @@ public class PositionPlanTests
     {
         var plan = Plan(Received(Pseudo(Fleet()), new("bin.999999", 9_000), 4).Dead(1));
         Assert.Equal(("2", "none", ""), (PlanText.Candidate(plan), PlanText.Blockers(plan), PlanText.Lost(plan)));
-        Assert.Equal("1 Fence 1, 1 Stop 2<1, 1 Stop 3<1, 1 Stop 4<1, 2 Wait 2, 3 Promote 2, 4 Repoint 3<2, 4 Repoint 4<2", PlanText.Steps(plan));
-        Assert.Equal([(3, Positioning.SamePlace), (4, Positioning.PseudoGtid)], plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).Select(s => (s.Target.Port, s.Positioning)));
+        Assert.Equal(
+            "1 Fence 1, 1 Stop 2<1, 1 Stop 3<1, 1 Stop 4<1, 2 Wait 2, 3 Promote 2, 4 Repoint 3<2, 4 Repoint 4<2",
+            PlanText.Steps(plan)
+        );
+        Assert.Equal(
+            [(3, Positioning.SamePlace), (4, Positioning.PseudoGtid)],
+            plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).Select(s => (s.Target.Port, s.Positioning))
+        );
         Assert.Contains($"up to {End}", plan.Loss.Description);
         Assert.Null(plan.Loss.MissingLog);
     }
@@ -47,7 +53,9 @@ public class PositionPlanTests
     {
         var plan = Plan(Received(Fleet(), new("bin.1000000", 400), 3).Invalid(1));
         Assert.Equal(("none", ""), (PlanText.Blockers(plan), PlanText.Lost(plan)));
-        Assert.All(plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint), s => Assert.Equal(Positioning.SamePlace, s.Positioning));
+        Assert.All(plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint), s =>
+            Assert.Equal(Positioning.SamePlace, s.Positioning)
+        );
     }
 
     [Fact]
@@ -65,7 +73,12 @@ public class PositionPlanTests
     [Fact]
     public void One_replica_alone_needs_neither()
     {
-        var fleet = new TestFleet().Add(1, 0, 1, End).Add(2, 1, 2, new("own.000003", 700)).Replication([2], r => r with { Read = End, Executed = End }).Snapshot([1, 2], s => s with { UsesPseudoGtid = false }).Dead(1);
+        var fleet = new TestFleet()
+            .Add(1, 0, 1, End)
+            .Add(2, 1, 2, new("own.000003", 700))
+            .Replication([2], r => r with { Read = End, Executed = End })
+            .Snapshot([1, 2], s => s with { UsesPseudoGtid = false })
+            .Dead(1);
         Assert.True(Plan(fleet).IsExecutable);
     }
 
@@ -73,13 +86,19 @@ public class PositionPlanTests
     public void A_loss_is_told_in_file_and_position_and_forbidden_where_none_is_allowed()
     {
         // 2 must not be promoted and hands nothing on, so that what it alone has received would be lost.
-        var fleet = Received(Pseudo(Fleet()), new("bin.1000000", 400), 3, 4).Rule(PromotionRule.MustNot, 2).Snapshot([2], s => s with { LogReplicaUpdates = false }).Dead(1);
+        var fleet = Received(Pseudo(Fleet()), new("bin.1000000", 400), 3, 4)
+            .Rule(PromotionRule.MustNot, 2)
+            .Snapshot([2], s => s with { LogReplicaUpdates = false })
+            .Dead(1);
         var plan = Plan(fleet);
         Assert.Equal(("3", "2"), (PlanText.Candidate(plan), PlanText.Lost(plan)));
         Assert.Equal("bin.1000000:400 to bin.1000000:500", $"{plan.Loss.MissingLog}");
         Assert.True(plan.Loss.IsKnown);
         Assert.Contains("(100 bytes)", plan.Loss.Description);
-        Assert.Contains("testhost:2 has received the binary log of testhost:1 up to bin.1000000:500", plan.Loss.Description);
+        Assert.Contains(
+            "testhost:2 has received the binary log of testhost:1 up to bin.1000000:500",
+            plan.Loss.Description
+        );
 
         plan = Plan(fleet, new RecoveryPolicy { DataLoss = DataLossPolicy.Require });
         Assert.Equal(BlockerCode.DataLoss, PlanText.Blockers(plan));
@@ -89,12 +108,20 @@ public class PositionPlanTests
     [Fact]
     public void Who_is_wanted_and_has_less_fetches_it_from_a_sibling_first_and_everybody_follows()
     {
-        var fleet = Received(Received(Pseudo(Fleet()), new("bin.1000000", 400), 3), new("bin.1000000", 300), 4).Rule(PromotionRule.Prefer, 3).Dead(1);
+        var fleet = Received(Received(Pseudo(Fleet()), new("bin.1000000", 400), 3), new("bin.1000000", 300), 4)
+            .Rule(PromotionRule.Prefer, 3)
+            .Dead(1);
         var plan = Plan(fleet, new RecoveryPolicy { DataLoss = DataLossPolicy.Require });
         Assert.Equal(("3", "none", ""), (PlanText.Candidate(plan), PlanText.Blockers(plan), PlanText.Lost(plan)));
-        Assert.Equal("1 Fence 1, 1 Stop 2<1, 1 Stop 3<1, 1 Stop 4<1, 2 CatchUp 3<2, 3 Wait 3, 4 Promote 3, 5 Repoint 2<3, 5 Repoint 4<3", PlanText.Steps(plan));
+        Assert.Equal(
+            "1 Fence 1, 1 Stop 2<1, 1 Stop 3<1, 1 Stop 4<1, 2 CatchUp 3<2, 3 Wait 3, 4 Promote 3, 5 Repoint 2<3, 5 Repoint 4<3",
+            PlanText.Steps(plan)
+        );
         Assert.Equal(Positioning.PseudoGtid, plan.Steps.Single(s => s.Kind == PlanStepKind.CatchUp).Positioning);
-        Assert.Equal([(2, Positioning.SamePlace), (4, Positioning.PseudoGtid)], plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).Select(s => (s.Target.Port, s.Positioning)));
+        Assert.Equal(
+            [(2, Positioning.SamePlace), (4, Positioning.PseudoGtid)],
+            plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).Select(s => (s.Target.Port, s.Positioning))
+        );
         Assert.Null(plan.Loss.MissingLog);
         // Where nobody is wanted more, nobody has to fetch.
         Assert.Equal("2", PlanText.Candidate(Plan(Received(Pseudo(Fleet()), new("bin.1000000", 400), 3, 4).Dead(1))));
@@ -126,7 +153,10 @@ public class PositionPlanTests
         var fleet = Fleet().Snapshot([1], s => s with { BinlogPosition = new("bin.1000000", 800) }).Dead(1);
         Assert.Equal("bin.1000000:500 to bin.1000000:800", $"{Plan(fleet).Loss.MissingLog}");
         Assert.Contains("testhost:1 had written", Plan(fleet).Loss.Description);
-        Assert.Equal(BlockerCode.DataLoss, PlanText.Blockers(Plan(fleet, new RecoveryPolicy { DataLoss = DataLossPolicy.Require })));
+        Assert.Equal(
+            BlockerCode.DataLoss,
+            PlanText.Blockers(Plan(fleet, new RecoveryPolicy { DataLoss = DataLossPolicy.Require }))
+        );
         // Seen later than the replicas, it tells nothing of what they have now.
         fleet.Snapshot([1], s => s with { SeenAt = TestFleet.Now.AddSeconds(1) });
         Assert.Null(Plan(fleet).Loss.MissingLog);
@@ -145,28 +175,46 @@ public class PositionPlanTests
     {
         var plan = Plan(TestFleet.Oracle().Replication([2, 3, 4], r => r with { UsesOracleGtid = false }).Dead(1));
         Assert.True(plan.IsExecutable);
-        Assert.All(plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint), s => Assert.Equal(Positioning.SamePlace, s.Positioning));
+        Assert.All(plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint), s =>
+            Assert.Equal(Positioning.SamePlace, s.Positioning)
+        );
         Assert.All(Plan(TestFleet.Oracle().Dead(1)).Steps, s => Assert.Equal(Positioning.Gtid, s.Positioning));
     }
 
     [Fact]
     public void A_planned_takeover_stops_writes_so_that_all_are_at_the_same_place()
     {
-        var plan = RecoveryPlanner.PlanTakeover(Fleet().Topology, new RecoveryPolicy { HasReplicationCredentials = true }, TestFleet.Key(3));
-        Assert.Equal(("none", "1 Demote 1, 2 Wait 3<1, 3 Promote 3, 4 Repoint 2<3, 4 Repoint 4<3, 4 Rejoin 1<3"), (PlanText.Blockers(plan), PlanText.Steps(plan)));
+        var plan = RecoveryPlanner.PlanTakeover(
+            Fleet().Topology,
+            new RecoveryPolicy { HasReplicationCredentials = true },
+            TestFleet.Key(3)
+        );
+        Assert.Equal(
+            ("none", "1 Demote 1, 2 Wait 3<1, 3 Promote 3, 4 Repoint 2<3, 4 Repoint 4<3, 4 Rejoin 1<3"),
+            (PlanText.Blockers(plan), PlanText.Steps(plan))
+        );
         Assert.All(plan.Steps.Where(s => s.Stage == 4), s => Assert.Equal(Positioning.SamePlace, s.Positioning));
     }
 
-    static RecoveryPlan Plan(TestFleet fleet, RecoveryPolicy? policy = null, int? requested = null) => DeadPrimaryPlanTests.Plan(fleet, policy, requested);
+    static RecoveryPlan Plan(TestFleet fleet, RecoveryPolicy? policy = null, int? requested = null) =>
+        DeadPrimaryPlanTests.Plan(fleet, policy, requested);
 
     static TestFleet Fleet()
     {
         var fleet = new TestFleet().Add(1, 0, 1, End);
-        foreach (var port in (int[])[2, 3, 4, 5]) fleet.Add(port, port == 5 ? 4 : 1, port, new("own.000003", 700)).Replication([port], r => r with { Read = End, Executed = End });
-        return fleet.Snapshot([2, 3, 4, 5], s => s with { IsReadOnly = true, UsesPseudoGtid = false }).Snapshot([1], s => s with { UsesPseudoGtid = false });
+        foreach (var port in (int[])[2, 3, 4, 5])
+        {
+            fleet
+                .Add(port, port == 5 ? 4 : 1, port, new("own.000003", 700))
+                .Replication([port], r => r with { Read = End, Executed = End });
+        }
+        return fleet
+            .Snapshot([2, 3, 4, 5], s => s with { IsReadOnly = true, UsesPseudoGtid = false })
+            .Snapshot([1], s => s with { UsesPseudoGtid = false });
     }
 
     static TestFleet Pseudo(TestFleet fleet) => fleet.Snapshot([1, 2, 3, 4, 5], s => s with { UsesPseudoGtid = true });
 
-    static TestFleet Received(TestFleet fleet, BinlogCoordinates at, params int[] ports) => fleet.Replication(ports, r => r with { Read = at, Executed = at });
+    static TestFleet Received(TestFleet fleet, BinlogCoordinates at, params int[] ports) =>
+        fleet.Replication(ports, r => r with { Read = at, Executed = at });
 }

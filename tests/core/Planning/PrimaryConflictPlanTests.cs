@@ -14,11 +14,15 @@ public class PrimaryConflictPlanTests
         var plan = Plan(TestFleet.Oracle().From(2, 4), failed: 2);
         Assert.Equal(BlockerCode.NotThePrimary, PlanText.Blockers(plan));
         Assert.Equal(3, plan.Verdicts.Count);
-        Assert.Equal(BlockerCode.NotThePrimary, PlanText.Blockers(Plan(TestFleet.Oracle().From(99, 2, 3, 4), failed: 2)));
+        Assert.Equal(
+            BlockerCode.NotThePrimary,
+            PlanText.Blockers(Plan(TestFleet.Oracle().From(99, 2, 3, 4), failed: 2))
+        );
     }
 
     [Fact]
-    public void An_unknown_instance_is_refused() => Assert.Equal(BlockerCode.UnknownInstance, PlanText.Blockers(Plan(TestFleet.Oracle(), failed: 99)));
+    public void An_unknown_instance_is_refused() =>
+        Assert.Equal(BlockerCode.UnknownInstance, PlanText.Blockers(Plan(TestFleet.Oracle(), failed: 99)));
 
     [Fact]
     public void One_that_lost_its_role_has_no_second_successor()
@@ -50,7 +54,11 @@ public class PrimaryConflictPlanTests
     [Fact]
     public void A_detached_replica_is_neither_candidate_nor_conflict()
     {
-        var fleet = TestFleet.Oracle(2).Replication([3], r => r with { Source = r.Source with { Host = "//testhost" } }).Snapshot([3], s => s with { IsReadOnly = false }).Dead(1);
+        var fleet = TestFleet
+            .Oracle(2)
+            .Replication([3], r => r with { Source = r.Source with { Host = "//testhost" } })
+            .Snapshot([3], s => s with { IsReadOnly = false })
+            .Dead(1);
         var plan = Plan(fleet);
         Assert.Equal(("2", "none"), (PlanText.Candidate(plan), PlanText.Blockers(plan)));
         Assert.Contains("does not replicate from testhost:1", PlanText.Verdict(plan, 3).Reason);
@@ -59,14 +67,25 @@ public class PrimaryConflictPlanTests
     [Fact]
     public void A_group_elects_its_primary_itself()
     {
-        var fleet = TestFleet.Oracle().Snapshot([1], s => s with { GroupName = "g", GroupMemberState = "ONLINE", GroupMemberRole = "PRIMARY" });
+        var fleet = TestFleet
+            .Oracle()
+            .Snapshot([1], s => s with { GroupName = "g", GroupMemberState = "ONLINE", GroupMemberRole = "PRIMARY" });
         Assert.Equal(BlockerCode.GroupReplicationManaged, PlanText.Blockers(Plan(fleet)));
-        Assert.Equal(BlockerCode.GroupReplicationManaged, PlanText.Blockers(RecoveryPlanner.PlanTakeover(fleet.Topology, new RecoveryPolicy(), choose: true)));
+        Assert.Equal(
+            BlockerCode.GroupReplicationManaged,
+            PlanText.Blockers(RecoveryPlanner.PlanTakeover(fleet.Topology, new RecoveryPolicy(), choose: true))
+        );
         Assert.True(Plan(fleet.Dead(1).Snapshot([1], s => s with { GroupMemberState = "OFFLINE" })).IsExecutable);
     }
 
     /// <summary>1 and 2 replicate from each other; 3 replicates from 1, 4 from 2.</summary>
-    static TestFleet CoPrimaries() => new TestFleet().AddGtid(1, 2).AddGtid(2, 1).AddGtid(3, 1).AddGtid(4, 2).Snapshot([1], s => s with { IsReadOnly = false });
+    static TestFleet CoPrimaries() =>
+        new TestFleet()
+            .AddGtid(1, 2)
+            .AddGtid(2, 1)
+            .AddGtid(3, 1)
+            .AddGtid(4, 2)
+            .Snapshot([1], s => s with { IsReadOnly = false });
 
     [Fact]
     public void The_other_co_primary_comes_first()
@@ -83,7 +102,11 @@ public class PrimaryConflictPlanTests
         Assert.Equal("1 Fence 1, 1 Stop 3<1, 2 Wait 3, 3 Promote 3, 4 Repoint 4<3", PlanText.Steps(plan));
         Assert.Equal("2", PlanText.Lost(plan));
         // It was writable when it was last seen: it is fenced as far as it can be.
-        Assert.StartsWith("1 Fence 1, 1 Fence 2", PlanText.Steps(Plan(CoPrimaries().Snapshot([2], s => s with { IsReadOnly = false }).Dead(1).Invalid(2))), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "1 Fence 1, 1 Fence 2",
+            PlanText.Steps(Plan(CoPrimaries().Snapshot([2], s => s with { IsReadOnly = false }).Dead(1).Invalid(2))),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -100,8 +123,16 @@ public class PrimaryConflictPlanTests
     [Fact]
     public void A_co_primary_that_lost_its_role_is_fenced_and_not_promoted()
     {
-        var plan = Plan(CoPrimaries().Snapshot([2], s => s with { IsReadOnly = false }).Member([2], m => m with { IsDemoted = true }).Dead(1));
-        Assert.Equal("1 Fence 1, 1 Fence 2, 1 Stop 2<1, 1 Stop 3<1, 2 Wait 3, 3 Promote 3, 4 Repoint 2<3", PlanText.Steps(plan));
+        var plan = Plan(
+            CoPrimaries()
+                .Snapshot([2], s => s with { IsReadOnly = false })
+                .Member([2], m => m with { IsDemoted = true })
+                .Dead(1)
+        );
+        Assert.Equal(
+            "1 Fence 1, 1 Fence 2, 1 Stop 2<1, 1 Stop 3<1, 2 Wait 3, 3 Promote 3, 4 Repoint 2<3",
+            PlanText.Steps(plan)
+        );
     }
 
     [Fact]
@@ -109,13 +140,21 @@ public class PrimaryConflictPlanTests
     {
         var fleet = TestFleet.Oracle(2).AddGtid(8, 9).AddGtid(9, 8).Dead(1);
         Assert.True(Plan(fleet).IsExecutable);
-        Assert.Equal(BlockerCode.SeveralPrimaries, PlanText.Blockers(Plan(fleet.Snapshot([9], s => s with { IsReadOnly = false }))));
+        Assert.Equal(
+            BlockerCode.SeveralPrimaries,
+            PlanText.Blockers(Plan(fleet.Snapshot([9], s => s with { IsReadOnly = false })))
+        );
     }
 
     [Fact]
     public void A_circle_of_three_is_opened()
     {
-        var fleet = new TestFleet().AddGtid(1, 3).AddGtid(2, 1).AddGtid(3, 2).Snapshot([1], s => s with { IsReadOnly = false }).Dead(1);
+        var fleet = new TestFleet()
+            .AddGtid(1, 3)
+            .AddGtid(2, 1)
+            .AddGtid(3, 2)
+            .Snapshot([1], s => s with { IsReadOnly = false })
+            .Dead(1);
         Assert.Equal("1 Fence 1, 1 Stop 2<1, 2 Wait 2, 3 Promote 2", PlanText.Steps(Plan(fleet)));
         fleet.Snapshot([2, 3], s => s with { IsReadOnly = false });
         Assert.Equal(BlockerCode.SeveralPrimaries, PlanText.Blockers(Plan(fleet)).Split(' ')[0]);
@@ -124,7 +163,11 @@ public class PrimaryConflictPlanTests
     [Fact]
     public void The_same_server_under_two_addresses_is_planned_once()
     {
-        var fleet = TestFleet.Oracle(2).AddGtid(8, 1).Snapshot([8], s => s with { ServerId = TestFleet.Uuid(2), ServerNumber = 2 }).Dead(1);
+        var fleet = TestFleet
+            .Oracle(2)
+            .AddGtid(8, 1)
+            .Snapshot([8], s => s with { ServerId = TestFleet.Uuid(2), ServerNumber = 2 })
+            .Dead(1);
         var plan = Plan(fleet);
         Assert.Equal("1 Fence 1, 1 Stop 2<1, 1 Stop 3<1, 2 Wait 2, 3 Promote 2, 4 Repoint 3<2", PlanText.Steps(plan));
         Assert.Contains("another address of testhost:2", PlanText.Verdict(plan, 8).Reason);

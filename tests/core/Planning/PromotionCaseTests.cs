@@ -10,18 +10,21 @@ namespace Ham4Db.Core.Tests.Planning;
 /// </summary>
 public class PromotionCaseTests
 {
-    public static TheoryData<string[]> Cases => TextTable.Rows("""
-        trivial                | ny      | ny      | ny      | ny      | seattle |      |   | 4
-        is-candidate           | seattle | seattle | seattle | seattle | seattle | 4567 |   | 4
-        candidate-same-dc      | seattle | seattle | seattle | seattle | seattle | 7    |   | 7
-        candidate-different-dc | ny      | seattle | seattle | ny      | seattle | 7    |   | 7
-        different-dc           | ny      | seattle | seattle | ny      | seattle | 5    |   | 5
-        ignore-no-binlog       | ny      | ny      | ny      | ny      | ny      | 6    |   | 4
-        multiple-candidates    | ny      | seattle | ny      | seattle | seattle | 57   |   | 5
-        multiple-candidates-2  | ny      | seattle | seattle | seattle | ny      | 57   |   | 7
-        prefer-not             | ny      | seattle | seattle | seattle | ny      |      | 4 | 7
-        prefer-not-2           | seattle | ny      | ny      | seattle | sf      |      | 4 | 5
-        """);
+    public static TheoryData<string[]> Cases =>
+        TextTable.Rows(
+            """
+            trivial                | ny      | ny      | ny      | ny      | seattle |      |   | 4
+            is-candidate           | seattle | seattle | seattle | seattle | seattle | 4567 |   | 4
+            candidate-same-dc      | seattle | seattle | seattle | seattle | seattle | 7    |   | 7
+            candidate-different-dc | ny      | seattle | seattle | ny      | seattle | 7    |   | 7
+            different-dc           | ny      | seattle | seattle | ny      | seattle | 5    |   | 5
+            ignore-no-binlog       | ny      | ny      | ny      | ny      | ny      | 6    |   | 4
+            multiple-candidates    | ny      | seattle | ny      | seattle | seattle | 57   |   | 5
+            multiple-candidates-2  | ny      | seattle | seattle | seattle | ny      | 57   |   | 7
+            prefer-not             | ny      | seattle | seattle | seattle | ny      |      | 4 | 7
+            prefer-not-2           | seattle | ny      | ny      | seattle | sf      |      | 4 | 5
+            """
+        );
 
     /// <summary>Cells: case, data centres of 3 to 7, who is preferred, who is prefer_not, who is promoted.</summary>
     [Theory]
@@ -29,8 +32,14 @@ public class PromotionCaseTests
     public void Promotes_what_orchestrator_ends_up_with(string[] row)
     {
         var fleet = Siblings();
-        for (var i = 3; i <= 7; i++) fleet.DataCenter(row[i - 2], 22290 + i);
-        fleet.Rule(PromotionRule.Prefer, Scenario.Ports(row[6])).Rule(PromotionRule.PreferNot, Scenario.Ports(row[7])).Dead(22293);
+        for (var i = 3; i <= 7; i++)
+        {
+            fleet.DataCenter(row[i - 2], 22290 + i);
+        }
+        fleet
+            .Rule(PromotionRule.Prefer, Scenario.Ports(row[6]))
+            .Rule(PromotionRule.PreferNot, Scenario.Ports(row[7]))
+            .Dead(22293);
         var plan = RecoveryPlanner.PlanDeadPrimary(fleet.Topology, TestFleet.Key(22293), new RecoveryPolicy());
         Assert.Equal(Scenario.Ports(row[8])[0], plan.Candidate?.Port);
         Assert.True(plan.IsExecutable);
@@ -40,7 +49,11 @@ public class PromotionCaseTests
     [Fact]
     public void Takes_the_first_and_not_the_last_of_equals()
     {
-        var fleet = Siblings().DataCenter("ny", 22297).Rule(PromotionRule.Prefer, 22295, 22297).Rule(PromotionRule.PreferNot, 22294).Dead(22293);
+        var fleet = Siblings()
+            .DataCenter("ny", 22297)
+            .Rule(PromotionRule.Prefer, 22295, 22297)
+            .Rule(PromotionRule.PreferNot, 22294)
+            .Dead(22293);
         var plan = RecoveryPlanner.PlanDeadPrimary(fleet.Topology, TestFleet.Key(22293), new RecoveryPolicy());
         Assert.Equal(TestFleet.Key(22295), plan.Candidate);
     }
@@ -60,18 +73,39 @@ public class PromotionCaseTests
     public void Without_gtids_promotes_the_replica_that_has_read_furthest()
     {
         var behind = new BinlogCoordinates("mysql-bin.000167", 4);
-        var fleet = TestFleet.Base().Replication([22294, 22296], r => r with { Read = behind, Executed = behind }).Dead(22293);
+        var fleet = TestFleet
+            .Base()
+            .Replication([22294, 22296], r => r with { Read = behind, Executed = behind })
+            .Dead(22293);
         var plan = RecoveryPlanner.PlanDeadPrimary(fleet.Topology, TestFleet.Key(22293), new RecoveryPolicy());
         Assert.Equal(TestFleet.Key(22297), plan.Candidate);
         Assert.Empty(plan.Blockers);
-        Assert.All(plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint), s => Assert.Equal(Positioning.PseudoGtid, s.Positioning));
+        Assert.All(plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint), s =>
+            Assert.Equal(Positioning.PseudoGtid, s.Positioning)
+        );
     }
 
     static TestFleet Siblings()
     {
         int[] all = [22293, 22294, 22295, 22296, 22297];
-        return TestFleet.Base().From(22293, 22295)
-            .Snapshot(all, s => s with { GtidKind = GtidKind.Oracle, GtidMode = "ON", ExecutedGtidSet = TestFleet.Expand("22293:1-100"), ServerId = TestFleet.Uuid(s.Key.Port) })
-            .Replication([22294, 22295, 22296, 22297], r => r with { UsesOracleGtid = true, SourceServerId = TestFleet.Uuid(22293) });
+        return TestFleet
+            .Base()
+            .From(22293, 22295)
+            .Snapshot(all, s =>
+                s with
+                {
+                    GtidKind = GtidKind.Oracle,
+                    GtidMode = "ON",
+                    ExecutedGtidSet = TestFleet.Expand("22293:1-100"),
+                    ServerId = TestFleet.Uuid(s.Key.Port),
+                }
+            )
+            .Replication([22294, 22295, 22296, 22297], r =>
+                r with
+                {
+                    UsesOracleGtid = true,
+                    SourceServerId = TestFleet.Uuid(22293),
+                }
+            );
     }
 }

@@ -17,17 +17,18 @@ public class ReadOnlyPlanTests
         Assert.Equal(("1 MakeWritable 1", true), (PlanText.Steps(plan), plan.IsExecutable));
     }
 
-    public static TheoryData<string, string> Refusals => new()
-    {
-        { "writable", BlockerCode.AlreadyWritable },
-        { "unreachable", BlockerCode.PrimaryUnreachable },
-        { "demoted", BlockerCode.NotThePrimary },
-        { "another primary", BlockerCode.SeveralPrimaries },
-        { "another primary, lost", BlockerCode.MayBeWritable },
-        { "a co-primary", BlockerCode.NotThePrimary },
-        { "a replica of somebody unknown, lost", BlockerCode.MayBeWritable },
-        { "in a group", BlockerCode.GroupReplicationManaged },
-    };
+    public static TheoryData<string, string> Refusals =>
+        new()
+        {
+            { "writable", BlockerCode.AlreadyWritable },
+            { "unreachable", BlockerCode.PrimaryUnreachable },
+            { "demoted", BlockerCode.NotThePrimary },
+            { "another primary", BlockerCode.SeveralPrimaries },
+            { "another primary, lost", BlockerCode.MayBeWritable },
+            { "a co-primary", BlockerCode.NotThePrimary },
+            { "a replica of somebody unknown, lost", BlockerCode.MayBeWritable },
+            { "in a group", BlockerCode.GroupReplicationManaged },
+        };
 
     [Theory]
     [MemberData(nameof(Refusals))]
@@ -40,9 +41,24 @@ public class ReadOnlyPlanTests
             "demoted" => Fleet().Member([1], m => m with { IsDemoted = true }),
             "another primary" => Fleet().AddGtid(4, 0),
             "another primary, lost" => Fleet().AddGtid(4, 0).Invalid(4),
-            "a co-primary" => new TestFleet().AddGtid(1, 2).AddGtid(2, 1).AddGtid(3, 1).Snapshot([2], s => s with { IsReadOnly = false }),
-            "a replica of somebody unknown, lost" => Fleet().AddGtid(4, 9).Invalid(4).Snapshot([4], s => s with { IsReadOnly = false }),
-            _ => Fleet().Snapshot([1], s => s with { GroupName = "g", GroupMemberState = "ONLINE", GroupMemberRole = "PRIMARY" }),
+            "a co-primary" => new TestFleet()
+                .AddGtid(1, 2)
+                .AddGtid(2, 1)
+                .AddGtid(3, 1)
+                .Snapshot([2], s => s with { IsReadOnly = false }),
+            "a replica of somebody unknown, lost" => Fleet()
+                .AddGtid(4, 9)
+                .Invalid(4)
+                .Snapshot([4], s => s with { IsReadOnly = false }),
+            _ => Fleet()
+                .Snapshot([1], s =>
+                    s with
+                    {
+                        GroupName = "g",
+                        GroupMemberState = "ONLINE",
+                        GroupMemberRole = "PRIMARY",
+                    }
+                ),
         };
         var plan = Plan(fleet);
         Assert.Equal((blocker, false), (PlanText.Blockers(plan), plan.IsExecutable));

@@ -27,10 +27,19 @@ sealed class MemoryLog(int seed = 0, long firstFile = 1, bool isRelay = false) :
 
     public MemoryLog Rotate()
     {
-        if (_files.Count > 0) Write("Rotate", "the next file");
-        _files.Add(((isRelay ? "relay." : "bin.") + (firstFile + _files.Count).ToString("D6", CultureInfo.InvariantCulture), []));
+        if (_files.Count > 0)
+        {
+            Write("Rotate", "the next file");
+        }
+        _files.Add(
+            (
+                (isRelay ? "relay." : "bin.") + (firstFile + _files.Count).ToString("D6", CultureInfo.InvariantCulture),
+                []
+            )
+        );
         _end = 4;
-        return Write("Format_desc", $"Server ver: 9.{seed}").Write(seed % 2 == 0 ? "Previous_gtids" : "Gtid_list", $"[{seed}]");
+        return Write("Format_desc", $"Server ver: 9.{seed}")
+            .Write(seed % 2 == 0 ? "Previous_gtids" : "Gtid_list", $"[{seed}]");
     }
 
     public void Purge(int files) => _files.RemoveRange(0, Math.Min(files, _files.Count - 1));
@@ -44,13 +53,23 @@ sealed class MemoryLog(int seed = 0, long firstFile = 1, bool isRelay = false) :
     {
         var isCompressed = !isRelay && _own.Next(3) == 0;
         Write("Gtid", $"BEGIN GTID 0-1-{id}" + (_own.Next(2) == 0 ? $" cid={_own.Next(99)}" : ""));
-        if (_own.Next(2) == 0) Write("Annotate_rows", "INSERT …");
-        if (isCompressed) Write("Transaction_payload", "compression='ZSTD'");
+        if (_own.Next(2) == 0)
+        {
+            Write("Annotate_rows", "INSERT …");
+        }
+        if (isCompressed)
+        {
+            Write("Transaction_payload", "compression='ZSTD'");
+        }
         var table = _own.Next(100);
         for (var i = 0; i < rows; i++)
         {
             Write("Table_map", $"table_id: {table} (db.t{id})", isCompressed);
-            Write(_own.Next(2) == 0 ? "Write_rows_v1" : "Write_rows_compressed_v1", $"table_id: {table} flags: STMT_END_F", isCompressed);
+            Write(
+                _own.Next(2) == 0 ? "Write_rows_v1" : "Write_rows_compressed_v1",
+                $"table_id: {table} flags: STMT_END_F",
+                isCompressed
+            );
         }
 
         return Write("Xid", $"COMMIT{OwnTransaction()}", isCompressed);
@@ -58,11 +77,17 @@ sealed class MemoryLog(int seed = 0, long firstFile = 1, bool isRelay = false) :
 
     public MemoryLog Write(string type, string info, bool isHeld = false)
     {
-        if (_files.Count == 0) Rotate();
+        if (_files.Count == 0)
+        {
+            Rotate();
+        }
         var (file, events) = _files[^1];
         var at = new BinlogCoordinates(file, _end);
         // An event that is held takes no room of its own: it is shown where its holder ends.
-        if (!isHeld) (_end, _sourcePosition) = (_end + EventSize, _sourcePosition + EventSize);
+        if (!isHeld)
+        {
+            (_end, _sourcePosition) = (_end + EventSize, _sourcePosition + EventSize);
+        }
         events.Add((new LogEvent(at, isRelay ? _sourcePosition : _end, type, info), isHeld));
         return this;
     }
@@ -70,13 +95,21 @@ sealed class MemoryLog(int seed = 0, long firstFile = 1, bool isRelay = false) :
     public Task<IReadOnlyList<string>> ListFilesAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>([.. _files.Select(f => f.File)]);
 
-    public Task<IReadOnlyList<LogEvent>> ReadAsync(BinlogCoordinates from, int limit, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<LogEvent>> ReadAsync(
+        BinlogCoordinates from,
+        int limit,
+        CancellationToken cancellationToken
+    )
     {
         Reading();
-        var events = _files.SingleOrDefault(f => f.File == from.File).Events ?? throw new InvalidOperationException($"There is no file {from.File}.");
+        var events = _files.SingleOrDefault(f => f.File == from.File).Events
+            ?? throw new InvalidOperationException($"There is no file {from.File}.");
         // What a compressed transaction holds can be read only through it.
         var first = from.Position == 0 ? 0 : events.FindIndex(e => e.Event.At == from && !e.IsHeld);
-        if (first < 0) throw new InvalidOperationException($"No event begins at {from}.");
+        if (first < 0)
+        {
+            throw new InvalidOperationException($"No event begins at {from}.");
+        }
         IReadOnlyList<LogEvent> read = [.. events.Skip(first).Take(limit).Select(e => e.Event)];
         EventsRead += read.Count;
         return Task.FromResult(read);

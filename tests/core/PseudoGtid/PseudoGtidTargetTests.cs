@@ -9,8 +9,7 @@ public class PseudoGtidTargetTests
 {
     static readonly Dictionary<string, (bool IsWritten, Action<TestFleet> Change)> Cases = new()
     {
-        ["a primary that replicas follow by position"] = (true, _ => { }
-        ),
+        ["a primary that replicas follow by position"] = (true, _ => { }),
         ["one of its replicas is down"] = (true, f => f.Invalid(3)),
         ["a replica is writable"] = (true, f => f.Snapshot([3], s => s with { IsReadOnly = false })),
         ["it does not answer"] = (false, f => f.Invalid(1)),
@@ -21,18 +20,38 @@ public class PseudoGtidTargetTests
         ["it has no binary log"] = (false, f => f.Snapshot([1], s => s with { LogBin = false })),
         ["it writes GTIDs"] = (false, f => f.Snapshot([1], s => s with { GtidMode = "ON" })),
         ["it is about to write GTIDs"] = (false, f => f.Snapshot([1], s => s with { GtidMode = "ON_PERMISSIVE" })),
-        ["one replica moves by MariaDB's GTID"] = (false, f => f.Replication([3], r => r with { UsesMariaDbGtid = true })),
-        ["one replica moves by Oracle's GTID"] = (false, f => f.Replication([2], r => r with { UsesOracleGtid = true })),
+        ["one replica moves by MariaDB's GTID"] = (false, f =>
+            f.Replication([3], r => r with { UsesMariaDbGtid = true })
+        ),
+        ["one replica moves by Oracle's GTID"] = (false, f =>
+            f.Replication([2], r => r with { UsesOracleGtid = true })
+        ),
         ["no replica receives from it"] = (false, f => f.NoReceiver(2, 3)),
         ["no replica answers"] = (false, f => f.Invalid(2, 3)),
         ["another root accepts writes"] = (false, f => f.Add(9, 0, 9, new("bin.000001", 4))),
-        ["another root accepted writes when it was last seen"] = (false, f => f.Add(9, 0, 9, new("bin.000001", 4)).Invalid(9)),
-        ["another root is read-only"] = (true, f => f.Add(9, 0, 9, new("bin.000001", 4)).Snapshot([9], s => s with { IsReadOnly = true })),
-        ["it is a member of a group"] = (false, f => f.Snapshot([1], s => s with { GroupName = "g", GroupMemberRole = "PRIMARY", GroupMemberState = "ONLINE" })),
-        ["it has several sources"] = (false, f => f.Snapshot([1], s => s with { OtherChannels = [new ReplicationStatus { Source = TestFleet.Key(8), Channel = "x" }] })),
-        ["both of a circle accept writes"] = (false, Circle),
-        ["the other of a circle is read-only"] = (true, f => { Circle(f); f.Snapshot([2], s => s with { IsReadOnly = true }); }
+        ["another root accepted writes when it was last seen"] = (false, f =>
+            f.Add(9, 0, 9, new("bin.000001", 4)).Invalid(9)
         ),
+        ["another root is read-only"] = (true, f =>
+            f.Add(9, 0, 9, new("bin.000001", 4)).Snapshot([9], s => s with { IsReadOnly = true })
+        ),
+        ["it is a member of a group"] = (false, f =>
+            f.Snapshot([1], s => s with { GroupName = "g", GroupMemberRole = "PRIMARY", GroupMemberState = "ONLINE" })
+        ),
+        ["it has several sources"] = (false, f =>
+            f.Snapshot([1], s =>
+                s with
+                {
+                    OtherChannels = [new ReplicationStatus { Source = TestFleet.Key(8), Channel = "x" }],
+                }
+            )
+        ),
+        ["both of a circle accept writes"] = (false, Circle),
+        ["the other of a circle is read-only"] = (true, f =>
+        {
+            Circle(f);
+            f.Snapshot([2], s => s with { IsReadOnly = true });
+        }),
     };
 
     public static TheoryData<string> Names => [.. Cases.Keys];
@@ -43,13 +62,21 @@ public class PseudoGtidTargetTests
     {
         var (isWritten, change) = Cases[name];
         var fleet = new TestFleet()
-            .Add(1, 0, 1, new("bin.000001", 4)).Add(2, 1, 2, new("bin.000001", 4)).Add(3, 1, 3, new("bin.000001", 4))
+            .Add(1, 0, 1, new("bin.000001", 4))
+            .Add(2, 1, 2, new("bin.000001", 4))
+            .Add(3, 1, 3, new("bin.000001", 4))
             .Snapshot([2, 3], s => s with { IsReadOnly = true });
         change(fleet);
         Assert.Equal(isWritten ? TestFleet.Key(1) : null, PseudoGtidTarget.Find(fleet.Topology)?.Key);
     }
 
-    static void Circle(TestFleet fleet) => fleet
-        .Snapshot([2], s => s with { IsReadOnly = false })
-        .Snapshot([1], s => s with { Replication = fleet[2].Snapshot.Replication! with { Source = TestFleet.Key(2) } });
+    static void Circle(TestFleet fleet) =>
+        fleet
+            .Snapshot([2], s => s with { IsReadOnly = false })
+            .Snapshot([1], s =>
+                s with
+                {
+                    Replication = fleet[2].Snapshot.Replication! with { Source = TestFleet.Key(2) },
+                }
+            );
 }

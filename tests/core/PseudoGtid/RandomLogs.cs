@@ -4,7 +4,15 @@ using Ham4Db.Core.Model;
 namespace Ham4Db.Core.Tests.PseudoGtid;
 
 /// <summary>What a cluster executed, and how two of its servers wrote that down.</summary>
-sealed record RandomLogs(IReadOnlyList<int> History, int ReplicaHas, int SourceHas, int Seed, bool IsMonotonic, bool UsesRelayLog, int Chunk)
+sealed record RandomLogs(
+    IReadOnlyList<int> History,
+    int ReplicaHas,
+    int SourceHas,
+    int Seed,
+    bool IsMonotonic,
+    bool UsesRelayLog,
+    int Chunk
+)
 {
     const int EntryKind = 0;
 
@@ -18,9 +26,11 @@ sealed record RandomLogs(IReadOnlyList<int> History, int ReplicaHas, int SourceH
         select new RandomLogs(history, replica, source, seed, (flags & 1) != 0, (flags & 2) != 0, chunk);
 
     /// <summary>The text of the entry at an index of the history.</summary>
-    public string EntryText(int index) => IsMonotonic ? $"drop view asc:{index:D6}" : $"drop view {unchecked((uint)(index * 2654435761)):x8}";
+    public string EntryText(int index) =>
+        IsMonotonic ? $"drop view asc:{index:D6}" : $"drop view {unchecked((uint)(index * 2654435761)):x8}";
 
-    public int LastEntryBefore(int index) => Enumerable.Range(0, index).Where(i => History[i] == EntryKind).DefaultIfEmpty(-1).Max();
+    public int LastEntryBefore(int index) =>
+        Enumerable.Range(0, index).Where(i => History[i] == EntryKind).DefaultIfEmpty(-1).Max();
 
     /// <summary>The replica's log; what it received and has not executed may follow in a relay log.</summary>
     public (MemoryLog Log, BinlogCoordinates End) Replica(Action<MemoryLog>? change = null)
@@ -28,12 +38,17 @@ sealed record RandomLogs(IReadOnlyList<int> History, int ReplicaHas, int SourceH
         var log = new MemoryLog(Seed, firstFile: 999_998, UsesRelayLog);
         var (end, _) = Write(log, ReplicaHas);
         change?.Invoke(log);
-        if (UsesRelayLog) WriteOne(log, ReplicaHas, EntryKind);
+        if (UsesRelayLog)
+        {
+            WriteOne(log, ReplicaHas, EntryKind);
+        }
         return (log, change is null ? end : log.End);
     }
 
     /// <summary>The source's log and where each item of the history ends in it.</summary>
-    public (MemoryLog Log, IReadOnlyList<BinlogCoordinates> Ends, IReadOnlyList<int> FirstItems) Source(int? left = null)
+    public (MemoryLog Log, IReadOnlyList<BinlogCoordinates> Ends, IReadOnlyList<int> FirstItems) Source(
+        int? left = null
+    )
     {
         var log = new MemoryLog(Seed + 1, firstFile: 999_997);
         var ends = new List<BinlogCoordinates>();
@@ -48,7 +63,10 @@ sealed record RandomLogs(IReadOnlyList<int> History, int ReplicaHas, int SourceH
                 firsts.Add(i);
             }
 
-            if (i != left) WriteOne(log, i, History[i]);
+            if (i != left)
+            {
+                WriteOne(log, i, History[i]);
+            }
             ends.Add(log.End);
         }
 
@@ -61,7 +79,10 @@ sealed record RandomLogs(IReadOnlyList<int> History, int ReplicaHas, int SourceH
         log.Rotate();
         for (var i = 0; i < count; i++)
         {
-            if (dice.Next(6) == 0) log.Rotate();
+            if (dice.Next(6) == 0)
+            {
+                log.Rotate();
+            }
             WriteOne(log, i, History[i]);
         }
 
@@ -70,8 +91,17 @@ sealed record RandomLogs(IReadOnlyList<int> History, int ReplicaHas, int SourceH
 
     void WriteOne(MemoryLog log, int index, int kind)
     {
-        if (kind == EntryKind) log.Entry(EntryText(index));
-        else if (kind == 1) log.Statement($"create table t{index}");
-        else log.Rows(index, kind - 1);
+        if (kind == EntryKind)
+        {
+            log.Entry(EntryText(index));
+        }
+        else if (kind == 1)
+        {
+            log.Statement($"create table t{index}");
+        }
+        else
+        {
+            log.Rows(index, kind - 1);
+        }
     }
 }

@@ -18,8 +18,13 @@ internal sealed class Breakpoints
         lock (_lock)
         {
             _seen = [];
-            if (isKill) _armed.Clear();
-            _armed[boundary] = isKill ? null : new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (isKill)
+            {
+                _armed.Clear();
+            }
+            _armed[boundary] = isKill
+                ? null
+                : new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
     }
 
@@ -28,14 +33,20 @@ internal sealed class Breakpoints
     {
         lock (_lock)
         {
-            if (_held.Remove(boundary, out var held)) held.SetResult();
+            if (_held.Remove(boundary, out var held))
+            {
+                held.SetResult();
+            }
         }
     }
 
     /// <summary>Sets a trap in one cluster. The process is killed when all traps are sprung.</summary>
     public void Set(Trap trap)
     {
-        lock (_lock) _traps.Add(trap);
+        lock (_lock)
+        {
+            _traps.Add(trap);
+        }
     }
 
     /// <summary>Springs the trap of a cluster, wherever its work is.</summary>
@@ -43,9 +54,15 @@ internal sealed class Breakpoints
     {
         lock (_lock)
         {
-            if (_traps.Find(t => t.Covers([clusterId])) is not { } trap) return;
+            if (_traps.Find(t => t.Covers([clusterId])) is not { } trap)
+            {
+                return;
+            }
             trap.IsSprung = true;
-            if (_traps.TrueForAll(t => t.IsSprung)) Die();
+            if (_traps.TrueForAll(t => t.IsSprung))
+            {
+                Die();
+            }
         }
     }
 
@@ -72,17 +89,20 @@ internal sealed class Breakpoints
     }
 
     /// <inheritdoc cref="AroundAsync{T}(IReadOnlyList{string}, string, Func{Task{T}})"/>
-    public Task AroundAsync(IReadOnlyList<string> subjects, string label, Func<Task> change) => AroundAsync(subjects, label, async () =>
-    {
-        await change();
-        return true;
-    });
+    public Task AroundAsync(IReadOnlyList<string> subjects, string label, Func<Task> change) =>
+        AroundAsync(subjects, label, async () =>
+        {
+            await change();
+            return true;
+        });
 
     /// <summary>Changes a server.</summary>
-    public Task<T> AroundAsync<T>(InstanceKey server, string label, Func<Task<T>> change) => AroundAsync([$"{server.Port}"], label, change);
+    public Task<T> AroundAsync<T>(InstanceKey server, string label, Func<Task<T>> change) =>
+        AroundAsync([$"{server.Port}"], label, change);
 
     /// <summary>Changes a server.</summary>
-    public Task AroundAsync(InstanceKey server, string label, Func<Task> change) => AroundAsync([$"{server.Port}"], label, change);
+    public Task AroundAsync(InstanceKey server, string label, Func<Task> change) =>
+        AroundAsync([$"{server.Port}"], label, change);
 
     private static void Die()
     {
@@ -95,7 +115,10 @@ internal sealed class Breakpoints
         lock (_lock)
         {
             trap.Pass(here);
-            if (_traps.TrueForAll(t => t.IsSprung)) Die();
+            if (_traps.TrueForAll(t => t.IsSprung))
+            {
+                Die();
+            }
             return trap.IsSprung ? Task.Delay(Timeout.Infinite) : Task.CompletedTask;
         }
     }
@@ -105,8 +128,14 @@ internal sealed class Breakpoints
         Task go;
         lock (_lock)
         {
-            if (!_armed.Remove(here, out var held)) return;
-            if (held is null) Die();
+            if (!_armed.Remove(here, out var held))
+            {
+                return;
+            }
+            if (held is null)
+            {
+                Die();
+            }
             _held[here] = held!;
             go = held!.Task;
         }

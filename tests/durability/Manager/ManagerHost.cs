@@ -45,21 +45,30 @@ internal static class ManagerHost
             o.SingleLine = true;
             o.TimestampFormat = "HH:mm:ss.fff ";
         });
-        var file = options.Storage == "sqlite" ? Path.Combine(options.DataFolder, "fleet.db") : options.Storage["sqlite:".Length..];
+        var file =
+            options.Storage == "sqlite"
+                ? Path.Combine(options.DataFolder, "fleet.db")
+                : options.Storage["sqlite:".Length..];
         builder.Services.AddSingleton<ITableStore>(_ => new RecordingStore(new SqliteTableStore(file), breakpoints));
         builder.Services.AddSingleton(new ThisManager(orders.Contains(Shares)));
         builder.Services.AddSingleton<IShardQueue, ShardQueue>();
         builder.Services.AddHam4Db(options);
         Decorate(builder.Services, breakpoints);
         using var host = builder.Build();
-        foreach (var order in orders) Obey(order, host.Services, breakpoints);
+        foreach (var order in orders)
+        {
+            Obey(order, host.Services, breakpoints);
+        }
         await host.StartAsync();
         host.Services.GetRequiredService<ThisManager>().Address = host.ListeningUrls()[0];
         Console.WriteLine("named " + ThisManager.Name);
         Console.WriteLine("listens " + host.ListeningUrls()[0]);
         Console.WriteLine("ready");
         // The input ends when the tests' process does.
-        while (await Console.In.ReadLineAsync() is { } line) Obey(line, host.Services, breakpoints);
+        while (await Console.In.ReadLineAsync() is { } line)
+        {
+            Obey(line, host.Services, breakpoints);
+        }
         await host.StopAsync();
         return 0;
     }
@@ -69,8 +78,13 @@ internal static class ManagerHost
         foreach (var engine in services.Where(s => s.ServiceType == typeof(IDatabaseEngine)).ToList())
         {
             services.Remove(engine);
-            services.AddSingleton<IDatabaseEngine>(provider =>
-                new RecordingEngine((IDatabaseEngine)(engine.ImplementationFactory?.Invoke(provider) ?? ActivatorUtilities.CreateInstance(provider, engine.ImplementationType!)), breakpoints));
+            services.AddSingleton<IDatabaseEngine>(provider => new RecordingEngine(
+                (IDatabaseEngine)(
+                    engine.ImplementationFactory?.Invoke(provider)
+                    ?? ActivatorUtilities.CreateInstance(provider, engine.ImplementationType!)
+                ),
+                breakpoints
+            ));
         }
     }
 
@@ -86,7 +100,9 @@ internal static class ManagerHost
                 Console.WriteLine("armed");
                 break;
             case ["trap", var subjects, var side, var place] when place.Split(' ', 2) is [var occurrence, var label]:
-                breakpoints.Set(new Trap(subjects.Split(','), new Boundary(side == "before", int.Parse(occurrence), label)));
+                breakpoints.Set(
+                    new Trap(subjects.Split(','), new Boundary(side == "before", int.Parse(occurrence), label))
+                );
                 Console.WriteLine("armed");
                 break;
             case ["spring", var clusterId]:
@@ -96,10 +112,16 @@ internal static class ManagerHost
                 _ = SettleAsync(services.GetRequiredService<DurableTaskClient>());
                 break;
             case ["operate", ..]:
-                _ = OperateAsync(services.GetRequiredService<DurableTaskClient>(), FleetJson.Read<OperationOrder>(line["operate ".Length..]));
+                _ = OperateAsync(
+                    services.GetRequiredService<DurableTaskClient>(),
+                    FleetJson.Read<OperationOrder>(line["operate ".Length..])
+                );
                 break;
             case ["recover", ..]:
-                _ = RecoverAsync(services.GetRequiredService<DurableTaskClient>(), FleetJson.Read<RecoveryRequest>(line["recover ".Length..]));
+                _ = RecoverAsync(
+                    services.GetRequiredService<DurableTaskClient>(),
+                    FleetJson.Read<RecoveryRequest>(line["recover ".Length..])
+                );
                 break;
         }
     }
@@ -107,16 +129,37 @@ internal static class ManagerHost
     // What ended in the store may not have ended here: after a kill, orchestrations go on from their last step and make their last changes again.
     private static async Task SettleAsync(DurableTaskClient client)
     {
-        var underWay = new OrchestrationQuery(Statuses: [OrchestrationRuntimeStatus.Pending, OrchestrationRuntimeStatus.Running]);
-        while (await client.GetAllInstancesAsync(underWay).AnyAsync(i => i.Name is DurableNames.RecoverCluster or DurableNames.OperateCluster or DurableNames.RejoinInstance)) await Task.Delay(20);
+        var underWay = new OrchestrationQuery(
+            Statuses: [OrchestrationRuntimeStatus.Pending, OrchestrationRuntimeStatus.Running]
+        );
+        while (
+            await client
+                .GetAllInstancesAsync(underWay)
+                .AnyAsync(i =>
+                    i.Name is DurableNames.RecoverCluster or DurableNames.OperateCluster or DurableNames.RejoinInstance
+                )
+        )
+        {
+            await Task.Delay(20);
+        }
         Console.WriteLine("settled");
     }
 
     private static async Task OperateAsync(DurableTaskClient client, OperationOrder order)
     {
         // The one before may be about to end.
-        while (!await DurableStart.TryAsync(client, DurableNames.OperateCluster, order, OperateCluster.InstanceId(order.Request.ClusterId), CancellationToken.None))
+        while (
+            !await DurableStart.TryAsync(
+                client,
+                DurableNames.OperateCluster,
+                order,
+                OperateCluster.InstanceId(order.Request.ClusterId),
+                CancellationToken.None
+            )
+        )
+        {
             await Task.Delay(20);
+        }
     }
 
     private static async Task RecoverAsync(DurableTaskClient client, RecoveryRequest request)
@@ -124,7 +167,9 @@ internal static class ManagerHost
         var id = RecoverCluster.InstanceId(request.ClusterId);
         // The one before may be about to end.
         while (!await DurableStart.TryAsync(client, DurableNames.RecoverCluster, request, id, CancellationToken.None))
+        {
             await Task.Delay(20);
+        }
         var ended = await client.WaitForInstanceCompletionAsync(id, getInputsAndOutputs: true, CancellationToken.None);
         Console.WriteLine("outcome " + FleetJson.Write(ended.ReadOutputAs<RecoveryOutcome>()));
     }

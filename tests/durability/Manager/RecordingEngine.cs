@@ -10,17 +10,22 @@ internal sealed class RecordingEngine(IDatabaseEngine engine, Breakpoints breakp
 
     public int DefaultPort => engine.DefaultPort;
 
-    public Task<ProbeOutcome> ProbeAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) => engine.ProbeAsync(key, timeout, cancellationToken);
+    public Task<ProbeOutcome> ProbeAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
+        engine.ProbeAsync(key, timeout, cancellationToken);
 
-    public Task<LivenessOutcome> PingAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) => engine.PingAsync(key, timeout, cancellationToken);
+    public Task<LivenessOutcome> PingAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
+        engine.PingAsync(key, timeout, cancellationToken);
 
     public Task WhenDisconnected(InstanceKey key) => engine.WhenDisconnected(key);
 
     public Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
         breakpoints.AroundAsync(key, "server fence", () => engine.TryFenceAsync(key, timeout, cancellationToken));
 
-    public async Task<IInstanceSession> OpenSessionAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
-        new RecordingSession(await engine.OpenSessionAsync(key, timeout, cancellationToken), breakpoints);
+    public async Task<IInstanceSession> OpenSessionAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => new RecordingSession(await engine.OpenSessionAsync(key, timeout, cancellationToken), breakpoints);
 
     public Task ForgetAsync(InstanceKey key) => engine.ForgetAsync(key);
 }

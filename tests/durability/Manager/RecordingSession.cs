@@ -4,25 +4,33 @@ using Ham4Db.Core.Ports;
 namespace Ham4Db.Durability.Tests.Manager;
 
 /// <summary>A session that reports its changes.</summary>
-internal sealed partial class RecordingSession(IInstanceSession session, Breakpoints breakpoints) : IInstanceSession, IBinlogSession
+internal sealed partial class RecordingSession(IInstanceSession session, Breakpoints breakpoints)
+    : IInstanceSession,
+        IBinlogSession
 {
     public InstanceKey Key => session.Key;
 
-    public Task<bool> TryLockAsync(string name, TimeSpan wait, CancellationToken cancellationToken) => session.TryLockAsync(name, wait, cancellationToken);
+    public Task<bool> TryLockAsync(string name, TimeSpan wait, CancellationToken cancellationToken) =>
+        session.TryLockAsync(name, wait, cancellationToken);
 
     public void ActFor(string uid, long epoch) => session.ActFor(uid, epoch);
 
-    public Task ReleaseLockAsync(string name, CancellationToken cancellationToken) => session.ReleaseLockAsync(name, cancellationToken);
+    public Task ReleaseLockAsync(string name, CancellationToken cancellationToken) =>
+        session.ReleaseLockAsync(name, cancellationToken);
 
-    public Task LimitSilenceAsync(TimeSpan silence, CancellationToken cancellationToken) => session.LimitSilenceAsync(silence, cancellationToken);
+    public Task LimitSilenceAsync(TimeSpan silence, CancellationToken cancellationToken) =>
+        session.LimitSilenceAsync(silence, cancellationToken);
 
-    public Task<string> DescribeLockHolderAsync(string name, CancellationToken cancellationToken) => session.DescribeLockHolderAsync(name, cancellationToken);
+    public Task<string> DescribeLockHolderAsync(string name, CancellationToken cancellationToken) =>
+        session.DescribeLockHolderAsync(name, cancellationToken);
 
-    public Task<bool> EndLockHoldersAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) => session.EndLockHoldersAsync(names, cancellationToken);
+    public Task<bool> EndLockHoldersAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+        session.EndLockHoldersAsync(names, cancellationToken);
 
     public void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) => session.ExpectReplicas(replicas);
 
-    public Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken) => session.ProbeAsync(cancellationToken);
+    public Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken) =>
+        session.ProbeAsync(cancellationToken);
 
     public Task StopReplicationAsync(CancellationToken cancellationToken) =>
         breakpoints.AroundAsync(Key, "server stop replication", () => session.StopReplicationAsync(cancellationToken));
@@ -31,20 +39,28 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
         breakpoints.AroundAsync(Key, "server stop receiver", () => session.StopReceiverAsync(cancellationToken));
 
     public Task StartReplicationAsync(CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync(Key, "server start replication", () => session.StartReplicationAsync(cancellationToken));
+        breakpoints.AroundAsync(Key, "server start replication", () =>
+            session.StartReplicationAsync(cancellationToken)
+        );
 
-    public Task ReconnectReceiverAsync(CancellationToken cancellationToken) => session.ReconnectReceiverAsync(cancellationToken);
+    public Task ReconnectReceiverAsync(CancellationToken cancellationToken) =>
+        session.ReconnectReceiverAsync(cancellationToken);
 
-    public Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken) => session.ReadReceiverProgressAsync(cancellationToken);
+    public Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken) =>
+        session.ReadReceiverProgressAsync(cancellationToken);
 
     public Task ResetReplicationAsync(CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync(Key, "server reset replication", () => session.ResetReplicationAsync(cancellationToken));
+        breakpoints.AroundAsync(Key, "server reset replication", () =>
+            session.ResetReplicationAsync(cancellationToken)
+        );
 
     public Task RepointAsync(InstanceKey source, RepointOptions options, CancellationToken cancellationToken) =>
         breakpoints.AroundAsync(Key, "server repoint", () => session.RepointAsync(source, options, cancellationToken));
 
     public Task SetReadOnlyAsync(bool readOnly, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync(Key, readOnly ? "server read-only" : "server writable", () => session.SetReadOnlyAsync(readOnly, cancellationToken));
+        breakpoints.AroundAsync(Key, readOnly ? "server read-only" : "server writable", () =>
+            session.SetReadOnlyAsync(readOnly, cancellationToken)
+        );
 
     public Task<EndedClients> KillClientConnectionsAsync(CancellationToken cancellationToken) =>
         breakpoints.AroundAsync(Key, "server end clients", () => session.KillClientConnectionsAsync(cancellationToken));
@@ -59,13 +75,19 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
         session.WaitForRelayLogAppliedAsync(timeout, cancellationToken);
 
     public Task SetSemiSyncSourceAsync(bool enabled, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync(Key, "server semi-sync source", () => session.SetSemiSyncSourceAsync(enabled, cancellationToken));
+        breakpoints.AroundAsync(Key, "server semi-sync source", () =>
+            session.SetSemiSyncSourceAsync(enabled, cancellationToken)
+        );
 
     public Task SetSemiSyncWaitCountAsync(int count, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync(Key, "server semi-sync wait count", () => session.SetSemiSyncWaitCountAsync(count, cancellationToken));
+        breakpoints.AroundAsync(Key, "server semi-sync wait count", () =>
+            session.SetSemiSyncWaitCountAsync(count, cancellationToken)
+        );
 
     public Task SetSemiSyncReplicaAsync(bool enabled, CancellationToken cancellationToken) =>
-        breakpoints.AroundAsync(Key, "server semi-sync replica", () => session.SetSemiSyncReplicaAsync(enabled, cancellationToken));
+        breakpoints.AroundAsync(Key, "server semi-sync replica", () =>
+            session.SetSemiSyncReplicaAsync(enabled, cancellationToken)
+        );
 
     public Task<ReplicationCredentials?> ReadReplicationCredentialsAsync(CancellationToken cancellationToken) =>
         session.ReadReplicationCredentialsAsync(cancellationToken);

@@ -13,25 +13,54 @@ public sealed class KillCase(Rig rig, Boundary? boundary)
     public async Task<IReadOnlyList<string>> RunAsync(RecoveryKind kind)
     {
         await rig.FindManagerInChargeAsync();
-        var (before, recoveries, deaths, known) = (await rig.StateAsync(), await rig.RecoveriesAsync(), rig.Deaths, rig.Manager.Changes.Count);
+        var (before, recoveries, deaths, known) = (
+            await rig.StateAsync(),
+            await rig.RecoveriesAsync(),
+            rig.Deaths,
+            rig.Manager.Changes.Count
+        );
         await using var writer = rig.NewWriter();
         await writer.WaitForAsync(w => w.Id > 3, TestContext.Current.CancellationToken);
         // A row on its way when the primary dies would be in its binary log alone, and rightly keep it from rejoining.
-        if (kind == RecoveryKind.DeadPrimary) await writer.StopAsync();
+        if (kind == RecoveryKind.DeadPrimary)
+        {
+            await writer.StopAsync();
+        }
         var old = rig.ServerOf(await rig.PrimaryAsync());
-        if (boundary is not null) await rig.KillAtAsync(boundary);
+        if (boundary is not null)
+        {
+            await rig.KillAtAsync(boundary);
+        }
 
-        if (kind == RecoveryKind.PlannedTakeover) rig.Manager.Recover(await rig.TakeoverAsync());
-        else old.Kill();
+        if (kind == RecoveryKind.PlannedTakeover)
+        {
+            rig.Manager.Recover(await rig.TakeoverAsync());
+        }
+        else
+        {
+            old.Kill();
+        }
         await rig.UntilAsync("the recovery ended", async () =>
-            await rig.StateAsync() is { ActiveRecovery: null } state && state.LastRecovery?.Uid != before.LastRecovery?.Uid);
-        if (kind == RecoveryKind.DeadPrimary) await old.RestartAsync();
+            await rig.StateAsync() is { ActiveRecovery: null } state
+            && state.LastRecovery?.Uid != before.LastRecovery?.Uid
+        );
+        if (kind == RecoveryKind.DeadPrimary)
+        {
+            await old.RestartAsync();
+        }
         await using var later = rig.NewWriter();
-        await rig.UntilAsync("the old primary rejoined", async () => (await rig.StateAsync()) is { Demoted.Count: 0, Downtimes.Count: 0, Detections.Count: 0 });
+        await rig.UntilAsync("the old primary rejoined", async () =>
+            (await rig.StateAsync()) is { Demoted.Count: 0, Downtimes.Count: 0, Detections.Count: 0 }
+        );
 
         // Whether a fault is noted before its recovery ends depends on who is quicker.
-        if (boundary is { Label: "decide detected" } && rig.Deaths == deaths) rig.Manager.Spring(rig.ClusterId);
-        await rig.UntilAsync($"the manager was killed {boundary}", () => Task.FromResult(rig.Deaths - deaths == (boundary is null ? 0 : 1)));
+        if (boundary is { Label: "decide detected" } && rig.Deaths == deaths)
+        {
+            rig.Manager.Spring(rig.ClusterId);
+        }
+        await rig.UntilAsync($"the manager was killed {boundary}", () =>
+            Task.FromResult(rig.Deaths - deaths == (boundary is null ? 0 : 1))
+        );
 
         var all = await rig.RecoveriesAsync();
         var recovery = all[0];
@@ -42,28 +71,41 @@ public sealed class KillCase(Rig rig, Boundary? boundary)
         Assert.InRange(recovery.Epoch, before.Epoch + 1, before.Epoch + (rig.HasStandby ? 2 : 1));
         await CheckServersAsync(old, recovery, writer, later);
         await CheckTimelineAsync(recovery);
-        Assert.Equal(recovery.Successor, (await rig.Store.PrimaryEndpoints.FindAsync(rig.PrimaryKeyName, CancellationToken.None)).Row!.Primary);
+        Assert.Equal(
+            recovery.Successor,
+            (await rig.Store.PrimaryEndpoints.FindAsync(rig.PrimaryKeyName, CancellationToken.None)).Row!.Primary
+        );
         return boundary is null ? [.. rig.Manager.Changes.Skip(known)] : [];
     }
 
-    private async Task CheckServersAsync(DatabaseServer old, RecoveryRecord recovery, WriterProbe earlier, WriterProbe later)
+    private async Task CheckServersAsync(
+        DatabaseServer old,
+        RecoveryRecord recovery,
+        WriterProbe earlier,
+        WriterProbe later
+    )
     {
         var successor = rig.ServerOf(recovery.Successor!.Value);
         Assert.NotEqual(old, successor);
         await rig.UntilAsync("all replicate from the successor", async () =>
         {
             var servers = await Task.WhenAll(rig.Topology.Servers.Select(ServerStatus.ReadAsync));
-            return servers.All(s => s.Port == successor.Port
-                ? s is { IsWritable: true, SourcePort: null, WaitsForReplicas: true }
-                : s is { IsWritable: false, Replicates: true } && s.SourcePort == successor.Port);
+            return servers.All(s =>
+                s.Port == successor.Port
+                    ? s is { IsWritable: true, SourcePort: null, WaitsForReplicas: true }
+                    : s is { IsWritable: false, Replicates: true } && s.SourcePort == successor.Port
+            );
         });
         var now = RunClock.Now;
-        await rig.UntilAsync("rows are written to the successor", () => Task.FromResult(later.Acknowledged.Any(w => w.SentAt > now && w.Port == successor.Port)));
+        await rig.UntilAsync("rows are written to the successor", () =>
+            Task.FromResult(later.Acknowledged.Any(w => w.SentAt > now && w.Port == successor.Port))
+        );
         await Task.WhenAll(earlier.StopAsync(), later.StopAsync());
         foreach (var server in rig.Topology.Servers)
         {
             await rig.UntilAsync($"{server.Port} has every acknowledged row", async () =>
-                (await earlier.VerifyNoneLostAsync(server)).Count + (await later.VerifyNoneLostAsync(server)).Count == 0);
+                (await earlier.VerifyNoneLostAsync(server)).Count + (await later.VerifyNoneLostAsync(server)).Count == 0
+            );
         }
 
         Assert.Equal(1, rig.MostWritable);

@@ -22,7 +22,10 @@ public sealed record KillMatrix(TopologyOptions Servers, int Clusters)
         ConcurrentQueue<(RecoveryKind Kind, Boundary Boundary)> cases = [];
         await KillRounds.RunAsync([.. Enumerable.Repeat(Servers, Clusters)], HasStandby, WatchAsync, async (rig, _) =>
         {
-            while (cases.TryDequeue(out var next)) await new KillCase(rig, next.Boundary).RunAsync(next.Kind);
+            while (cases.TryDequeue(out var next))
+            {
+                await new KillCase(rig, next.Boundary).RunAsync(next.Kind);
+            }
         });
 
         async Task WatchAsync(Rig rig)
@@ -31,9 +34,14 @@ public sealed record KillMatrix(TopologyOptions Servers, int Clusters)
             {
                 var changes = await new KillCase(rig, boundary: null).RunAsync(kind);
                 var boundaries = BoundariesOf(changes).Where(isTried).ToList();
-                TestContext.Current.TestOutputHelper?.WriteLine($"{kind}, {boundaries.Count} boundaries in: {string.Join(", ", changes)}");
+                TestContext.Current.TestOutputHelper?.WriteLine(
+                    $"{kind}, {boundaries.Count} boundaries in: {string.Join(", ", changes)}"
+                );
                 Assert.NotEmpty(boundaries);
-                foreach (var boundary in boundaries) cases.Enqueue((kind, boundary));
+                foreach (var boundary in boundaries)
+                {
+                    cases.Enqueue((kind, boundary));
+                }
             }
         }
     }
@@ -48,7 +56,10 @@ public sealed record KillMatrix(TopologyOptions Servers, int Clusters)
         foreach (var label in changes.Where(l => l is not ("write members" or "write directory")))
         {
             var occurrence = seen[label] = seen.GetValueOrDefault(label) + 1;
-            if (!IsWithinActivity(previous) || !IsWithinActivity(label)) boundaries.Add(new Boundary(IsBefore: true, occurrence, label));
+            if (!IsWithinActivity(previous) || !IsWithinActivity(label))
+            {
+                boundaries.Add(new Boundary(IsBefore: true, occurrence, label));
+            }
             boundaries.Add(new Boundary(IsBefore: false, occurrence, label));
             previous = label;
         }
@@ -57,5 +68,6 @@ public sealed record KillMatrix(TopologyOptions Servers, int Clusters)
     }
 
     private static bool IsWithinActivity(string label) =>
-        label.StartsWith("server ", StringComparison.Ordinal) || label.StartsWith("write step ", StringComparison.Ordinal);
+        label.StartsWith("server ", StringComparison.Ordinal)
+        || label.StartsWith("write step ", StringComparison.Ordinal);
 }

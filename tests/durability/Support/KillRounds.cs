@@ -19,45 +19,73 @@ public sealed class KillRounds
 
     /// <summary>Starts the topologies and their manager, and runs a test on each.</summary>
     public static Task RunAsync(params IReadOnlyList<(TopologyOptions Topology, Func<Rig, Task> Test)> tests) =>
-        RunAsync([.. tests.Select(t => t.Topology)], shares: false, _ => Task.CompletedTask, (rig, index) => tests[index].Test(rig));
+        RunAsync(
+            [.. tests.Select(t => t.Topology)],
+            shares: false,
+            _ => Task.CompletedTask,
+            (rig, index) => tests[index].Test(rig)
+        );
 
     /// <inheritdoc cref="RunAsync(IReadOnlyList{ValueTuple{TopologyOptions, Func{Rig, Task}}})"/>
     /// <param name="options">The topologies.</param>
     /// <param name="shares">Whether another manager stands by.</param>
     /// <param name="first">Runs on the first topology while nothing happens in the others.</param>
     /// <param name="test">Runs on each, with its place in the list.</param>
-    public static async Task RunAsync(IReadOnlyList<TopologyOptions> options, bool shares, Func<Rig, Task> first, Func<Rig, int, Task> test)
+    public static async Task RunAsync(
+        IReadOnlyList<TopologyOptions> options,
+        bool shares,
+        Func<Rig, Task> first,
+        Func<Rig, int, Task> test
+    )
     {
         List<Topology> topologies = [];
         try
         {
-            foreach (var one in options) topologies.Add(await Topology.StartAsync(one, TestContext.Current.CancellationToken));
+            foreach (var one in options)
+            {
+                topologies.Add(await Topology.StartAsync(one, TestContext.Current.CancellationToken));
+            }
             await using var site = new ManagerSite(topologies, shares: shares);
             await new KillRounds(site) { _tests = topologies.Count }.RunAsync(topologies, first, test);
         }
         finally
         {
-            foreach (var topology in topologies) await topology.DisposeAsync();
+            foreach (var topology in topologies)
+            {
+                await topology.DisposeAsync();
+            }
         }
     }
 
     /// <summary>Returns when every test has named its next boundary or has ended, and the manager knows them.</summary>
     public Task KillAtAsync(Rig rig, Boundary boundary) =>
-        ArriveAsync(() => _traps.Add(($"{rig.ClusterId},{string.Join(',', rig.Topology.Servers.Select(s => s.Port))}", boundary)));
+        ArriveAsync(() =>
+            _traps.Add(($"{rig.ClusterId},{string.Join(',', rig.Topology.Servers.Select(s => s.Port))}", boundary))
+        );
 
     private async Task RunAsync(List<Topology> topologies, Func<Rig, Task> first, Func<Rig, int, Task> test)
     {
         List<Rig> rigs = [];
         try
         {
-            foreach (var topology in topologies) rigs.Add(await Rig.JoinAsync(topology, _site, this));
+            foreach (var topology in topologies)
+            {
+                rigs.Add(await Rig.JoinAsync(topology, _site, this));
+            }
             await first(rigs[0]);
-            var failures = (await Task.WhenAll(rigs.Select((rig, index) => FailureOfAsync(rig, () => test(rig, index))))).OfType<string>().ToList();
+            var failures = (
+                await Task.WhenAll(rigs.Select((rig, index) => FailureOfAsync(rig, () => test(rig, index))))
+            )
+                .OfType<string>()
+                .ToList();
             Assert.True(failures.Count == 0, string.Join("\n\n", failures));
         }
         finally
         {
-            foreach (var rig in rigs) await rig.DisposeAsync();
+            foreach (var rig in rigs)
+            {
+                await rig.DisposeAsync();
+            }
         }
     }
 
@@ -87,7 +115,10 @@ public sealed class KillRounds
         {
             arrive();
             var armed = _armed;
-            if (_traps.Count < _tests || _traps.Count == 0) return armed.Task;
+            if (_traps.Count < _tests || _traps.Count == 0)
+            {
+                return armed.Task;
+            }
             var traps = _traps.ToList();
             _traps.Clear();
             _armed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -30,18 +30,26 @@ public sealed class ManagerProcess : IAsyncDisposable
     {
         get
         {
-            lock (_lock) return [.. _lines];
+            lock (_lock)
+            {
+                return [.. _lines];
+            }
         }
     }
 
     /// <summary>The changes that it made so far, in order.</summary>
-    public IReadOnlyList<string> Changes => [.. Lines.Where(l => l.StartsWith("change ", StringComparison.Ordinal)).Select(l => l["change ".Length..])];
+    public IReadOnlyList<string> Changes =>
+        [.. Lines.Where(l => l.StartsWith("change ", StringComparison.Ordinal)).Select(l => l["change ".Length..])];
 
     /// <summary>Where its API is; null until it is ready.</summary>
-    public Uri? Address => Lines.FirstOrDefault(l => l.StartsWith("listens ", StringComparison.Ordinal)) is { } line ? new Uri(line["listens ".Length..]) : null;
+    public Uri? Address =>
+        Lines.FirstOrDefault(l => l.StartsWith("listens ", StringComparison.Ordinal)) is { } line
+            ? new Uri(line["listens ".Length..])
+            : null;
 
     /// <summary>Its name among managers; empty until it is ready.</summary>
-    public string Name => Lines.FirstOrDefault(l => l.StartsWith("named ", StringComparison.Ordinal))?["named ".Length..] ?? "";
+    public string Name =>
+        Lines.FirstOrDefault(l => l.StartsWith("named ", StringComparison.Ordinal))?["named ".Length..] ?? "";
 
     public bool IsRunning => !_isDisposed && !_process.HasExited;
 
@@ -53,14 +61,24 @@ public sealed class ManagerProcess : IAsyncDisposable
     /// <param name="killAt">Where it kills itself.</param>
     /// <param name="holdAt">Where it waits until <see cref="Go"/>.</param>
     /// <param name="shares">Whether it is one of several managers that share the fleet.</param>
-    public static ManagerProcess Start(Ham4DbOptions options, Boundary? killAt = null, IReadOnlyList<Boundary>? holdAt = null, bool shares = false)
+    public static ManagerProcess Start(
+        Ham4DbOptions options,
+        Boundary? killAt = null,
+        IReadOnlyList<Boundary>? holdAt = null,
+        bool shares = false
+    )
     {
         Directory.CreateDirectory(options.DataFolder);
         var file = Path.Combine(options.DataFolder, "options.json");
         // It is compiled ahead, and uses little of the rest before it is killed.
         File.WriteAllText(file, JsonSerializer.Serialize(options with { PrecompileRecoveries = false }));
         var program = Path.Combine(AppContext.BaseDirectory, "ahead", Path.GetFileName(Environment.ProcessPath!));
-        string[] orders = [.. shares ? [ManagerHost.Shares] : Array.Empty<string>(), .. killAt is null ? Array.Empty<string>() : [$"kill {killAt}"], .. (holdAt ?? []).Select(boundary => $"hold {boundary}")];
+        string[] orders =
+        [
+            .. shares ? [ManagerHost.Shares] : Array.Empty<string>(),
+            .. killAt is null ? Array.Empty<string>() : [$"kill {killAt}"],
+            .. (holdAt ?? []).Select(boundary => $"hold {boundary}"),
+        ];
         var start = new ProcessStartInfo(program, [ManagerHost.Argument, file, .. orders])
         {
             UseShellExecute = false,
@@ -84,7 +102,10 @@ public sealed class ManagerProcess : IAsyncDisposable
     public async Task KillAtAsync(IEnumerable<(string Subjects, Boundary Boundary)> traps)
     {
         await AnsweredAsync("settle", "settled");
-        foreach (var (subjects, boundary) in traps) await ArmAsync($"trap {subjects}", boundary);
+        foreach (var (subjects, boundary) in traps)
+        {
+            await ArmAsync($"trap {subjects}", boundary);
+        }
     }
 
     /// <summary>Lets it stop its work on a cluster now, without waiting for the boundary.</summary>
@@ -103,7 +124,10 @@ public sealed class ManagerProcess : IAsyncDisposable
     /// <summary>Lets it wait at a boundary until <see cref="Go"/>.</summary>
     public Task HoldAtAsync(Boundary boundary)
     {
-        lock (_lock) _lines.Remove($"held {boundary}");
+        lock (_lock)
+        {
+            _lines.Remove($"held {boundary}");
+        }
         return ArmAsync("hold", boundary);
     }
 
@@ -115,7 +139,10 @@ public sealed class ManagerProcess : IAsyncDisposable
     /// <summary>Tells it to recover a cluster.</summary>
     public void Recover(RecoveryRequest request)
     {
-        lock (_lock) _lines.RemoveAll(l => l.StartsWith("outcome ", StringComparison.Ordinal));
+        lock (_lock)
+        {
+            _lines.RemoveAll(l => l.StartsWith("outcome ", StringComparison.Ordinal));
+        }
         Send("recover " + FleetJson.Write(request));
     }
 
@@ -123,17 +150,23 @@ public sealed class ManagerProcess : IAsyncDisposable
     public void Operate(OperationOrder order) => Send("operate " + FleetJson.Write(order));
 
     /// <summary>The outcome of the recovery that it was told to make; null while it, or one before it, runs.</summary>
-    public RecoveryOutcome? Outcome => Lines.LastOrDefault(l => l.StartsWith("outcome ", StringComparison.Ordinal)) is { } line
-        ? FleetJson.Read<RecoveryOutcome>(line["outcome ".Length..])
-        : null;
+    public RecoveryOutcome? Outcome =>
+        Lines.LastOrDefault(l => l.StartsWith("outcome ", StringComparison.Ordinal)) is { } line
+            ? FleetJson.Read<RecoveryOutcome>(line["outcome ".Length..])
+            : null;
 
     /// <summary>Stops it in whatever it does, as a machine that is suspended: its connections stay open. Returns when none of its threads runs.</summary>
     public async Task HangAsync()
     {
         ServerLauncher.Signal(_process, ServerLauncher.SignalStop);
-        await Wait.ForAsync("it stands still", () => Task.FromResult(Directory.GetDirectories($"/proc/{_process.Id}/task").All(StandsStill)), () => Task.FromResult(ToString()));
+        await Wait.ForAsync(
+            "it stands still",
+            () => Task.FromResult(Directory.GetDirectories($"/proc/{_process.Id}/task").All(StandsStill)),
+            () => Task.FromResult(ToString())
+        );
 
-        static bool StandsStill(string thread) => File.ReadAllText(Path.Combine(thread, "stat")) is var stat && stat[stat.LastIndexOf(')') + 2] == 'T';
+        static bool StandsStill(string thread) =>
+            File.ReadAllText(Path.Combine(thread, "stat")) is var stat && stat[stat.LastIndexOf(')') + 2] == 'T';
     }
 
     /// <summary>Lets it go on where it was.</summary>
@@ -142,7 +175,10 @@ public sealed class ManagerProcess : IAsyncDisposable
     /// <summary>Kills it now.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_isDisposed) return;
+        if (_isDisposed)
+        {
+            return;
+        }
         _isDisposed = true;
         _process.Kill();
         await _process.WaitForExitAsync();
@@ -156,7 +192,11 @@ public sealed class ManagerProcess : IAsyncDisposable
     {
         var before = Lines.Count(l => l == answer);
         Send(order);
-        await Wait.ForAsync($"the manager is {answer}: {order}", () => Task.FromResult(Lines.Count(l => l == answer) > before), () => Task.FromResult(ToString()));
+        await Wait.ForAsync(
+            $"the manager is {answer}: {order}",
+            () => Task.FromResult(Lines.Count(l => l == answer) > before),
+            () => Task.FromResult(ToString())
+        );
     }
 
     private void Send(string line)
@@ -172,7 +212,10 @@ public sealed class ManagerProcess : IAsyncDisposable
     {
         while (await reader.ReadLineAsync() is { } line)
         {
-            lock (_lock) _lines.Add(line);
+            lock (_lock)
+            {
+                _lines.Add(line);
+            }
         }
     }
 

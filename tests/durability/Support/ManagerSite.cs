@@ -20,13 +20,21 @@ public sealed class ManagerSite : IAsyncDisposable
     private int _started = 2;
     private string _lastWords = "";
 
-    public ManagerSite(IReadOnlyList<Topology> topologies, Boundary? killAt = null, Func<Ham4DbOptions, Ham4DbOptions>? configure = null, bool shares = false)
+    public ManagerSite(
+        IReadOnlyList<Topology> topologies,
+        Boundary? killAt = null,
+        Func<Ham4DbOptions, Ham4DbOptions>? configure = null,
+        bool shares = false
+    )
     {
         (_topologies, MayDie, _configure) = (topologies, killAt is not null, configure ?? (options => options));
         _tables = new SqliteTableStore(Path.Combine(_folder, "fleet.db"));
         Store = new FleetStore(_tables);
         Manager = ManagerProcess.Start(OptionsOf("first"), killAt, shares: shares);
-        if (shares) _standby = ManagerProcess.Start(OptionsOf("second"), shares: true);
+        if (shares)
+        {
+            _standby = ManagerProcess.Start(OptionsOf("second"), shares: true);
+        }
     }
 
     public FleetStore Store { get; }
@@ -47,21 +55,27 @@ public sealed class ManagerSite : IAsyncDisposable
     public bool HasStandby => _standby is not null;
 
     /// <summary>Options of a manager with a data folder of its own; all share one store.</summary>
-    public Ham4DbOptions OptionsOf(string manager) => _configure(new Ham4DbOptions
-    {
-        DataFolder = Path.Combine(_folder, manager),
-        Storage = "sqlite:" + Path.Combine(_folder, "fleet.db"),
-        ListenAddress = "127.0.0.1:0",
-        MySQLTopologyUser = _topologies[0].ManagerUser,
-        MySQLTopologyPassword = _topologies[0].ManagerPassword,
-        MySQLReplicationUser = _topologies[0].ReplicationUser,
-        MySQLReplicationPassword = _topologies[0].ReplicationPassword,
-        RecoverMasterClusterFilters = ["*"],
-        RecoverIntermediateMasterClusterFilters = ["*"],
-        // A second recovery of the same fault must not be hidden by the block that follows the first.
-        RecoveryPeriodBlockSeconds = 0,
-        DiscoverySeeds = [.. _topologies.Select(topology => $"{topology.Servers[^1].Host}:{topology.Servers[^1].Port}")],
-    });
+    public Ham4DbOptions OptionsOf(string manager) =>
+        _configure(
+            new Ham4DbOptions
+            {
+                DataFolder = Path.Combine(_folder, manager),
+                Storage = "sqlite:" + Path.Combine(_folder, "fleet.db"),
+                ListenAddress = "127.0.0.1:0",
+                MySQLTopologyUser = _topologies[0].ManagerUser,
+                MySQLTopologyPassword = _topologies[0].ManagerPassword,
+                MySQLReplicationUser = _topologies[0].ReplicationUser,
+                MySQLReplicationPassword = _topologies[0].ReplicationPassword,
+                RecoverMasterClusterFilters = ["*"],
+                RecoverIntermediateMasterClusterFilters = ["*"],
+                // A second recovery of the same fault must not be hidden by the block that follows the first.
+                RecoveryPeriodBlockSeconds = 0,
+                DiscoverySeeds =
+                [
+                    .. _topologies.Select(topology => $"{topology.Servers[^1].Host}:{topology.Servers[^1].Port}"),
+                ],
+            }
+        );
 
     /// <summary>Replaces a manager that was killed as it was told to.</summary>
     /// <exception cref="InvalidOperationException">It has ended otherwise.</exception>
@@ -70,7 +84,10 @@ public sealed class ManagerSite : IAsyncDisposable
         await _reviving.WaitAsync();
         try
         {
-            if (Manager.IsRunning) return;
+            if (Manager.IsRunning)
+            {
+                return;
+            }
             if (MayDie && Manager.WasKilled)
             {
                 await ReplaceManagerAsync([]);
@@ -94,7 +111,10 @@ public sealed class ManagerSite : IAsyncDisposable
         await Manager.DisposeAsync();
         _lastWords = string.Join('\n', Manager.Lines.TakeLast(25));
         Manager = _standby ?? ManagerProcess.Start(OptionsOf("first"), holdAt: holdAt);
-        if (_standby is not null) _standby = ManagerProcess.Start(OptionsOf($"manager-{++_started}"), shares: true);
+        if (_standby is not null)
+        {
+            _standby = ManagerProcess.Start(OptionsOf($"manager-{++_started}"), shares: true);
+        }
         // Last: who sees this may speak to the new one.
         Deaths++;
     }
@@ -102,22 +122,44 @@ public sealed class ManagerSite : IAsyncDisposable
     /// <summary>Whether the fleet is shared out; then <see cref="Manager"/> is the one that probes the cluster.</summary>
     public async Task<bool> TryFindManagerInChargeAsync(string clusterId)
     {
-        if (_standby is null) return true;
-        var shard = Enumerable.Range(0, ThisManager.Shards).Single(index => new Shard(index, ThisManager.Shards).Has(clusterId));
-        var owners = (await Store.ShardLeases.ListAsync(ThisManager.Shards, CancellationToken.None)).Select(row => row.Lease.Owner).ToList();
-        if (owners.Count != ThisManager.Shards || new[] { Manager, _standby }.Any(manager => owners.Count(owner => owner == manager.Name) != ThisManager.Shards / 2)) return false;
-        if (owners[shard] != Manager.Name) (Manager, _standby) = (_standby, Manager);
+        if (_standby is null)
+        {
+            return true;
+        }
+        var shard = Enumerable
+            .Range(0, ThisManager.Shards)
+            .Single(index => new Shard(index, ThisManager.Shards).Has(clusterId));
+        var owners = (await Store.ShardLeases.ListAsync(ThisManager.Shards, CancellationToken.None))
+            .Select(row => row.Lease.Owner)
+            .ToList();
+        if (
+            owners.Count != ThisManager.Shards
+            || new[] { Manager, _standby }.Any(manager =>
+                owners.Count(owner => owner == manager.Name) != ThisManager.Shards / 2
+            )
+        )
+        {
+            return false;
+        }
+        if (owners[shard] != Manager.Name)
+        {
+            (Manager, _standby) = (_standby, Manager);
+        }
         return true;
     }
 
     public async ValueTask DisposeAsync()
     {
         await Manager.DisposeAsync();
-        if (_standby is not null) await _standby.DisposeAsync();
+        if (_standby is not null)
+        {
+            await _standby.DisposeAsync();
+        }
         await _tables.DisposeAsync();
         _reviving.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
-    public override string ToString() => $"{Manager}\nthe one before it ended with:\n{_lastWords}{(_standby is null ? "" : $"\nthe other one:\n{_standby}")}";
+    public override string ToString() =>
+        $"{Manager}\nthe one before it ended with:\n{_lastWords}{(_standby is null ? "" : $"\nthe other one:\n{_standby}")}";
 }

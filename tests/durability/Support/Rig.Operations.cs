@@ -10,7 +10,12 @@ namespace Ham4Db.Durability.Tests.Support;
 public sealed partial class Rig
 {
     /// <summary>Asks for an operation and waits until it has ended, however often the manager dies meanwhile.</summary>
-    public async Task<OperationRecord> OperateAsync(string kind, DatabaseServer on, DatabaseServer? target = null, params (string Name, string Value)[] arguments)
+    public async Task<OperationRecord> OperateAsync(
+        string kind,
+        DatabaseServer on,
+        DatabaseServer? target = null,
+        params (string Name, string Value)[] arguments
+    )
     {
         var request = new OperationRequest
         {
@@ -23,12 +28,21 @@ public sealed partial class Rig
         var order = new OperationOrder(Guid.NewGuid().ToString("N"), request, "", "test");
         Manager.Operate(order);
         OperationRecord? ended = null;
-        await UntilAsync($"{kind} ended", async () => (ended = await FindOperationAsync(order.Uid)) is { EndedAt: not null } && (await StateAsync()).ActiveOperation is null);
+        await UntilAsync($"{kind} ended", async () =>
+            (ended = await FindOperationAsync(order.Uid)) is { EndedAt: not null }
+            && (await StateAsync()).ActiveOperation is null
+        );
         return ended!;
     }
 
     /// <summary>As <see cref="OperateAsync"/>, with the manager killed in it once. Everything that was asked for is done, and the timeline is whole.</summary>
-    public async Task<OperationRecord> OperateKilledAsync(Boundary death, string kind, DatabaseServer on, DatabaseServer? target = null, params (string Name, string Value)[] arguments)
+    public async Task<OperationRecord> OperateKilledAsync(
+        Boundary death,
+        string kind,
+        DatabaseServer on,
+        DatabaseServer? target = null,
+        params (string Name, string Value)[] arguments
+    )
     {
         var deaths = Deaths;
         await KillAtAsync(death);
@@ -43,22 +57,38 @@ public sealed partial class Rig
         // On a busy machine a server may not answer in time. The operation has failed and says so, and people ask for it again: it is done, or refused because there is nothing left to do.
         Assert.Equal(OperationStatus.Failed, operation.Status);
         var again = await OperateAsync(kind, on, target, arguments);
-        if (again is not { Status: OperationStatus.Refused, Errors.Count: > 0 }) await AssertWholeAsync(again, $"{kind} again, killed {death} before");
+        if (again is not { Status: OperationStatus.Refused, Errors.Count: > 0 })
+        {
+            await AssertWholeAsync(again, $"{kind} again, killed {death} before");
+        }
         return again;
     }
 
     /// <summary>The operation has succeeded, and each of its steps has ended.</summary>
     public async Task AssertWholeAsync(OperationRecord operation, string what)
     {
-        if (operation is not { Status: OperationStatus.Succeeded, Errors.Count: 0 }) Assert.Fail($"{what}: {operation.Status} {string.Join(' ', operation.Errors)}\n{await DescribeAsync()}");
+        if (operation is not { Status: OperationStatus.Succeeded, Errors.Count: 0 })
+        {
+            Assert.Fail($"{what}: {operation.Status} {string.Join(' ', operation.Errors)}\n{await DescribeAsync()}");
+        }
         var steps = await Store.Steps.ListAsync(operation.Uid, CancellationToken.None);
-        Assert.All(steps, s => Assert.True(s.EndedAt is not null && s.Error is "" or RecoveryStepRecord.Interrupted, $"{what}: {s.Step} {s.Error}"));
+        Assert.All(steps, s =>
+            Assert.True(
+                s.EndedAt is not null && s.Error is "" or RecoveryStepRecord.Interrupted,
+                $"{what}: {s.Step} {s.Error}"
+            )
+        );
     }
 
     private async Task<OperationRecord?> FindOperationAsync(string uid)
     {
         await foreach (var operation in Store.Operations.ListAsync(CancellationToken.None))
-            if (operation.Uid == uid) return operation;
+        {
+            if (operation.Uid == uid)
+            {
+                return operation;
+            }
+        }
         return null;
     }
 }

@@ -53,7 +53,11 @@ public sealed partial class Rig : IAsyncDisposable
     public string PrimaryKeyName => "mysql/master/" + ClusterId;
 
     /// <summary>Returns when the manager has found the whole topology from one seed.</summary>
-    public static async Task<Rig> StartAsync(ServerFlavor flavor, TopologyLayout? layout = null, Func<Ham4DbOptions, Ham4DbOptions>? configure = null)
+    public static async Task<Rig> StartAsync(
+        ServerFlavor flavor,
+        TopologyLayout? layout = null,
+        Func<Ham4DbOptions, Ham4DbOptions>? configure = null
+    )
     {
         var topology = await Topology.StartAsync(Servers(flavor) with { Layout = layout ?? TopologyLayout.ThreeNodes });
         var site = new ManagerSite([topology], configure: configure);
@@ -70,10 +74,12 @@ public sealed partial class Rig : IAsyncDisposable
     }
 
     /// <summary>Returns when a manager of several topologies has found this one.</summary>
-    public static Task<Rig> JoinAsync(Topology topology, ManagerSite site, KillRounds rounds) => new Rig(topology, site, rounds, []).FoundAsync();
+    public static Task<Rig> JoinAsync(Topology topology, ManagerSite site, KillRounds rounds) =>
+        new Rig(topology, site, rounds, []).FoundAsync();
 
     /// <summary>A primary with two replicas.</summary>
-    public static TopologyOptions Servers(ServerFlavor flavor) => new() { Flavor = flavor, Layout = TopologyLayout.ThreeNodes };
+    public static TopologyOptions Servers(ServerFlavor flavor) =>
+        new() { Flavor = flavor, Layout = TopologyLayout.ThreeNodes };
 
     /// <inheritdoc cref="ManagerSite.OptionsOf"/>
     public Ham4DbOptions OptionsOf(string manager) => _site.OptionsOf(manager);
@@ -81,38 +87,45 @@ public sealed partial class Rig : IAsyncDisposable
     public Task KillAtAsync(Boundary boundary)
     {
         LastBoundary = boundary;
-        if (_rounds is not null) return _rounds.KillAtAsync(this, boundary);
+        if (_rounds is not null)
+        {
+            return _rounds.KillAtAsync(this, boundary);
+        }
         _site.MayDie = true;
         return Manager.KillAtAsync(boundary);
     }
 
     /// <summary>Waits; a manager that was killed as it was told to is started again on its data.</summary>
-    public Task UntilAsync(string what, Func<Task<bool>> condition) => Wait.ForAsync(
-        what,
-        async () =>
-        {
-            await _site.ReviveAsync();
-            return await condition();
-        },
-        DescribeAsync);
+    public Task UntilAsync(string what, Func<Task<bool>> condition) =>
+        Wait.ForAsync(
+            what,
+            async () =>
+            {
+                await _site.ReviveAsync();
+                return await condition();
+            },
+            DescribeAsync
+        );
 
     /// <summary>Starts a manager that was killed again on its data.</summary>
     /// <param name="holdAt">Where it is to wait.</param>
     public Task RestartManagerAsync(params IReadOnlyList<Boundary> holdAt) => _site.ReplaceManagerAsync(holdAt);
 
     /// <summary>Waits until the fleet is shared out, and makes <see cref="Manager"/> the one that probes the cluster.</summary>
-    public Task FindManagerInChargeAsync() => UntilAsync("both managers have their share", () => _site.TryFindManagerInChargeAsync(ClusterId));
+    public Task FindManagerInChargeAsync() =>
+        UntilAsync("both managers have their share", () => _site.TryFindManagerInChargeAsync(ClusterId));
 
     /// <summary>A request to hand the role of the primary over.</summary>
-    public async Task<RecoveryRequest> TakeoverAsync() => new()
-    {
-        ClusterId = ClusterId,
-        Kind = RecoveryKind.PlannedTakeover,
-        Primary = await PrimaryAsync(),
-        ChooseSuccessor = true,
-        StartOldPrimary = true,
-        Actor = "test",
-    };
+    public async Task<RecoveryRequest> TakeoverAsync() =>
+        new()
+        {
+            ClusterId = ClusterId,
+            Kind = RecoveryKind.PlannedTakeover,
+            Primary = await PrimaryAsync(),
+            ChooseSuccessor = true,
+            StartOldPrimary = true,
+            Actor = "test",
+        };
 
     public InstanceKey KeyOf(DatabaseServer server) => new(DatabaseEngine.MySql, server.Host, server.Port);
 
@@ -125,7 +138,10 @@ public sealed partial class Rig : IAsyncDisposable
         List<RecoveryRecord> all = [];
         await foreach (var recovery in Store.Recoveries.ListAsync(CancellationToken.None))
         {
-            if (recovery.ClusterId == ClusterId) all.Add(recovery);
+            if (recovery.ClusterId == ClusterId)
+            {
+                all.Add(recovery);
+            }
         }
 
         return all;
@@ -133,31 +149,51 @@ public sealed partial class Rig : IAsyncDisposable
 
     /// <summary>Who everybody is told is the primary.</summary>
     public async Task<InstanceKey> PrimaryAsync() =>
-        (await Store.Clusters.FindAsync(ClusterId, CancellationToken.None))?.Primary ?? throw new InvalidOperationException("no primary");
+        (await Store.Clusters.FindAsync(ClusterId, CancellationToken.None))?.Primary
+        ?? throw new InvalidOperationException("no primary");
 
-    public WriterProbe NewWriter() => new(
-        async _ =>
-        {
-            var primary = await PrimaryAsync();
-            return (primary.Host, primary.Port);
-        },
-        new WriterOptions { Pause = TimeSpan.FromMilliseconds(40), RetryPause = TimeSpan.FromMilliseconds(100) });
+    public WriterProbe NewWriter() =>
+        new(
+            async _ =>
+            {
+                var primary = await PrimaryAsync();
+                return (primary.Host, primary.Port);
+            },
+            new WriterOptions { Pause = TimeSpan.FromMilliseconds(40), RetryPause = TimeSpan.FromMilliseconds(100) }
+        );
 
     public async Task<string> DescribeAsync()
     {
         List<string> lines = [];
-        foreach (var server in Topology.Servers) lines.Add(await DescribeAsync(server));
-        foreach (var cluster in (await Store.Clusters.ListAsync(CancellationToken.None)).Where(c => _rounds is null || c.ClusterId == ClusterId))
+        foreach (var server in Topology.Servers)
         {
-            lines.Add($"cluster {cluster.ClusterId} primary {cluster.Primary} findings {string.Join(", ", cluster.Findings.Select(f => $"{f.Code}@{f.Instance}"))}");
+            lines.Add(await DescribeAsync(server));
+        }
+        foreach (
+            var cluster in (await Store.Clusters.ListAsync(CancellationToken.None)).Where(c =>
+                _rounds is null || c.ClusterId == ClusterId
+            )
+        )
+        {
+            lines.Add(
+                $"cluster {cluster.ClusterId} primary {cluster.Primary} findings {string.Join(", ", cluster.Findings.Select(f => $"{f.Code}@{f.Instance}"))}"
+            );
             var state = await Store.States.GetAsync(cluster.ClusterId, CancellationToken.None);
-            lines.Add($"epoch {state.Epoch} active {state.ActiveRecovery?.Uid} demoted {string.Join(", ", state.Demoted)} downtimes {string.Join(", ", state.Downtimes.Keys)} block {state.Block?.Reason}");
+            lines.Add(
+                $"epoch {state.Epoch} active {state.ActiveRecovery?.Uid} demoted {string.Join(", ", state.Demoted)} downtimes {string.Join(", ", state.Downtimes.Keys)} block {state.Block?.Reason}"
+            );
         }
 
         foreach (var recovery in (await RecoveriesAsync()).Take(2))
         {
-            lines.Add($"recovery {recovery.Uid} {recovery.Status} {recovery.Code} {recovery.Failed} -> {recovery.Successor} {string.Join(" / ", recovery.Errors)}");
-            lines.AddRange((await Store.Steps.ListAsync(recovery.Uid, CancellationToken.None)).Select(s => $"  {s.StartedAt:HH:mm:ss.fff} {s.EndedAt:ss.fff} {s.Step} {s.Target} {s.Error}"));
+            lines.Add(
+                $"recovery {recovery.Uid} {recovery.Status} {recovery.Code} {recovery.Failed} -> {recovery.Successor} {string.Join(" / ", recovery.Errors)}"
+            );
+            lines.AddRange(
+                (await Store.Steps.ListAsync(recovery.Uid, CancellationToken.None)).Select(s =>
+                    $"  {s.StartedAt:HH:mm:ss.fff} {s.EndedAt:ss.fff} {s.Step} {s.Target} {s.Error}"
+                )
+            );
         }
 
         return $"{string.Join('\n', lines)}\n{_site}";
@@ -166,7 +202,10 @@ public sealed partial class Rig : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _checker.DisposeAsync();
-        foreach (var owned in _owned) await owned.DisposeAsync();
+        foreach (var owned in _owned)
+        {
+            await owned.DisposeAsync();
+        }
     }
 
     private static async Task<string> DescribeAsync(DatabaseServer server)
@@ -186,7 +225,11 @@ public sealed partial class Rig : IAsyncDisposable
         try
         {
             await UntilAsync("all instances are found and well", IsFoundAsync);
-            await Store.PrimaryEndpoints.TrySaveAsync(new PrimaryEndpoint(PrimaryKeyName, ClusterId, KeyOf(Topology.Primary), "", ""), version: null, CancellationToken.None);
+            await Store.PrimaryEndpoints.TrySaveAsync(
+                new PrimaryEndpoint(PrimaryKeyName, ClusterId, KeyOf(Topology.Primary), "", ""),
+                version: null,
+                CancellationToken.None
+            );
             return this;
         }
         catch
@@ -199,7 +242,13 @@ public sealed partial class Rig : IAsyncDisposable
     private async Task<bool> IsFoundAsync()
     {
         var clusters = await Store.Clusters.ListAsync(CancellationToken.None);
-        if (clusters.Count != _site.Clusters || clusters.FirstOrDefault(c => c.Primary == KeyOf(Topology.Primary)) is not { } cluster) return false;
+        if (
+            clusters.Count != _site.Clusters
+            || clusters.FirstOrDefault(c => c.Primary == KeyOf(Topology.Primary)) is not { } cluster
+        )
+        {
+            return false;
+        }
         ClusterId = cluster.ClusterId;
         var members = await Store.Members.ListAsync(ClusterId, CancellationToken.None);
         return members.Count == Topology.Servers.Count

@@ -32,13 +32,17 @@ public sealed record ServerStatus(int Port, bool IsWritable, int? SourcePort, bo
         var waits = await server.QueryAsync<string>($"SHOW GLOBAL VARIABLES LIKE 'rpl_semi_sync_{source}_enabled'");
         var acknowledges = await server.QueryAsync<string>($"SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_{replica}_status'");
         var isWritable = await server.QueryAsync<int>("SELECT @@global.read_only") == 0;
-        if (channel.Count == 0) return new ServerStatus(server.Port, isWritable, SourcePort: null, Replicates: false, waits == "ON");
+        if (channel.Count == 0)
+        {
+            return new ServerStatus(server.Port, isWritable, SourcePort: null, Replicates: false, waits == "ON");
+        }
         return new ServerStatus(
             server.Port,
             isWritable,
             int.Parse(channel[$"{source}_Port"]!),
             channel[$"{replica}_IO_Running"] == "Yes" && channel[$"{replica}_SQL_Running"] == "Yes",
-            waits == "ON")
+            waits == "ON"
+        )
         {
             SourceHost = channel[$"{source}_Host"]!,
             StandsStill = channel[$"{replica}_IO_Running"] == "No" && channel[$"{replica}_SQL_Running"] == "No",

@@ -9,7 +9,10 @@ public static class Wait
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (!await condition())
         {
-            if (deadline.IsCancellationRequested) throw new TimeoutException($"This did not happen in time: {what}.\n{await describe()}");
+            if (deadline.IsCancellationRequested)
+            {
+                throw new TimeoutException($"This did not happen in time: {what}.\n{await describe()}");
+            }
             await Task.Delay(60, CancellationToken.None);
         }
     }

@@ -13,7 +13,10 @@ public sealed partial class Fleet
     /// <returns>Its code and message.</returns>
     public async Task<(string Code, string Message)> CallAsync(string path)
     {
-        for (var i = Topology.Servers.Count - 1; i >= 0; i--) path = path.Replace($"#{i}", $"{Server(i).Host}/{Server(i).Port}", StringComparison.Ordinal);
+        for (var i = Topology.Servers.Count - 1; i >= 0; i--)
+        {
+            path = path.Replace($"#{i}", $"{Server(i).Host}/{Server(i).Port}", StringComparison.Ordinal);
+        }
         using var answer = await Http.GetAsync($"http://{Options.ListenAddress}/api/{path}");
         var json = JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
         return (json.GetProperty("Code").GetString()!, json.GetProperty("Message").GetString()!);
@@ -30,14 +33,23 @@ public sealed partial class Fleet
     /// <summary>Makes all replicas position themselves by coordinates in their sources' binary logs; nobody writes meanwhile.</summary>
     public async Task ReplicateByPositionAsync()
     {
-        foreach (var (server, source) in Topology.Servers.Zip(Topology.Options.Layout.SourceOf).Where(s => s.Second >= 0))
+        foreach (
+            var (server, source) in Topology.Servers.Zip(Topology.Options.Layout.SourceOf).Where(s => s.Second >= 0)
+        )
         {
             var isMariaDb = server.Flavor == ServerFlavor.MariaDb;
-            var goal = (await Server(source).QueryRowsAsync(isMariaDb ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS"))[0];
-            await WaitForAsync("it has everything", async () => (await server.ReadChannelAsync())[isMariaDb ? "Exec_Master_Log_Pos" : "Exec_Source_Log_Pos"] == goal["Position"]);
-            await server.ExecuteAsync(isMariaDb
-                ? $"STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_LOG_FILE='{goal["File"]}', MASTER_LOG_POS={goal["Position"]}; START SLAVE"
-                : $"STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_AUTO_POSITION=0, SOURCE_LOG_FILE='{goal["File"]}', SOURCE_LOG_POS={goal["Position"]}; START REPLICA");
+            var goal = (
+                await Server(source).QueryRowsAsync(isMariaDb ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS")
+            )[0];
+            await WaitForAsync("it has everything", async () =>
+                (await server.ReadChannelAsync())[isMariaDb ? "Exec_Master_Log_Pos" : "Exec_Source_Log_Pos"]
+                == goal["Position"]
+            );
+            await server.ExecuteAsync(
+                isMariaDb
+                    ? $"STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_LOG_FILE='{goal["File"]}', MASTER_LOG_POS={goal["Position"]}; START SLAVE"
+                    : $"STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_AUTO_POSITION=0, SOURCE_LOG_FILE='{goal["File"]}', SOURCE_LOG_POS={goal["Position"]}; START REPLICA"
+            );
         }
     }
 
@@ -48,7 +60,14 @@ public sealed partial class Fleet
         foreach (var server in Topology.Servers)
         {
             var channel = await server.ReadChannelAsync();
-            if (channel.Count > 0) uses.Add(server.Flavor == ServerFlavor.MariaDb ? channel["Using_Gtid"] == "Slave_Pos" : channel["Auto_Position"] == "1");
+            if (channel.Count > 0)
+            {
+                uses.Add(
+                    server.Flavor == ServerFlavor.MariaDb
+                        ? channel["Using_Gtid"] == "Slave_Pos"
+                        : channel["Auto_Position"] == "1"
+                );
+            }
         }
 
         return uses;
@@ -59,7 +78,9 @@ public sealed partial class Fleet
     {
         await WaitForAsync("all have the same rows", async () =>
         {
-            var sums = await Task.WhenAll(Topology.Servers.Select(s => s.QueryRowsAsync("CHECKSUM TABLE ham4db_demo.writes")));
+            var sums = await Task.WhenAll(
+                Topology.Servers.Select(s => s.QueryRowsAsync("CHECKSUM TABLE ham4db_demo.writes"))
+            );
             return sums.Select(s => s[0]["Checksum"]).Distinct().Count() == 1;
         });
         Assert.NotEqual(0, await Topology.Primary.QueryAsync<int>("SELECT COUNT(*) FROM ham4db_demo.writes"));
@@ -72,9 +93,20 @@ public sealed partial class Fleet
         {
             var channel = await server.ReadChannelAsync();
             var (source, replica) = server.Flavor == ServerFlavor.MariaDb ? ("Master", "Slave") : ("Source", "Replica");
-            if (channel.Count == 0) sources.Add("-");
-            else if (channel[$"{replica}_IO_Running"] != "Yes" || channel[$"{replica}_SQL_Running"] != "Yes") sources.Add("?");
-            else sources.Add($"{Topology.Servers.ToList().FindIndex(s => s.Port == int.Parse(channel[$"{source}_Port"]!, CultureInfo.InvariantCulture))}");
+            if (channel.Count == 0)
+            {
+                sources.Add("-");
+            }
+            else if (channel[$"{replica}_IO_Running"] != "Yes" || channel[$"{replica}_SQL_Running"] != "Yes")
+            {
+                sources.Add("?");
+            }
+            else
+            {
+                sources.Add(
+                    $"{Topology.Servers.ToList().FindIndex(s => s.Port == int.Parse(channel[$"{source}_Port"]!, CultureInfo.InvariantCulture))}"
+                );
+            }
         }
 
         return string.Join(' ', sources);

@@ -12,7 +12,10 @@ public static class OldPrimary
     public static TimeSpan WritableSince(this WritableChecker checker, DatabaseServer server, TimeSpan returned)
     {
         var periods = checker.Periods.Where(p => p.Server == server && p.LastAnswered > returned).ToList();
-        if (periods.Count == 0) return TimeSpan.Zero;
+        if (periods.Count == 0)
+        {
+            return TimeSpan.Zero;
+        }
         return periods[^1].LastAnswered - (periods[0].FirstAsked > returned ? periods[0].FirstAsked : returned);
     }
 
@@ -34,12 +37,20 @@ public static class OldPrimary
         if (errant.Length == 0)
         {
             await fleet.WaitForAsync("the old primary replicates", async () =>
-                (await fleet.MembersAsync()).Single(m => m.Key.Port == old.Port && m.Key.Host == old.Host).Snapshot.Replication is { IsRunning: true } status
-                && fleet.Server(status.Source) == successor);
+                (await fleet.MembersAsync())
+                    .Single(m => m.Key.Port == old.Port && m.Key.Host == old.Host)
+                    .Snapshot.Replication
+                    is { IsRunning: true } status
+                && fleet.Server(status.Source) == successor
+            );
             return "";
         }
 
-        Assert.Empty(await old.QueryRowsAsync(old.Flavor == ServerFlavor.MariaDb ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS"));
+        Assert.Empty(
+            await old.QueryRowsAsync(
+                old.Flavor == ServerFlavor.MariaDb ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS"
+            )
+        );
         Assert.Equal(1, await old.QueryAsync<int>("SELECT @@global.read_only"));
         return errant;
     }
@@ -55,9 +66,16 @@ public static class OldPrimary
         }
 
         var executed = await old.QueryAsync<string>("SELECT @@global.gtid_executed");
-        return (await successor.QueryAsync<string>($"SELECT GTID_SUBTRACT('{executed}', @@global.gtid_executed)"))!.Replace("\n", "");
+        return (
+            await successor.QueryAsync<string>($"SELECT GTID_SUBTRACT('{executed}', @@global.gtid_executed)")
+        )!.Replace("\n", "");
 
-        async Task<long> LastAsync(DatabaseServer server) => ((await server.QueryAsync<string>("SELECT @@global.gtid_binlog_state")) ?? "")
-            .Split(',').Where(g => g.StartsWith($"0-{old.ServerNumber}-", StringComparison.Ordinal)).Select(g => long.Parse(g.Split('-')[2])).DefaultIfEmpty(0).Max();
+        async Task<long> LastAsync(DatabaseServer server) =>
+            ((await server.QueryAsync<string>("SELECT @@global.gtid_binlog_state")) ?? "")
+                .Split(',')
+                .Where(g => g.StartsWith($"0-{old.ServerNumber}-", StringComparison.Ordinal))
+                .Select(g => long.Parse(g.Split('-')[2]))
+                .DefaultIfEmpty(0)
+                .Max();
     }
 }

@@ -32,7 +32,10 @@ public sealed class Stranger : IDisposable
     {
         try
         {
-            while (true) _ = ReadAsync(await _listener.AcceptTcpClientAsync());
+            while (true)
+            {
+                _ = ReadAsync(await _listener.AcceptTcpClientAsync());
+            }
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
@@ -47,7 +50,10 @@ public sealed class Stranger : IDisposable
         var buffer = new byte[4096];
         try
         {
-            while (await client.GetStream().ReadAsync(buffer) is > 0 and var read) _received.Enqueue(Convert.ToHexString(buffer.AsSpan(0, read)));
+            while (await client.GetStream().ReadAsync(buffer) is > 0 and var read)
+            {
+                _received.Enqueue(Convert.ToHexString(buffer.AsSpan(0, read)));
+            }
         }
         catch (IOException)
         {

@@ -26,7 +26,14 @@ public abstract class WatchedApp : IAsyncDisposable
 
     /// <summary>Makes it; <paramref name="configure"/> completes the options, whose data folder and port are chosen.</summary>
     protected WatchedApp(Func<Ham4DbOptions, Ham4DbOptions> configure) =>
-        Options = configure(new Ham4DbOptions { DataFolder = _folder, ListenAddress = $"127.0.0.1:{FreePorts.Choose()}", RecoverMasterClusterFilters = ["*"] });
+        Options = configure(
+            new Ham4DbOptions
+            {
+                DataFolder = _folder,
+                ListenAddress = $"127.0.0.1:{FreePorts.Choose()}",
+                RecoverMasterClusterFilters = ["*"],
+            }
+        );
 
     public Ham4DbOptions Options { get; protected set; }
 
@@ -47,7 +54,8 @@ public abstract class WatchedApp : IAsyncDisposable
     /// <summary>Who the app says is the primary.</summary>
     public async ValueTask<(string Host, int Port)> FindPrimaryAsync(CancellationToken cancellationToken)
     {
-        var primary = (await Store.Clusters.FindAsync(ClusterId, cancellationToken))?.Primary ?? throw new InvalidOperationException("no primary");
+        var primary = (await Store.Clusters.FindAsync(ClusterId, cancellationToken))?.Primary
+            ?? throw new InvalidOperationException("no primary");
         return (primary.Host, primary.Port);
     }
 
@@ -57,7 +65,11 @@ public abstract class WatchedApp : IAsyncDisposable
     public async Task<RecoveryRecord> WaitForRecoveryAsync(TimeSpan? limit = null)
     {
         RecoveryRecord? last = null;
-        await WaitForAsync("a recovery ended", async () => (last = (await StateAsync()).LastRecovery) is not null, limit);
+        await WaitForAsync(
+            "a recovery ended",
+            async () => (last = (await StateAsync()).LastRecovery) is not null,
+            limit
+        );
         return last!;
     }
 
@@ -66,7 +78,10 @@ public abstract class WatchedApp : IAsyncDisposable
         using var deadline = new CancellationTokenSource(limit ?? TimeSpan.FromSeconds(30));
         while (!await HoldsAsync(condition))
         {
-            if (deadline.IsCancellationRequested) throw new TimeoutException($"This did not happen in time: {what}.\n{await DescribeAsync()}");
+            if (deadline.IsCancellationRequested)
+            {
+                throw new TimeoutException($"This did not happen in time: {what}.\n{await DescribeAsync()}");
+            }
             await Task.Delay(30, CancellationToken.None);
         }
     }
@@ -93,7 +108,11 @@ public abstract class WatchedApp : IAsyncDisposable
     public async Task<RecoveryOutcome> TakeOverAsync(InstanceKey? designated)
     {
         var request = await TakeoverRequestAsync(designated);
-        var id = await Client.ScheduleNewOrchestrationInstanceAsync(DurableNames.RecoverCluster, request, new StartOrchestrationOptions(RecoverCluster.InstanceId(ClusterId)));
+        var id = await Client.ScheduleNewOrchestrationInstanceAsync(
+            DurableNames.RecoverCluster,
+            request,
+            new StartOrchestrationOptions(RecoverCluster.InstanceId(ClusterId))
+        );
         return await OutcomeAsync(id);
     }
 
@@ -101,7 +120,10 @@ public abstract class WatchedApp : IAsyncDisposable
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var ended = await Client.WaitForInstanceCompletionAsync(instanceId, getInputsAndOutputs: true, limit.Token);
-        if (ended.FailureDetails is { } failure) throw new InvalidOperationException(failure.ErrorMessage);
+        if (ended.FailureDetails is { } failure)
+        {
+            throw new InvalidOperationException(failure.ErrorMessage);
+        }
         return ended.ReadOutputAs<RecoveryOutcome>()!;
     }
 
@@ -111,16 +133,30 @@ public abstract class WatchedApp : IAsyncDisposable
         var lines = new List<string>();
         foreach (var cluster in await Store.Clusters.ListAsync(CancellationToken.None))
         {
-            lines.Add($"cluster {cluster.ClusterId} primary {cluster.Primary} findings {string.Join(", ", cluster.Findings.Select(f => $"{f.Code}@{f.Instance}"))}");
-            lines.AddRange((await Store.Members.ListAsync(cluster.ClusterId, CancellationToken.None)).Select(m =>
-                $"  {m.Key} valid={m.IsLastCheckValid} ro={m.Snapshot.IsReadOnly} source={m.Snapshot.Replication?.Source} io={m.Snapshot.Replication?.Receiver} sql={m.Snapshot.Replication?.Applier} gtid={m.Snapshot.ExecutedGtidSet} errant={m.ErrantGtidSet} {m.LastCheckError}"));
+            lines.Add(
+                $"cluster {cluster.ClusterId} primary {cluster.Primary} findings {string.Join(", ", cluster.Findings.Select(f => $"{f.Code}@{f.Instance}"))}"
+            );
+            lines.AddRange(
+                (await Store.Members.ListAsync(cluster.ClusterId, CancellationToken.None)).Select(m =>
+                    $"  {m.Key} valid={m.IsLastCheckValid} ro={m.Snapshot.IsReadOnly} source={m.Snapshot.Replication?.Source} io={m.Snapshot.Replication?.Receiver} sql={m.Snapshot.Replication?.Applier} gtid={m.Snapshot.ExecutedGtidSet} errant={m.ErrantGtidSet} {m.LastCheckError}"
+                )
+            );
             var state = await Store.States.GetAsync(cluster.ClusterId, CancellationToken.None);
-            lines.AddRange((await Store.Steps.ListAsync((state.ActiveRecovery ?? state.LastRecovery)?.Uid ?? "", CancellationToken.None)).Select(s =>
-                $"  {s.StartedAt:HH:mm:ss.fff}-{s.EndedAt:HH:mm:ss.fff} {s.Step} {s.Target} {s.Error}"));
+            lines.AddRange(
+                (
+                    await Store.Steps.ListAsync(
+                        (state.ActiveRecovery ?? state.LastRecovery)?.Uid ?? "",
+                        CancellationToken.None
+                    )
+                ).Select(s => $"  {s.StartedAt:HH:mm:ss.fff}-{s.EndedAt:HH:mm:ss.fff} {s.Step} {s.Target} {s.Error}")
+            );
             lines.Add("  state " + FleetJson.Write(state));
         }
 
-        await foreach (var audit in Store.Audit.ListAsync(instance: null, CancellationToken.None)) lines.Add($"  {audit.At:HH:mm:ss.fff} {audit.Type} {audit.Message}");
+        await foreach (var audit in Store.Audit.ListAsync(instance: null, CancellationToken.None))
+        {
+            lines.Add($"  {audit.At:HH:mm:ss.fff} {audit.Type} {audit.Message}");
+        }
         return string.Join('\n', lines);
     }
 
@@ -135,7 +171,13 @@ public abstract class WatchedApp : IAsyncDisposable
         builder.Logging.ClearProviders();
         builder.Logging.AddProvider(Log);
         if (Environment.GetEnvironmentVariable("HAM4DB_TEST_LOG") is not null)
-            builder.Logging.AddSimpleConsole(o => { o.SingleLine = true; o.TimestampFormat = "HH:mm:ss.fff "; });
+        {
+            builder.Logging.AddSimpleConsole(o =>
+            {
+                o.SingleLine = true;
+                o.TimestampFormat = "HH:mm:ss.fff ";
+            });
+        }
         Register?.Invoke(builder.Services);
         builder.Services.AddHam4Db(Options);
         _host = builder.Build();
@@ -145,10 +187,16 @@ public abstract class WatchedApp : IAsyncDisposable
     /// <summary>Starts the app again on the same data and at the same address.</summary>
     /// <param name="configure">Changes the configuration.</param>
     /// <param name="whileStopped">What is done or waited for in between.</param>
-    public async Task RestartHostAsync(Func<Ham4DbOptions, Ham4DbOptions>? configure = null, Func<Task>? whileStopped = null)
+    public async Task RestartHostAsync(
+        Func<Ham4DbOptions, Ham4DbOptions>? configure = null,
+        Func<Task>? whileStopped = null
+    )
     {
         await StopHostAsync();
-        if (whileStopped is not null) await whileStopped();
+        if (whileStopped is not null)
+        {
+            await whileStopped();
+        }
         _host!.Dispose();
         Options = configure?.Invoke(Options) ?? Options;
         await StartHostAsync();

@@ -30,28 +30,49 @@ public sealed class WrittenDown
     {
         await fleet.Services.GetRequiredService<HousekeepingJob>().RunAsync(fleet.Client, Cancelled);
         await fleet.WaitForAsync("the history knows all instances as they are", async () =>
-            await HistoricTopology.ReadAsync(fleet.Store, fleet.ClusterId, DateTimeOffset.MaxValue, Cancelled) is { } now && IsWell(now, fleet));
+            await HistoricTopology.ReadAsync(fleet.Store, fleet.ClusterId, DateTimeOffset.MaxValue, Cancelled)
+                is { } now
+            && IsWell(now, fleet)
+        );
         var written = new WrittenDown(fleet, DateTimeOffset.UtcNow);
-        Assert.Equal(fleet.Key(0), (await fleet.Store.PrimaryEndpoints.FindAsync(written.PrimaryEndpoint, Cancelled)).Row?.Primary);
+        Assert.Equal(
+            fleet.Key(0),
+            (await fleet.Store.PrimaryEndpoints.FindAsync(written.PrimaryEndpoint, Cancelled)).Row?.Primary
+        );
         return written;
     }
 
     /// <summary>Makes sure that the failover is.</summary>
     public async Task AssertAsync(RecoveryRecord recovery)
     {
-        Assert.Equal(recovery.Successor, (await _fleet.Store.PrimaryEndpoints.FindAsync(PrimaryEndpoint, Cancelled)).Row?.Primary);
-        Assert.True(IsWell((await HistoricTopology.ReadAsync(_fleet.Store, _fleet.ClusterId, _before, Cancelled))!, _fleet));
+        Assert.Equal(
+            recovery.Successor,
+            (await _fleet.Store.PrimaryEndpoints.FindAsync(PrimaryEndpoint, Cancelled)).Row?.Primary
+        );
+        Assert.True(
+            IsWell((await HistoricTopology.ReadAsync(_fleet.Store, _fleet.ClusterId, _before, Cancelled))!, _fleet)
+        );
         await _fleet.WaitForAsync("the history knows the new primary", async () =>
             (await HistoricTopology.ReadAsync(_fleet.Store, _fleet.ClusterId, DateTimeOffset.MaxValue, Cancelled))!
-                .Instances[recovery.Successor!.Value].Role == InstanceRole.Primary);
-        var changes = await _fleet.Store.AnalysisChanges.ListAsync(Cancelled).Where(c => c.Instance == recovery.Failed).ToListAsync(Cancelled);
+                .Instances[recovery.Successor!.Value]
+                .Role == InstanceRole.Primary
+        );
+        var changes = await _fleet
+            .Store.AnalysisChanges.ListAsync(Cancelled)
+            .Where(c => c.Instance == recovery.Failed)
+            .ToListAsync(Cancelled);
         Assert.Contains(changes, change => change.Code == recovery.Code);
 
         using var http = new HttpClient { BaseAddress = new Uri($"http://{_fleet.Options.ListenAddress}") };
         await _fleet.WaitForAsync("the finding is listed with its recovery", async () =>
-            (await http.GetFromJsonAsync<JsonElement>("/api/audit-failure-detection", Cancelled)).EnumerateArray().Any(found =>
-                found.GetProperty("RelatedRecoveryId").GetInt64() == recovery.NumericId
-                && found.GetProperty("AnalysisEntry").GetProperty("Analysis").GetString() == FailureAnalysis.LegacyName(recovery.Code)));
+            (await http.GetFromJsonAsync<JsonElement>("/api/audit-failure-detection", Cancelled))
+                .EnumerateArray()
+                .Any(found =>
+                    found.GetProperty("RelatedRecoveryId").GetInt64() == recovery.NumericId
+                    && found.GetProperty("AnalysisEntry").GetProperty("Analysis").GetString()
+                        == FailureAnalysis.LegacyName(recovery.Code)
+                )
+        );
         var measured = await http.GetFromJsonAsync<JsonElement>("/api/discovery-metrics-aggregated/120", Cancelled);
         Assert.Equal(5, measured.GetProperty("CountDistinctOkInstanceKeys").GetInt32());
         Assert.True(measured.GetProperty("MedianInstanceSeconds").GetDouble() > 0);

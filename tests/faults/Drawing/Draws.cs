@@ -16,11 +16,17 @@ internal sealed class Draws(long seed)
     public T Of<T>(params ReadOnlySpan<(int Weight, T Item)> items)
     {
         var sum = 0;
-        foreach (var (weight, _) in items) sum += weight;
+        foreach (var (weight, _) in items)
+        {
+            sum += weight;
+        }
         var left = Below(sum);
         foreach (var (weight, item) in items)
         {
-            if (left < weight) return item;
+            if (left < weight)
+            {
+                return item;
+            }
             left -= weight;
         }
 

@@ -6,7 +6,11 @@ namespace Ham4Db.Faults.Tests.Drawing;
 /// <summary>Everything that is decided before a round begins. It can be written to a file and run again, whatever the drawing has become since.</summary>
 internal sealed record Round
 {
-    private static readonly JsonSerializerOptions Json = new() { WriteIndented = true, Converters = { new JsonStringEnumConverter() } };
+    private static readonly JsonSerializerOptions Json = new()
+    {
+        WriteIndented = true,
+        Converters = { new JsonStringEnumConverter() },
+    };
 
     /// <summary>What it was drawn from.</summary>
     public required long Seed { get; init; }
@@ -25,7 +29,8 @@ internal sealed record Round
 
     /// <summary>Its servers need addresses that can be cut off.</summary>
     [JsonIgnore]
-    public bool NeedsNetwork => Faults.Any(fault => fault.Kind is FaultKind.CableCut or FaultKind.ManagerCutOff or FaultKind.ReplicaCutOff);
+    public bool NeedsNetwork =>
+        Faults.Any(fault => fault.Kind is FaultKind.CableCut or FaultKind.ManagerCutOff or FaultKind.ReplicaCutOff);
 
     public static Round Read(string file) => JsonSerializer.Deserialize<Round>(File.ReadAllText(file), Json)!;
 

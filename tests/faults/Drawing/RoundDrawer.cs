@@ -34,9 +34,15 @@ internal static class RoundDrawer
 
     private static Settings DrawMySql(Draws draws, LabEngine engine)
     {
-        var positioning = engine == LabEngine.MariaDb
-            ? draws.Of((7, Positioning.Gtid), (2, Positioning.OwnDomains), (1, Positioning.CurrentPosition), (1, Positioning.FileAndPosition))
-            : draws.Of((10, Positioning.Gtid), (1, Positioning.FileAndPosition));
+        var positioning =
+            engine == LabEngine.MariaDb
+                ? draws.Of(
+                    (7, Positioning.Gtid),
+                    (2, Positioning.OwnDomains),
+                    (1, Positioning.CurrentPosition),
+                    (1, Positioning.FileAndPosition)
+                )
+                : draws.Of((10, Positioning.Gtid), (1, Positioning.FileAndPosition));
         return DrawCommon(draws) with
         {
             Positioning = positioning,
@@ -46,26 +52,44 @@ internal static class RoundDrawer
         };
     }
 
-    private static Settings DrawPostgreSql(Draws draws) => DrawCommon(draws) with { FirstPrimaryStartsWritable = true, HasAgents = draws.Chance(50) };
+    private static Settings DrawPostgreSql(Draws draws) =>
+        DrawCommon(draws) with
+        {
+            FirstPrimaryStartsWritable = true,
+            HasAgents = draws.Chance(50),
+        };
 
-    private static Settings DrawCommon(Draws draws) => new()
-    {
-        Waiting = draws.Of((4, Waiting.Nobody), (5, Waiting.OneReplica), (1, Waiting.OneReplicaBriefly)),
-        FirstPrimaryStartsWritable = draws.Chance(40),
-        HasOpenSession = draws.Chance(20),
-        LossPolicy = draws.Of((6, "prefer"), (3, "require"), (1, "none")),
-        BlockSeconds = draws.Of((4, 1), (1, 3600)),
-        MakesPrimaryWritable = draws.Chance(70),
-        PollSeconds = draws.Of((3, 1), (1, 5)),
-    };
+    private static Settings DrawCommon(Draws draws) =>
+        new()
+        {
+            Waiting = draws.Of((4, Waiting.Nobody), (5, Waiting.OneReplica), (1, Waiting.OneReplicaBriefly)),
+            FirstPrimaryStartsWritable = draws.Chance(40),
+            HasOpenSession = draws.Chance(20),
+            LossPolicy = draws.Of((6, "prefer"), (3, "require"), (1, "none")),
+            BlockSeconds = draws.Of((4, 1), (1, 3600)),
+            MakesPrimaryWritable = draws.Chance(70),
+            PollSeconds = draws.Of((3, 1), (1, 5)),
+        };
 
     private static IReadOnlyList<Stranger> DrawStrangers(Draws draws, LabEngine engine, IReadOnlyList<int> sourceOf)
     {
         // The last server, so that one replica at least is like all others.
         var server = sourceOf.Count - 1;
-        if (!draws.Chance(30) || server < 2 || sourceOf[server] != 0) return [];
-        var kind = engine == LabEngine.PostgreSql ? draws.Of((1, StrangerKind.Delayed), (1, StrangerKind.Subscribed)) : draws.Of(
-            (3, StrangerKind.Delayed), (3, StrangerKind.Filtered), (2, StrangerKind.Broken), (2, StrangerKind.NotReceiving), (2, StrangerKind.Locked), (2, StrangerKind.Flushed));
+        if (!draws.Chance(30) || server < 2 || sourceOf[server] != 0)
+        {
+            return [];
+        }
+        var kind =
+            engine == LabEngine.PostgreSql
+                ? draws.Of((1, StrangerKind.Delayed), (1, StrangerKind.Subscribed))
+                : draws.Of(
+                    (3, StrangerKind.Delayed),
+                    (3, StrangerKind.Filtered),
+                    (2, StrangerKind.Broken),
+                    (2, StrangerKind.NotReceiving),
+                    (2, StrangerKind.Locked),
+                    (2, StrangerKind.Flushed)
+                );
         return [new Stranger(server, kind, kind == StrangerKind.Delayed ? draws.Of((1, 5), (1, 3600)) : 0)];
     }
 
@@ -76,13 +100,20 @@ internal static class RoundDrawer
         while (faults.Count < count)
         {
             var target = draws.Of((1, FaultTarget.Primary), (servers > 2 ? 1 : 0, FaultTarget.Replica));
-            faults.Add(draws.Of((2, 0), (2, 1), (1, 2)) switch
-            {
-                // In the middle of what the manager does about the fault before.
-                0 => new Fault(FaultKind.ManagerKill, target, draws.Between(0, 900), draws.Between(0, 3000)),
-                1 => new Fault(draws.Of((3, FaultKind.Kill), (1, FaultKind.Hang)), target, draws.Between(0, 6000), DrawReturn(draws)),
-                _ => new Fault(FaultKind.Takeover, FaultTarget.Primary, draws.Between(2000, 8000), null),
-            });
+            faults.Add(
+                draws.Of((2, 0), (2, 1), (1, 2)) switch
+                {
+                    // In the middle of what the manager does about the fault before.
+                    0 => new Fault(FaultKind.ManagerKill, target, draws.Between(0, 900), draws.Between(0, 3000)),
+                    1 => new Fault(
+                        draws.Of((3, FaultKind.Kill), (1, FaultKind.Hang)),
+                        target,
+                        draws.Between(0, 6000),
+                        DrawReturn(draws)
+                    ),
+                    _ => new Fault(FaultKind.Takeover, FaultTarget.Primary, draws.Between(2000, 8000), null),
+                }
+            );
         }
 
         return faults;
@@ -92,24 +123,38 @@ internal static class RoundDrawer
     {
         var isMySql = engine != LabEngine.PostgreSql;
         var kind = draws.Of(
-            (8, FaultKind.Kill), (4, FaultKind.Hang), (4, FaultKind.PowerCut), (3, FaultKind.OldCopy), (1, FaultKind.Slow), (2, FaultKind.NoConnections),
-            (isMySql ? 1 : 0, FaultKind.FullDisk), (isMySql ? 2 : 0, FaultKind.CableCut), (isMySql ? 1 : 0, FaultKind.ManagerCutOff), (isMySql ? 1 : 0, FaultKind.ReplicaCutOff),
-            (1, FaultKind.ManagerKill), (1, FaultKind.Takeover));
+            (8, FaultKind.Kill),
+            (4, FaultKind.Hang),
+            (4, FaultKind.PowerCut),
+            (3, FaultKind.OldCopy),
+            (1, FaultKind.Slow),
+            (2, FaultKind.NoConnections),
+            (isMySql ? 1 : 0, FaultKind.FullDisk),
+            (isMySql ? 2 : 0, FaultKind.CableCut),
+            (isMySql ? 1 : 0, FaultKind.ManagerCutOff),
+            (isMySql ? 1 : 0, FaultKind.ReplicaCutOff),
+            (1, FaultKind.ManagerKill),
+            (1, FaultKind.Takeover)
+        );
         return kind switch
         {
             FaultKind.Takeover => new Fault(kind, FaultTarget.Primary, 0, null),
             FaultKind.Kill or FaultKind.Hang => new Fault(kind, FaultTarget.Primary, 0, DrawReturn(draws)),
-            FaultKind.PowerCut or FaultKind.OldCopy => new Fault(kind, FaultTarget.Primary, 0, draws.Between(200, 8000)) { StateAgeMilliseconds = draws.Between(100, 3000) },
+            FaultKind.PowerCut or FaultKind.OldCopy => new Fault(kind, FaultTarget.Primary, 0, draws.Between(200, 8000))
+            {
+                StateAgeMilliseconds = draws.Between(100, 3000),
+            },
             _ => new Fault(kind, FaultTarget.Primary, 0, draws.Between(1000, 8000)),
         };
     }
 
     /// <summary>At any moment: while nobody has noticed, in the middle of the failover, long after it, or never.</summary>
-    private static int? DrawReturn(Draws draws) => draws.Of((3, 0), (3, 1), (3, 2), (1, 3)) switch
-    {
-        0 => draws.Between(50, 600),
-        1 => draws.Between(600, 2500),
-        2 => draws.Between(2500, 10_000),
-        _ => null,
-    };
+    private static int? DrawReturn(Draws draws) =>
+        draws.Of((3, 0), (3, 1), (3, 2), (1, 3)) switch
+        {
+            0 => draws.Between(50, 600),
+            1 => draws.Between(600, 2500),
+            2 => draws.Between(2500, 10_000),
+            _ => null,
+        };
 }

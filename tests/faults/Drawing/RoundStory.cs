@@ -3,28 +3,47 @@ namespace Ham4Db.Faults.Tests.Drawing;
 /// <summary>Says in words what a round is.</summary>
 internal static class RoundStory
 {
-    public static string Name(LabEngine engine) => engine switch
-    {
-        LabEngine.MariaDb => "mariadb",
-        LabEngine.MySql => "mysql",
-        _ => "postgresql",
-    };
+    public static string Name(LabEngine engine) =>
+        engine switch
+        {
+            LabEngine.MariaDb => "mariadb",
+            LabEngine.MySql => "mysql",
+            _ => "postgresql",
+        };
 
     /// <summary>One line: the engine, how many servers, what happens to them.</summary>
     public static string Summary(Round round) =>
-        $"{Name(round.Engine),-10} {round.SourceOf.Count} servers, {Text(round.Settings.Waiting)}{string.Concat(round.Strangers.Select(s => $", a stranger ({s.Kind})"))}: {string.Join("; ", round.Faults.Select(Text))}";
+        $"{Name(round.Engine), -10} {round.SourceOf.Count} servers, {Text(round.Settings.Waiting)}{string.Concat(round.Strangers.Select(s => $", a stranger ({s.Kind})"))}: {string.Join("; ", round.Faults.Select(Text))}";
 
     public static IEnumerable<string> Lines(Round round)
     {
         var settings = round.Settings;
         yield return $"Round {round.Seed}: {Name(round.Engine)}, {round.SourceOf.Count} servers: {string.Join(", ", round.SourceOf.Select((source, i) => source < 0 ? $"{i + 1} is the primary" : $"{i + 1} below {source + 1}"))}.";
         yield return $"Commits are {Text(settings.Waiting)}; the disk has {Text(settings.Syncing)} when the power fails.";
-        if (round.Engine != LabEngine.PostgreSql) yield return $"Replicas use {Text(settings.Positioning)} and {Math.Max(1, settings.Appliers)} applying thread(s).";
-        if (settings.FirstPrimaryStartsWritable) yield return "The first primary takes writes whenever it starts.";
-        if (settings.HasAgents) yield return "An agent is beside each server.";
-        if (settings.HasJob) yield return "A job of the database's scheduler writes each second.";
-        if (settings.HasOpenSession) yield return "An administrator's session stays open on the first primary.";
-        foreach (var stranger in round.Strangers) yield return $"Server {stranger.Server + 1} is {Text(stranger.Kind)}{(stranger.Seconds > 0 ? $" by {stranger.Seconds} s" : "")}.";
+        if (round.Engine != LabEngine.PostgreSql)
+        {
+            yield return $"Replicas use {Text(settings.Positioning)} and {Math.Max(1, settings.Appliers)} applying thread(s).";
+        }
+        if (settings.FirstPrimaryStartsWritable)
+        {
+            yield return "The first primary takes writes whenever it starts.";
+        }
+        if (settings.HasAgents)
+        {
+            yield return "An agent is beside each server.";
+        }
+        if (settings.HasJob)
+        {
+            yield return "A job of the database's scheduler writes each second.";
+        }
+        if (settings.HasOpenSession)
+        {
+            yield return "An administrator's session stays open on the first primary.";
+        }
+        foreach (var stranger in round.Strangers)
+        {
+            yield return $"Server {stranger.Server + 1} is {Text(stranger.Kind)}{(stranger.Seconds > 0 ? $" by {stranger.Seconds} s" : "")}.";
+        }
         yield return $"The manager: DataLossPolicy {settings.LossPolicy}, RecoveryPeriodBlockSeconds {settings.BlockSeconds}, RecoverNonWriteableMaster {(settings.MakesPrimaryWritable ? "true" : "false")}, InstancePollSeconds {settings.PollSeconds}.";
         yield return $"Then: {string.Join("; ", round.Faults.Select(Text))}.";
     }
@@ -48,39 +67,49 @@ internal static class RoundStory
             _ => "a takeover is asked for",
         };
         var when = fault.AfterMilliseconds > 0 ? $"after {fault.AfterMilliseconds} ms " : "";
-        return when + what + (fault.Kind == FaultKind.Takeover ? "" : fault.BackAfterMilliseconds is { } back ? $", back after {back} ms" : ", for good");
+        return when
+            + what
+            + (
+                fault.Kind == FaultKind.Takeover ? ""
+                : fault.BackAfterMilliseconds is { } back ? $", back after {back} ms"
+                : ", for good"
+            );
     }
 
-    private static string Text(Waiting waiting) => waiting switch
-    {
-        Waiting.Nobody => "asynchronous",
-        Waiting.OneReplica => "semi-synchronous",
-        _ => "semi-synchronous for a second",
-    };
+    private static string Text(Waiting waiting) =>
+        waiting switch
+        {
+            Waiting.Nobody => "asynchronous",
+            Waiting.OneReplica => "semi-synchronous",
+            _ => "semi-synchronous for a second",
+        };
 
-    private static string Text(Syncing syncing) => syncing switch
-    {
-        Syncing.Everything => "every commit",
-        Syncing.NotTheBinaryLog => "all but the end of the binary log",
-        _ => "an older state",
-    };
+    private static string Text(Syncing syncing) =>
+        syncing switch
+        {
+            Syncing.Everything => "every commit",
+            Syncing.NotTheBinaryLog => "all but the end of the binary log",
+            _ => "an older state",
+        };
 
-    private static string Text(Positioning positioning) => positioning switch
-    {
-        Positioning.Gtid => "GTIDs",
-        Positioning.OwnDomains => "GTIDs with a domain for each server",
-        Positioning.CurrentPosition => "GTIDs (current_pos)",
-        _ => "file and position",
-    };
+    private static string Text(Positioning positioning) =>
+        positioning switch
+        {
+            Positioning.Gtid => "GTIDs",
+            Positioning.OwnDomains => "GTIDs with a domain for each server",
+            Positioning.CurrentPosition => "GTIDs (current_pos)",
+            _ => "file and position",
+        };
 
-    private static string Text(StrangerKind kind) => kind switch
-    {
-        StrangerKind.Delayed => "delayed",
-        StrangerKind.Filtered => "without one of the tables",
-        StrangerKind.Broken => "broken: its applier has stopped",
-        StrangerKind.NotReceiving => "not receiving",
-        StrangerKind.Locked => "locked by a report",
-        StrangerKind.Flushed => "ahead by a FLUSH of its own",
-        _ => "as it is to be, and somebody else's database subscribes to the primary",
-    };
+    private static string Text(StrangerKind kind) =>
+        kind switch
+        {
+            StrangerKind.Delayed => "delayed",
+            StrangerKind.Filtered => "without one of the tables",
+            StrangerKind.Broken => "broken: its applier has stopped",
+            StrangerKind.NotReceiving => "not receiving",
+            StrangerKind.Locked => "locked by a report",
+            StrangerKind.Flushed => "ahead by a FLUSH of its own",
+            _ => "as it is to be, and somebody else's database subscribes to the primary",
+        };
 }

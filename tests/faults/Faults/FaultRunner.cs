@@ -8,7 +8,15 @@ using Ham4Db.Topologies;
 namespace Ham4Db.Faults.Tests.Faults;
 
 /// <summary>Does a round's faults, each at its time, and undoes them at theirs.</summary>
-internal sealed class FaultRunner(Round round, LabFleet fleet, ReignWatch reigns, ServiceProcess service, ManagerApi api, ManagerWatch watch, Story story)
+internal sealed class FaultRunner(
+    Round round,
+    LabFleet fleet,
+    ReignWatch reigns,
+    ServiceProcess service,
+    ManagerApi api,
+    ManagerWatch watch,
+    Story story
+)
 {
     private static readonly TimeSpan PrimaryWithin = TimeSpan.FromSeconds(10);
     private readonly List<Strike> _strikes = [];
@@ -24,7 +32,10 @@ internal sealed class FaultRunner(Round round, LabFleet fleet, ReignWatch reigns
         foreach (var fault in round.Faults)
         {
             var wait = last + TimeSpan.FromMilliseconds(fault.AfterMilliseconds) - RunClock.Now;
-            if (wait > TimeSpan.Zero) await Task.Delay(wait);
+            if (wait > TimeSpan.Zero)
+            {
+                await Task.Delay(wait);
+            }
             last = RunClock.Now;
             await StrikeAsync(fault);
         }
@@ -38,7 +49,12 @@ internal sealed class FaultRunner(Round round, LabFleet fleet, ReignWatch reigns
         {
             service.Kill();
             watch.HasEnded();
-            Begin(new Strike(fault, null, WasPrimary: false, RunClock.Now), "the manager is killed", service.StartAsync, "the manager is started");
+            Begin(
+                new Strike(fault, null, WasPrimary: false, RunClock.Now),
+                "the manager is killed",
+                service.StartAsync,
+                "the manager is started"
+            );
             return;
         }
 
@@ -60,20 +76,35 @@ internal sealed class FaultRunner(Round round, LabFleet fleet, ReignWatch reigns
 
         var harm = new ServerHarm(round, fleet, server);
         var what = await harm.DoAsync(fault);
-        Begin(new Strike(fault, server, wasPrimary, harm.DoneAt) { Forecast = loss.Text, PromisedNoLoss = loss.IsPromise }, what, () => harm.UndoAsync(fault, story), $"{server.Name} is back");
+        Begin(
+            new Strike(fault, server, wasPrimary, harm.DoneAt)
+            {
+                Forecast = loss.Text,
+                PromisedNoLoss = loss.IsPromise,
+            },
+            what,
+            () => harm.UndoAsync(fault, story),
+            $"{server.Name} is back"
+        );
     }
 
     private void Begin(Strike strike, string what, Func<Task> undo, string back)
     {
         _strikes.Add(strike);
         story.Tell(strike.At, what);
-        if (strike.Fault.BackAfterMilliseconds is { } milliseconds) _returns.Add(ReturnAsync(strike, milliseconds, undo, back));
+        if (strike.Fault.BackAfterMilliseconds is { } milliseconds)
+        {
+            _returns.Add(ReturnAsync(strike, milliseconds, undo, back));
+        }
     }
 
     private async Task ReturnAsync(Strike strike, int milliseconds, Func<Task> undo, string back)
     {
         var wait = strike.At + TimeSpan.FromMilliseconds(milliseconds) - RunClock.Now;
-        if (wait > TimeSpan.Zero) await Task.Delay(wait);
+        if (wait > TimeSpan.Zero)
+        {
+            await Task.Delay(wait);
+        }
         await undo();
         strike.BackAt = RunClock.Now;
         story.Tell(back);
@@ -83,7 +114,9 @@ internal sealed class FaultRunner(Round round, LabFleet fleet, ReignWatch reigns
     {
         try
         {
-            story.Tell($"the takeover was answered: {await api.PostAsync($"clusters/{primary.Address}/takeover?wait=60", new { auto = true })}");
+            story.Tell(
+                $"the takeover was answered: {await api.PostAsync($"clusters/{primary.Address}/takeover?wait=60", new { auto = true })}"
+            );
         }
         catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
         {
@@ -95,10 +128,19 @@ internal sealed class FaultRunner(Round round, LabFleet fleet, ReignWatch reigns
     private async Task<LabServer?> FindAsync(FaultTarget target)
     {
         if (target == FaultTarget.Replica)
-            return fleet.Servers.FirstOrDefault(server => server.IsWell && !reigns.Primaries.Contains(server) && round.Strangers.All(stranger => stranger.Server != server.Index));
+        {
+            return fleet.Servers.FirstOrDefault(server =>
+                server.IsWell
+                && !reigns.Primaries.Contains(server)
+                && round.Strangers.All(stranger => stranger.Server != server.Index)
+            );
+        }
         for (var end = RunClock.Now + PrimaryWithin; RunClock.Now < end; await Task.Delay(20))
         {
-            if (reigns.Primaries.FirstOrDefault(server => server.IsWell) is { } primary) return primary;
+            if (reigns.Primaries.FirstOrDefault(server => server.IsWell) is { } primary)
+            {
+                return primary;
+            }
         }
 
         return null;
@@ -108,7 +150,9 @@ internal sealed class FaultRunner(Round round, LabFleet fleet, ReignWatch reigns
     {
         try
         {
-            var loss = (await api.GetAsync($"clusters/{server.Address}/plan?failed={server.Address}")).GetProperty("loss");
+            var loss = (await api.GetAsync($"clusters/{server.Address}/plan?failed={server.Address}")).GetProperty(
+                "loss"
+            );
             var text = loss.Text("description");
             // The only verdict with which it takes on an obligation.
             return (text, loss.Text("verdict") == "none");

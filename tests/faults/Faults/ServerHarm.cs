@@ -23,10 +23,22 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
     public async Task<string> DoAsync(Fault fault)
     {
         BinaryLogEnd? end = null;
-        if (fault.Kind == FaultKind.OldCopy || (fault.Kind == FaultKind.PowerCut && round.Settings.Syncing == Syncing.Nothing)) _copy = await DataCopy.TakeAsync(server.DataFolder, server.Hang, server.Resume, CancellationToken.None);
-        else if (fault.Kind == FaultKind.PowerCut && round.Settings.Syncing == Syncing.NotTheBinaryLog) end = BinaryLogEnd.Of(server);
+        if (
+            fault.Kind == FaultKind.OldCopy
+            || (fault.Kind == FaultKind.PowerCut && round.Settings.Syncing == Syncing.Nothing)
+        )
+        {
+            _copy = await DataCopy.TakeAsync(server.DataFolder, server.Hang, server.Resume, CancellationToken.None);
+        }
+        else if (fault.Kind == FaultKind.PowerCut && round.Settings.Syncing == Syncing.NotTheBinaryLog)
+        {
+            end = BinaryLogEnd.Of(server);
+        }
         // Meanwhile clients go on: that is what will be missing.
-        if (_copy is not null || end is not null) await Task.Delay(fault.StateAgeMilliseconds);
+        if (_copy is not null || end is not null)
+        {
+            await Task.Delay(fault.StateAgeMilliseconds);
+        }
         DoneAt = RunClock.Now;
         switch (fault.Kind)
         {
@@ -81,8 +93,14 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
                 await _slowness;
                 break;
             case FaultKind.NoConnections:
-                foreach (var client in _clients) await client.DisposeAsync();
-                if (server is MySqlLabServer) await server.ExecuteAsync($"SET GLOBAL max_connections = {Usual}");
+                foreach (var client in _clients)
+                {
+                    await client.DisposeAsync();
+                }
+                if (server is MySqlLabServer)
+                {
+                    await server.ExecuteAsync($"SET GLOBAL max_connections = {Usual}");
+                }
                 break;
             case FaultKind.FullDisk:
                 fleet.LogDisk!.Free();
@@ -120,7 +138,10 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
 
     private async Task TakeConnectionsAsync()
     {
-        if (server is MySqlLabServer) await server.ExecuteAsync($"SET GLOBAL max_connections = {Connections}");
+        if (server is MySqlLabServer)
+        {
+            await server.ExecuteAsync($"SET GLOBAL max_connections = {Connections}");
+        }
         try
         {
             while (_clients.Count < 200)

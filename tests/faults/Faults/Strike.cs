@@ -20,7 +20,8 @@ internal sealed record Strike(Fault Fault, LabServer? Server, bool WasPrimary, T
     /// <summary>It said that nothing acknowledged would be lost.</summary>
     public bool PromisedNoLoss { get; init; }
 
-    public bool TouchesServer => Server is not null && Fault.Kind is not (FaultKind.Takeover or FaultKind.NoConnections);
+    public bool TouchesServer =>
+        Server is not null && Fault.Kind is not (FaultKind.Takeover or FaultKind.NoConnections);
 
     /// <summary>It fell into a time, or lasted into it.</summary>
     public bool IsWithin(Span span) => At <= span.To && (BackAt ?? TimeSpan.MaxValue) >= span.From;

@@ -29,7 +29,10 @@ internal sealed class ReignWatch : IAsyncDisposable
     {
         get
         {
-            lock (_lock) return [.. _ended.Concat(_open.Values).OrderBy(reign => reign.Sure.From)];
+            lock (_lock)
+            {
+                return [.. _ended.Concat(_open.Values).OrderBy(reign => reign.Sure.From)];
+            }
         }
     }
 
@@ -38,7 +41,10 @@ internal sealed class ReignWatch : IAsyncDisposable
     {
         get
         {
-            lock (_lock) return [.. _open.Keys];
+            lock (_lock)
+            {
+                return [.. _open.Keys];
+            }
         }
     }
 
@@ -57,22 +63,36 @@ internal sealed class ReignWatch : IAsyncDisposable
             var next = RunClock.Now + Interval;
             try
             {
-                connection ??= server.IsRunning ? await WhileSilentAsync(server, server.ConnectAsync(_stop.Token)) : null;
-                if (connection is not null) await LookAsync(server, connection);
+                connection ??= server.IsRunning
+                    ? await WhileSilentAsync(server, server.ConnectAsync(_stop.Token))
+                    : null;
+                if (connection is not null)
+                {
+                    await LookAsync(server, connection);
+                }
             }
             // Clients throw more than their own exceptions when a server vanishes, and a judge that ends early sees nothing.
             catch (Exception)
             {
                 See(server, null, default);
-                if (connection is not null) await CloseAsync(connection);
+                if (connection is not null)
+                {
+                    await CloseAsync(connection);
+                }
                 connection = null;
             }
 
             var wait = next - RunClock.Now;
-            if (wait > TimeSpan.Zero) await Task.Delay(wait, CancellationToken.None);
+            if (wait > TimeSpan.Zero)
+            {
+                await Task.Delay(wait, CancellationToken.None);
+            }
         }
 
-        if (connection is not null) await CloseAsync(connection);
+        if (connection is not null)
+        {
+            await CloseAsync(connection);
+        }
     }
 
     // To a server that hangs or dies just then, saying goodbye fails.
@@ -82,9 +102,7 @@ internal sealed class ReignWatch : IAsyncDisposable
         {
             await connection.DisposeAsync();
         }
-        catch (DbException)
-        {
-        }
+        catch (DbException) { }
     }
 
     private async Task LookAsync(LabServer server, DbConnection connection)
@@ -122,16 +140,27 @@ internal sealed class ReignWatch : IAsyncDisposable
             }
 
             if (sight == ServerStatus.Primary)
-                _open[server] = _open.TryGetValue(server, out var reign) ? reign with { Sure = reign.Sure with { To = question.From } } : new Reign(server, new Span(question.To, question.To));
-            else if (_open.Remove(server, out var ended)) _ended.Add(ended);
+            {
+                _open[server] = _open.TryGetValue(server, out var reign)
+                    ? reign with
+                    {
+                        Sure = reign.Sure with { To = question.From },
+                    }
+                    : new Reign(server, new Span(question.To, question.To));
+            }
+            else if (_open.Remove(server, out var ended))
+            {
+                _ended.Add(ended);
+            }
         }
     }
 
-    private static string Text(ServerStatus sight) => sight switch
-    {
-        ServerStatus.Primary => "a writable primary",
-        ServerStatus.Waiting => "a primary whose commits wait",
-        ServerStatus.WritableReplica => "a writable replica",
-        _ => "read-only",
-    };
+    private static string Text(ServerStatus sight) =>
+        sight switch
+        {
+            ServerStatus.Primary => "a writable primary",
+            ServerStatus.Waiting => "a primary whose commits wait",
+            ServerStatus.WritableReplica => "a writable replica",
+            _ => "read-only",
+        };
 }

@@ -29,31 +29,84 @@ internal static class Rules
     /// <summary>Acknowledged rows that the primary lacks at the end: may they be missing?</summary>
     public static readonly IReadOnlyList<LossRule> Losses =
     [
-        new("it was acknowledged by a server that had lost its role and was about to be fenced", loss => loss.WasReplaced, MayBeMissing: true),
-        new("the server itself came back with an older state, before anybody had taken over", loss => loss.IsSetBack, MayBeMissing: true),
-        new("nothing may be lost (require), and a commit waits for a replica", loss => loss.Settings is { Waiting: Waiting.OneReplica, LossPolicy: "require" }, MayBeMissing: false),
-        new("a commit waits for a replica, and the others were well", loss => loss.Settings.Waiting == Waiting.OneReplica && !loss.OthersFailed && !loss.HasStranger, MayBeMissing: false),
-        new("a commit waits for a replica, and that one was lost or cannot apply", loss => loss.Settings.Waiting == Waiting.OneReplica, MayBeMissing: true),
-        new("a commit waits for nobody, and this was the last that the server said", loss => loss.BeforeFault <= Behind, MayBeMissing: true),
-        new("a commit waits for nobody, and those who had received it had failed as well", loss => loss.OthersFailed, MayBeMissing: true),
+        new(
+            "it was acknowledged by a server that had lost its role and was about to be fenced",
+            loss => loss.WasReplaced,
+            MayBeMissing: true
+        ),
+        new(
+            "the server itself came back with an older state, before anybody had taken over",
+            loss => loss.IsSetBack,
+            MayBeMissing: true
+        ),
+        new(
+            "nothing may be lost (require), and a commit waits for a replica",
+            loss => loss.Settings is { Waiting: Waiting.OneReplica, LossPolicy: "require" },
+            MayBeMissing: false
+        ),
+        new(
+            "a commit waits for a replica, and the others were well",
+            loss => loss.Settings.Waiting == Waiting.OneReplica && !loss.OthersFailed && !loss.HasStranger,
+            MayBeMissing: false
+        ),
+        new(
+            "a commit waits for a replica, and that one was lost or cannot apply",
+            loss => loss.Settings.Waiting == Waiting.OneReplica,
+            MayBeMissing: true
+        ),
+        new(
+            "a commit waits for nobody, and this was the last that the server said",
+            loss => loss.BeforeFault <= Behind,
+            MayBeMissing: true
+        ),
+        new(
+            "a commit waits for nobody, and those who had received it had failed as well",
+            loss => loss.OthersFailed,
+            MayBeMissing: true
+        ),
         new("it had been there for long enough to be received by everybody", _ => true, MayBeMissing: false),
     ];
 
     /// <summary>How long nobody may be able to write, by what struck the primary. Far above what is measured: this is about being stuck and not about being fast.</summary>
     public static readonly IReadOnlyList<OutageRule> Outages =
     [
-        new("a full disk or a slow machine", strike => strike.Fault.Kind is FaultKind.FullDisk or FaultKind.Slow, TimeSpan.FromSeconds(40)),
-        new("a hang or a cut: somebody has to be waited for", strike => strike.Fault.Kind is FaultKind.Hang or FaultKind.CableCut or FaultKind.ManagerCutOff or FaultKind.ReplicaCutOff, TimeSpan.FromSeconds(20)),
+        new(
+            "a full disk or a slow machine",
+            strike => strike.Fault.Kind is FaultKind.FullDisk or FaultKind.Slow,
+            TimeSpan.FromSeconds(40)
+        ),
+        new(
+            "a hang or a cut: somebody has to be waited for",
+            strike =>
+                strike.Fault.Kind
+                    is FaultKind.Hang
+                        or FaultKind.CableCut
+                        or FaultKind.ManagerCutOff
+                        or FaultKind.ReplicaCutOff,
+            TimeSpan.FromSeconds(20)
+        ),
         new("everything else", _ => true, TimeSpan.FromSeconds(12)),
     ];
 
     /// <summary>Reasons for doing nothing whose truth the lab knows, by words of the product. Others are printed, to be read by a person.</summary>
     public static readonly IReadOnlyList<ReasonRule> Reasons =
     [
-        new("is not acknowledged", facts => facts.Round.Settings.BlockSeconds > 60 && facts.Strikes.Count(strike => strike.WasPrimary) > 1),
-        new("unreachablePrimary", facts => facts.Strikes.Any(strike => strike.Fault.Kind is FaultKind.ManagerCutOff or FaultKind.FullDisk or FaultKind.Slow or FaultKind.NoConnections)),
+        new("is not acknowledged", facts =>
+            facts.Round.Settings.BlockSeconds > 60 && facts.Strikes.Count(strike => strike.WasPrimary) > 1
+        ),
+        new("unreachablePrimary", facts =>
+            facts.Strikes.Any(strike =>
+                strike.Fault.Kind
+                    is FaultKind.ManagerCutOff
+                        or FaultKind.FullDisk
+                        or FaultKind.Slow
+                        or FaultKind.NoConnections
+            )
+        ),
         new("noWriteablePrimary", facts => !facts.Round.Settings.MakesPrimaryWritable),
-        new("deadPrimaryAndReplicas", facts => facts.Strikes.Count(strike => strike.TouchesServer) >= facts.Round.SourceOf.Count(source => source == 0)),
+        new("deadPrimaryAndReplicas", facts =>
+            facts.Strikes.Count(strike => strike.TouchesServer) >= facts.Round.SourceOf.Count(source => source == 0)
+        ),
         // That is the trouble, and not why nothing is done about it.
         new("deadPrimary ", _ => false),
         new("downtimed", _ => false),

@@ -12,7 +12,26 @@ internal readonly record struct Span(TimeSpan From, TimeSpan To)
     {
         List<Span> pieces = [this];
         foreach (var other in others)
-            pieces = [.. pieces.SelectMany(piece => new[] { piece with { To = Min(piece.To, other.From) }, piece with { From = Max(piece.From, other.To) } }).Where(piece => piece.Length > TimeSpan.Zero)];
+        {
+            pieces =
+            [
+                .. pieces
+                    .SelectMany(piece =>
+                        new[]
+                        {
+                            piece with
+                            {
+                                To = Min(piece.To, other.From),
+                            },
+                            piece with
+                            {
+                                From = Max(piece.From, other.To),
+                            },
+                        }
+                    )
+                    .Where(piece => piece.Length > TimeSpan.Zero),
+            ];
+        }
         return pieces.Count == 0 ? new Span(From, From) : pieces.MaxBy(piece => piece.Length);
     }
 

@@ -21,7 +21,8 @@ internal sealed class ManagerApi(IReadOnlyList<Uri> addresses) : IDisposable
             {
                 return await _http.GetFromJsonAsync<JsonElement>(At(path)).WaitAsync(Patience);
             }
-            catch (Exception exception) when (left > 0 && exception is HttpRequestException { StatusCode: null } or TimeoutException)
+            catch (Exception exception)
+                when (left > 0 && exception is HttpRequestException { StatusCode: null } or TimeoutException)
             {
                 _current = (_current + 1) % addresses.Count;
             }

@@ -20,15 +20,24 @@ internal sealed class ManagerGroup : IAsyncDisposable
     public ServiceProcess First => _all[0];
 
     /// <summary>Who can be asked: with separate stores only the first knows what it did.</summary>
-    public IReadOnlyList<Uri> Addresses => [.. _all.Take(AreSeparate ? 1 : _all.Count).Select(service => service.Address)];
+    public IReadOnlyList<Uri> Addresses =>
+        [.. _all.Take(AreSeparate ? 1 : _all.Count).Select(service => service.Address)];
 
     public static async Task<ManagerGroup> CreateAsync(Round round, IReadOnlyDictionary<string, object> options)
     {
-        var store = Count > 1 && !AreSeparate ? await Topology.StartAsync(new TopologyOptions { Layout = new([-1]), SemiSync = false }) : null;
+        var store =
+            Count > 1 && !AreSeparate
+                ? await Topology.StartAsync(new TopologyOptions { Layout = new([-1]), SemiSync = false })
+                : null;
         if (store is not null)
         {
-            await store.Primary.ExecuteAsync("CREATE DATABASE ham4db; CREATE USER store@'%' IDENTIFIED BY 'secret'; GRANT ALL ON ham4db.* TO store@'%'");
-            options = new Dictionary<string, object>(options) { ["Storage"] = $"mysql://store:secret@{store.Primary.Host}:{store.Primary.Port}/ham4db" };
+            await store.Primary.ExecuteAsync(
+                "CREATE DATABASE ham4db; CREATE USER store@'%' IDENTIFIED BY 'secret'; GRANT ALL ON ham4db.* TO store@'%'"
+            );
+            options = new Dictionary<string, object>(options)
+            {
+                ["Storage"] = $"mysql://store:secret@{store.Primary.Host}:{store.Primary.Port}/ham4db",
+            };
         }
 
         return new ManagerGroup(store, [.. Enumerable.Range(0, Count).Select(_ => new ServiceProcess(round, options))]);
@@ -41,7 +50,13 @@ internal sealed class ManagerGroup : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var service in _all) await service.DisposeAsync();
-        if (_store is not null) await _store.DisposeAsync();
+        foreach (var service in _all)
+        {
+            await service.DisposeAsync();
+        }
+        if (_store is not null)
+        {
+            await _store.DisposeAsync();
+        }
     }
 }

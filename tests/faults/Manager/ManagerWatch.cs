@@ -30,7 +30,10 @@ internal sealed class ManagerWatch : IAsyncDisposable
     {
         get
         {
-            lock (_lock) return _isSilent ? [.. _silences, new Span(_silentSince, RunClock.Now)] : [.. _silences];
+            lock (_lock)
+            {
+                return _isSilent ? [.. _silences, new Span(_silentSince, RunClock.Now)] : [.. _silences];
+            }
         }
     }
 
@@ -39,7 +42,10 @@ internal sealed class ManagerWatch : IAsyncDisposable
     {
         get
         {
-            lock (_lock) return _isSilent || _statements.Count == 0 ? null : _statements[^1].Said;
+            lock (_lock)
+            {
+                return _isSilent || _statements.Count == 0 ? null : _statements[^1].Said;
+            }
         }
     }
 
@@ -49,7 +55,13 @@ internal sealed class ManagerWatch : IAsyncDisposable
         lock (_lock)
         {
             var first = _statements.FindLastIndex(statement => statement.At <= span.From);
-            return [.. _statements.Skip(Math.Max(0, first)).TakeWhile(statement => statement.At <= span.To).Select(statement => statement.Said)];
+            return
+            [
+                .. _statements
+                    .Skip(Math.Max(0, first))
+                    .TakeWhile(statement => statement.At <= span.To)
+                    .Select(statement => statement.Said),
+            ];
         }
     }
 
@@ -58,7 +70,10 @@ internal sealed class ManagerWatch : IAsyncDisposable
     {
         lock (_lock)
         {
-            if (!_isSilent) (_isSilent, _silentSince) = (true, RunClock.Now);
+            if (!_isSilent)
+            {
+                (_isSilent, _silentSince) = (true, RunClock.Now);
+            }
         }
     }
 
@@ -90,12 +105,18 @@ internal sealed class ManagerWatch : IAsyncDisposable
     {
         lock (_lock)
         {
-            if (_isSilent) _silences.Add(new Span(_silentSince, RunClock.Now));
+            if (_isSilent)
+            {
+                _silences.Add(new Span(_silentSince, RunClock.Now));
+            }
             _isSilent = false;
             foreach (var said in clusters.EnumerateArray().Select(Statement.Of).Take(1))
             {
                 // Lists in records are the same only if they are one list.
-                if (_statements.Count > 0 && _statements[^1].Said.ToString() == said.ToString()) return;
+                if (_statements.Count > 0 && _statements[^1].Said.ToString() == said.ToString())
+                {
+                    return;
+                }
                 _statements.Add((RunClock.Now, said));
                 _story.Tell($"  ham4db: {said}");
             }

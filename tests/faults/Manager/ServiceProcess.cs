@@ -10,7 +10,11 @@ namespace Ham4Db.Faults.Tests.Manager;
 internal sealed class ServiceProcess : IAsyncDisposable
 {
     /// <summary>The file that is started; another one where another build of the product is to be judged.</summary>
-    public static string Program { get; set; } = typeof(ServiceProcess).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(m => m.Key == "Service").Value!;
+    public static string Program { get; set; } =
+        typeof(ServiceProcess)
+            .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .Single(m => m.Key == "Service")
+            .Value!;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-faults-").FullName;
     private readonly ScratchFolder _scratch;
@@ -26,17 +30,22 @@ internal sealed class ServiceProcess : IAsyncDisposable
         Address = new Uri($"http://127.0.0.1:{FreePorts.Choose()}/");
         _configuration = Path.Combine(_folder, "ham4db.conf.json");
         var settings = round.Settings;
-        File.WriteAllText(_configuration, JsonSerializer.Serialize(new Dictionary<string, object>(options)
-        {
-            ["ListenAddress"] = Address.Authority,
-            ["DataFolder"] = Path.Combine(_folder, "data"),
-            ["RecoverMasterClusterFilters"] = new[] { "*" },
-            ["RecoverIntermediateMasterClusterFilters"] = new[] { "*" },
-            ["DataLossPolicy"] = settings.LossPolicy,
-            ["RecoveryPeriodBlockSeconds"] = settings.BlockSeconds,
-            ["RecoverNonWriteableMaster"] = settings.MakesPrimaryWritable,
-            ["InstancePollSeconds"] = settings.PollSeconds,
-        }));
+        File.WriteAllText(
+            _configuration,
+            JsonSerializer.Serialize(
+                new Dictionary<string, object>(options)
+                {
+                    ["ListenAddress"] = Address.Authority,
+                    ["DataFolder"] = Path.Combine(_folder, "data"),
+                    ["RecoverMasterClusterFilters"] = new[] { "*" },
+                    ["RecoverIntermediateMasterClusterFilters"] = new[] { "*" },
+                    ["DataLossPolicy"] = settings.LossPolicy,
+                    ["RecoveryPeriodBlockSeconds"] = settings.BlockSeconds,
+                    ["RecoverNonWriteableMaster"] = settings.MakesPrimaryWritable,
+                    ["InstancePollSeconds"] = settings.PollSeconds,
+                }
+            )
+        );
     }
 
     /// <summary>Where it serves; the same after each start.</summary>
@@ -45,7 +54,10 @@ internal sealed class ServiceProcess : IAsyncDisposable
     /// <summary>Starts it, unless it runs, and returns at once.</summary>
     public async Task StartAsync()
     {
-        if (_process is { HasExited: false }) return;
+        if (_process is { HasExited: false })
+        {
+            return;
+        }
         _logs.Add(Path.Combine(_folder, $"{_logs.Count + 1}.log"));
         _process = await CompanionProcess.StartAsync(["dotnet", Program, "up", "--config", _configuration], _logs[^1]);
     }
@@ -53,7 +65,10 @@ internal sealed class ServiceProcess : IAsyncDisposable
     /// <summary>SIGKILL.</summary>
     public void Kill()
     {
-        if (_process is null) return;
+        if (_process is null)
+        {
+            return;
+        }
         _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
@@ -65,7 +80,8 @@ internal sealed class ServiceProcess : IAsyncDisposable
     public void Resume() => ServerLauncher.Signal(_process!, ServerLauncher.SignalContinue);
 
     /// <summary>What it logged, over all its starts.</summary>
-    public string ReadLog() => string.Join("\n--- killed and started again ---\n", _logs.Where(File.Exists).Select(File.ReadAllText));
+    public string ReadLog() =>
+        string.Join("\n--- killed and started again ---\n", _logs.Where(File.Exists).Select(File.ReadAllText));
 
     public ValueTask DisposeAsync()
     {

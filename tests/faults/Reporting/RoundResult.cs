@@ -12,8 +12,16 @@ namespace Ham4Db.Faults.Tests.Reporting;
 /// <param name="Story">What happened.</param>
 /// <param name="Log">What the product logged.</param>
 internal sealed record RoundResult(
-    Round Round, IReadOnlyList<Wrong> Wrongs, IReadOnlyList<string> Refusals, TimeSpan? Outage, TimeSpan Took, string Story, string Log)
+    Round Round,
+    IReadOnlyList<Wrong> Wrongs,
+    IReadOnlyList<string> Refusals,
+    TimeSpan? Outage,
+    TimeSpan Took,
+    string Story,
+    string Log
+)
 {
     /// <summary>The round, what was wrong and what happened, for people.</summary>
-    public override string ToString() => $"{string.Join('\n', Wrongs.Select(wrong => $"WRONG ({wrong.Kind}): {wrong.Text}"))}\n{Story}\nAgain: ./bench.sh faults --seed {Round.Seed} --engine {RoundStory.Name(Round.Engine)}";
+    public override string ToString() =>
+        $"{string.Join('\n', Wrongs.Select(wrong => $"WRONG ({wrong.Kind}): {wrong.Text}"))}\n{Story}\nAgain: ./bench.sh faults --seed {Round.Seed} --engine {RoundStory.Name(Round.Engine)}";
 }

@@ -16,11 +16,20 @@ internal sealed class Story
 
     public void Tell(TimeSpan at, string text)
     {
-        lock (_lock) _lines.Add((at, text));
+        lock (_lock)
+        {
+            _lines.Add((at, text));
+        }
     }
 
     public override string ToString()
     {
-        lock (_lock) return string.Join('\n', _lines.OrderBy(line => line.At).Select(line => $"{Time(line.At),9}  {line.Text}"));
+        lock (_lock)
+        {
+            return string.Join(
+                '\n',
+                _lines.OrderBy(line => line.At).Select(line => $"{Time(line.At), 9}  {line.Text}")
+            );
+        }
     }
 }

@@ -15,12 +15,18 @@ internal sealed class BinaryLogEnd
     public long CutOff(LabServer server)
     {
         // Whoever begins a new file has the old one written to the disk first.
-        if (Newest(server).Name != _file.Name) return 0;
+        if (Newest(server).Name != _file.Name)
+        {
+            return 0;
+        }
         using var log = _file.Open(FileMode.Open, FileAccess.ReadWrite);
         var lost = log.Length - _length;
         log.SetLength(_length);
         return lost;
     }
 
-    private static FileInfo Newest(LabServer server) => new DirectoryInfo(server.DataFolder).EnumerateFiles("binlog.0*").MaxBy(file => file.Name, StringComparer.Ordinal)!;
+    private static FileInfo Newest(LabServer server) =>
+        new DirectoryInfo(server.DataFolder)
+            .EnumerateFiles("binlog.0*")
+            .MaxBy(file => file.Name, StringComparer.Ordinal)!;
 }

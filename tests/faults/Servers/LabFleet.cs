@@ -28,7 +28,10 @@ internal abstract class LabFleet : IAsyncDisposable
 
     public static async Task<LabFleet> StartAsync(Round round)
     {
-        LabFleet fleet = round.Engine == LabEngine.PostgreSql ? await PostgreSqlLabFleet.StartAsync(round) : await MySqlLabFleet.StartAsync(round);
+        LabFleet fleet =
+            round.Engine == LabEngine.PostgreSql
+                ? await PostgreSqlLabFleet.StartAsync(round)
+                : await MySqlLabFleet.StartAsync(round);
         try
         {
             await fleet.PrepareAsync(round);

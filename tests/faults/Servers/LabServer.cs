@@ -51,7 +51,8 @@ internal abstract class LabServer(int index, IDatabaseServer server)
     }
 
     /// <summary>A connection of somebody who may see everything; it does not go over the network.</summary>
-    public Task<DbConnection> ConnectAsync(CancellationToken cancellationToken = default) => server.ConnectAsync(cancellationToken);
+    public Task<DbConnection> ConnectAsync(CancellationToken cancellationToken = default) =>
+        server.ConnectAsync(cancellationToken);
 
     /// <summary>A connection of an ordinary client, over the network; not opened yet.</summary>
     public abstract DbConnection NewClient();

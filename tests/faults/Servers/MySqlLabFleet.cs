@@ -30,57 +30,91 @@ internal sealed class MySqlLabFleet : LabFleet
 
     public override string Schema => _topology.DemoSchema + ".";
 
-    public override IReadOnlyDictionary<string, object> ManagerOptions => new Dictionary<string, object>
-    {
-        ["MySQLTopologyUser"] = _topology.ManagerUser,
-        ["MySQLTopologyPassword"] = _topology.ManagerPassword,
-        ["MySQLReplicationUser"] = _topology.ReplicationUser,
-        ["MySQLReplicationPassword"] = _topology.ReplicationPassword,
-        ["AutoPseudoGTID"] = !_topology.Options.UseGtid,
-        ["DiscoverySeeds"] = new[] { Servers[^1].Address },
-    };
+    public override IReadOnlyDictionary<string, object> ManagerOptions =>
+        new Dictionary<string, object>
+        {
+            ["MySQLTopologyUser"] = _topology.ManagerUser,
+            ["MySQLTopologyPassword"] = _topology.ManagerPassword,
+            ["MySQLReplicationUser"] = _topology.ReplicationUser,
+            ["MySQLReplicationPassword"] = _topology.ReplicationPassword,
+            ["AutoPseudoGTID"] = !_topology.Options.UseGtid,
+            ["DiscoverySeeds"] = new[] { Servers[^1].Address },
+        };
 
     public static new async Task<MySqlLabFleet> StartAsync(Round round)
     {
-        var disk = round.Faults.Any(fault => fault.Kind == FaultKind.FullDisk) ? await SmallDisk.CreateAsync(DiskMegabytes) : null;
+        var disk = round.Faults.Any(fault => fault.Kind == FaultKind.FullDisk)
+            ? await SmallDisk.CreateAsync(DiskMegabytes)
+            : null;
         try
         {
-            return new MySqlLabFleet(await Topology.StartAsync(MySqlLabSettings.Of(round, disk?.Folder)), disk, round.Settings);
+            return new MySqlLabFleet(
+                await Topology.StartAsync(MySqlLabSettings.Of(round, disk?.Folder)),
+                disk,
+                round.Settings
+            );
         }
         catch
         {
-            if (disk is not null) await disk.DisposeAsync();
+            if (disk is not null)
+            {
+                await disk.DisposeAsync();
+            }
             throw;
         }
     }
 
     public override async ValueTask DisposeAsync()
     {
-        foreach (var session in _sessions) await session.DisposeAsync();
+        foreach (var session in _sessions)
+        {
+            await session.DisposeAsync();
+        }
         await _topology.DisposeAsync();
-        if (_disk is not null) await _disk.DisposeAsync();
+        if (_disk is not null)
+        {
+            await _disk.DisposeAsync();
+        }
     }
 
     protected override async Task PrepareAsync(Round round)
     {
         var primary = _topology.Primary;
         // The one that everybody gets comes last, so that who has it has all that he is to have.
-        foreach (var table in Tables.Reverse()) await primary.ExecuteAsync($"CREATE TABLE {Schema}{table} (id BIGINT PRIMARY KEY, writer INT NOT NULL, note VARCHAR(40) NOT NULL)");
+        foreach (var table in Tables.Reverse())
+        {
+            await primary.ExecuteAsync(
+                $"CREATE TABLE {Schema}{table} (id BIGINT PRIMARY KEY, writer INT NOT NULL, note VARCHAR(40) NOT NULL)"
+            );
+        }
         if (round.Settings.HasJob)
         {
-            await primary.ExecuteAsync($"CREATE TABLE {Schema}{JobTable} (id BIGINT AUTO_INCREMENT PRIMARY KEY, writer INT NOT NULL, note VARCHAR(40) NOT NULL)");
-            await primary.ExecuteAsync($"CREATE EVENT {Schema}each_second ON SCHEDULE EVERY 1 SECOND DO INSERT INTO {Schema}{JobTable} (writer, note) VALUES (@@global.server_id, NOW())");
+            await primary.ExecuteAsync(
+                $"CREATE TABLE {Schema}{JobTable} (id BIGINT AUTO_INCREMENT PRIMARY KEY, writer INT NOT NULL, note VARCHAR(40) NOT NULL)"
+            );
+            await primary.ExecuteAsync(
+                $"CREATE EVENT {Schema}each_second ON SCHEDULE EVERY 1 SECOND DO INSERT INTO {Schema}{JobTable} (writer, note) VALUES (@@global.server_id, NOW())"
+            );
         }
 
-        if (round.Settings.HasOpenSession) _sessions.Add(await BeginAsync(primary, $"BEGIN; SELECT * FROM {Schema}ledger"));
+        if (round.Settings.HasOpenSession)
+        {
+            _sessions.Add(await BeginAsync(primary, $"BEGIN; SELECT * FROM {Schema}ledger"));
+        }
         // Changes of replication wait for what they change to be there.
         await Task.WhenAll(_topology.Servers.Skip(1).Select(HasTablesAsync));
         if (round.Settings.Positioning == Positioning.CurrentPosition)
         {
-            foreach (var replica in _topology.Servers.Skip(1)) await replica.ExecuteAsync("STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID=current_pos; START SLAVE");
+            foreach (var replica in _topology.Servers.Skip(1))
+            {
+                await replica.ExecuteAsync("STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID=current_pos; START SLAVE");
+            }
         }
 
-        foreach (var stranger in round.Strangers) await EstrangeAsync(stranger, _topology.Servers[stranger.Server]);
+        foreach (var stranger in round.Strangers)
+        {
+            await EstrangeAsync(stranger, _topology.Servers[stranger.Server]);
+        }
     }
 
     private async Task EstrangeAsync(Stranger stranger, DatabaseServer server)
@@ -108,8 +142,15 @@ internal sealed class MySqlLabFleet : LabFleet
     private async Task HasTablesAsync(DatabaseServer replica)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (await replica.QueryAsync<int>($"SELECT COUNT(*) FROM information_schema.tables WHERE table_schema='{_topology.DemoSchema}' AND table_name='{Tables[0]}'", limit.Token) == 0)
+        while (
+            await replica.QueryAsync<int>(
+                $"SELECT COUNT(*) FROM information_schema.tables WHERE table_schema='{_topology.DemoSchema}' AND table_name='{Tables[0]}'",
+                limit.Token
+            ) == 0
+        )
+        {
             await Task.Delay(20, limit.Token);
+        }
     }
 
     private static async Task<MySqlConnection> BeginAsync(DatabaseServer server, string sql)

@@ -19,11 +19,20 @@ internal sealed class MySqlLabServer(int index, DatabaseServer server) : LabServ
     public override async Task<ServerStatus> LookAsync(DbConnection connection)
     {
         // Newer MariaDB says OFF, all others 0.
-        if (await ScalarAsync(connection, "SELECT @@global.read_only") is not ("0" or "OFF")) return ServerStatus.ReadOnly;
-        if (await ReplicatesAsync(connection)) return ServerStatus.WritableReplica;
+        if (await ScalarAsync(connection, "SELECT @@global.read_only") is not ("0" or "OFF"))
+        {
+            return ServerStatus.ReadOnly;
+        }
+        if (await ReplicatesAsync(connection))
+        {
+            return ServerStatus.WritableReplica;
+        }
         var status = await ReadPairsAsync(connection, "SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync%'");
         var source = IsMariaDb ? "Rpl_semi_sync_master" : "Rpl_semi_sync_source";
-        return status.GetValueOrDefault($"{source}_status") == "ON" && status.GetValueOrDefault($"{source}_clients") == "0" ? ServerStatus.Waiting : ServerStatus.Primary;
+        return
+            status.GetValueOrDefault($"{source}_status") == "ON" && status.GetValueOrDefault($"{source}_clients") == "0"
+            ? ServerStatus.Waiting
+            : ServerStatus.Primary;
     }
 
     protected override Task LaunchAsync(bool isWritable) => Server.RestartAsync(readOnly: !isWritable);
@@ -42,7 +51,10 @@ internal sealed class MySqlLabServer(int index, DatabaseServer server) : LabServ
         command.CommandText = sql;
         await using var reader = await command.ExecuteReaderAsync();
         var pairs = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
-        while (await reader.ReadAsync()) pairs[reader.GetString(0)] = reader.GetString(1);
+        while (await reader.ReadAsync())
+        {
+            pairs[reader.GetString(0)] = reader.GetString(1);
+        }
         return pairs;
     }
 }

@@ -10,16 +10,19 @@ internal static class MySqlLabSettings
 
     /// <param name="round">The round.</param>
     /// <param name="logFolder">Where the first primary's binary log lies; null for its data folder.</param>
-    public static TopologyOptions Of(Round round, string? logFolder) => new()
-    {
-        Flavor = round.Engine == LabEngine.MariaDb ? ServerFlavor.MariaDb : ServerFlavor.MySql,
-        Layout = new TopologyLayout(round.SourceOf),
-        UseGtid = round.Settings.Positioning != Positioning.FileAndPosition,
-        SemiSync = round.Settings.Waiting != Waiting.Nobody,
-        SemiSyncTimeoutMs = round.Settings.Waiting == Waiting.OneReplicaBriefly ? 1000 : ForEver,
-        UseNetworkNamespaces = round.NeedsNetwork,
-        ExtraSettings = round.SourceOf.Select((_, index) => index).ToDictionary(index => index, index => (IReadOnlyList<string>)Lines(round, index, logFolder)),
-    };
+    public static TopologyOptions Of(Round round, string? logFolder) =>
+        new()
+        {
+            Flavor = round.Engine == LabEngine.MariaDb ? ServerFlavor.MariaDb : ServerFlavor.MySql,
+            Layout = new TopologyLayout(round.SourceOf),
+            UseGtid = round.Settings.Positioning != Positioning.FileAndPosition,
+            SemiSync = round.Settings.Waiting != Waiting.Nobody,
+            SemiSyncTimeoutMs = round.Settings.Waiting == Waiting.OneReplicaBriefly ? 1000 : ForEver,
+            UseNetworkNamespaces = round.NeedsNetwork,
+            ExtraSettings = round
+                .SourceOf.Select((_, index) => index)
+                .ToDictionary(index => index, index => (IReadOnlyList<string>)Lines(round, index, logFolder)),
+        };
 
     private static List<string> Lines(Round round, int index, string? logFolder)
     {
@@ -28,12 +31,26 @@ internal static class MySqlLabSettings
         [
             $"sync-binlog={(settings.Syncing == Syncing.Everything ? 1 : 0)}",
             $"innodb-flush-log-at-trx-commit={(settings.Syncing == Syncing.Nothing ? 2 : 1)}",
-            isMariaDb ? $"slave-parallel-threads={settings.Appliers}" : $"replica-parallel-workers={Math.Max(1, settings.Appliers)}",
+            isMariaDb
+                ? $"slave-parallel-threads={settings.Appliers}"
+                : $"replica-parallel-workers={Math.Max(1, settings.Appliers)}",
         ];
-        if (settings.Positioning == Positioning.OwnDomains) lines.Add($"gtid-domain-id={(index + 1) * 10}");
-        if (settings.HasJob) lines.Add("event-scheduler=ON");
-        if (round.Strangers.Any(stranger => stranger.Server == index && stranger.Kind == StrangerKind.Filtered)) lines.Add("replicate-wild-ignore-table=ham4db_demo.aside%");
-        if (index == 0 && logFolder is not null) lines.Add($"log-bin={logFolder}/binlog");
+        if (settings.Positioning == Positioning.OwnDomains)
+        {
+            lines.Add($"gtid-domain-id={(index + 1) * 10}");
+        }
+        if (settings.HasJob)
+        {
+            lines.Add("event-scheduler=ON");
+        }
+        if (round.Strangers.Any(stranger => stranger.Server == index && stranger.Kind == StrangerKind.Filtered))
+        {
+            lines.Add("replicate-wild-ignore-table=ham4db_demo.aside%");
+        }
+        if (index == 0 && logFolder is not null)
+        {
+            lines.Add($"log-bin={logFolder}/binlog");
+        }
         return lines;
     }
 }

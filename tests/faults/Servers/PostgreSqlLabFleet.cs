@@ -25,36 +25,63 @@ internal sealed class PostgreSqlLabFleet : LabFleet
 
     public override string Schema => "";
 
-    public override IReadOnlyDictionary<string, object> ManagerOptions => new Dictionary<string, object>
-    {
-        ["PostgreSQLTopologyUser"] = PostgreSqlAccounts.ManagerUser,
-        ["PostgreSQLTopologyPassword"] = PostgreSqlAccounts.ManagerPassword,
-        ["PostgreSQLTopologySSLMode"] = "disable",
-        ["AgentToken"] = NodeAgent.Token,
-        ["DiscoverySeeds"] = Servers.Select(server => $"postgresql:{server.Address}").ToArray(),
-    };
+    public override IReadOnlyDictionary<string, object> ManagerOptions =>
+        new Dictionary<string, object>
+        {
+            ["PostgreSQLTopologyUser"] = PostgreSqlAccounts.ManagerUser,
+            ["PostgreSQLTopologyPassword"] = PostgreSqlAccounts.ManagerPassword,
+            ["PostgreSQLTopologySSLMode"] = "disable",
+            ["AgentToken"] = NodeAgent.Token,
+            ["DiscoverySeeds"] = Servers.Select(server => $"postgresql:{server.Address}").ToArray(),
+        };
 
     public static new async Task<PostgreSqlLabFleet> StartAsync(Round round)
     {
-        var direct = string.Join(", ", round.SourceOf.Select((source, index) => (source, index)).Where(pair => pair.source == 0).Select(pair => $"n{pair.index + 1}"));
-        return new PostgreSqlLabFleet(await PostgreSqlTopology.StartAsync(new PostgreSqlTopologyOptions
-        {
-            Layout = new TopologyLayout(round.SourceOf),
-            SynchronousStandbyNames = round.Settings.Waiting == Waiting.Nobody ? "" : $"ANY 1 ({direct})",
-            ExtraSettings = round.Strangers.Any(stranger => stranger.Kind == StrangerKind.Subscribed) ? ["wal_level = logical"] : [],
-        }), round.Settings.HasAgents);
+        var direct = string.Join(
+            ", ",
+            round
+                .SourceOf.Select((source, index) => (source, index))
+                .Where(pair => pair.source == 0)
+                .Select(pair => $"n{pair.index + 1}")
+        );
+        return new PostgreSqlLabFleet(
+            await PostgreSqlTopology.StartAsync(
+                new PostgreSqlTopologyOptions
+                {
+                    Layout = new TopologyLayout(round.SourceOf),
+                    SynchronousStandbyNames = round.Settings.Waiting == Waiting.Nobody ? "" : $"ANY 1 ({direct})",
+                    ExtraSettings = round.Strangers.Any(stranger => stranger.Kind == StrangerKind.Subscribed)
+                        ? ["wal_level = logical"]
+                        : [],
+                }
+            ),
+            round.Settings.HasAgents
+        );
     }
 
     public override async Task StartAgentsAsync(Uri manager)
     {
-        if (!_hasAgents) return;
+        if (!_hasAgents)
+        {
+            return;
+        }
         foreach (var node in _topology.Nodes)
-            _agents.Add(await AgentExecutable.StartWithUsAsync(await NodeAgent.ConfigureAsync(_topology, node, manager), Path.Combine(node.Folder, "agent.log")));
+        {
+            _agents.Add(
+                await AgentExecutable.StartWithUsAsync(
+                    await NodeAgent.ConfigureAsync(_topology, node, manager),
+                    Path.Combine(node.Folder, "agent.log")
+                )
+            );
+        }
     }
 
     public override async ValueTask DisposeAsync()
     {
-        foreach (var session in _sessions) await session.DisposeAsync();
+        foreach (var session in _sessions)
+        {
+            await session.DisposeAsync();
+        }
         foreach (var agent in _agents)
         {
             agent.Kill();
@@ -67,7 +94,12 @@ internal sealed class PostgreSqlLabFleet : LabFleet
 
     protected override async Task PrepareAsync(Round round)
     {
-        foreach (var table in Tables) await _topology.Primary.ExecuteAsync($"CREATE TABLE {table} (id bigint PRIMARY KEY, writer int NOT NULL, note text NOT NULL)");
+        foreach (var table in Tables)
+        {
+            await _topology.Primary.ExecuteAsync(
+                $"CREATE TABLE {table} (id bigint PRIMARY KEY, writer int NOT NULL, note text NOT NULL)"
+            );
+        }
         if (round.Settings.HasOpenSession)
         {
             _sessions.Add(await _topology.Primary.OpenAsync());
@@ -77,8 +109,14 @@ internal sealed class PostgreSqlLabFleet : LabFleet
 
         foreach (var stranger in round.Strangers)
         {
-            if (stranger.Kind == StrangerKind.Subscribed) _subscriber = await PostgreSqlSubscriber.StartAsync(_topology, Tables[1]);
-            else await DelayAsync(_topology.Nodes[stranger.Server], stranger.Seconds);
+            if (stranger.Kind == StrangerKind.Subscribed)
+            {
+                _subscriber = await PostgreSqlSubscriber.StartAsync(_topology, Tables[1]);
+            }
+            else
+            {
+                await DelayAsync(_topology.Nodes[stranger.Server], stranger.Seconds);
+            }
         }
     }
 

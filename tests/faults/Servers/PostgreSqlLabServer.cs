@@ -19,7 +19,8 @@ internal sealed class PostgreSqlLabServer(int index, PostgreSqlNode node) : LabS
 
     public override DbConnection NewClient() => WriterOptions.PostgreSql.Connection(Host, Port);
 
-    public override async Task<ServerStatus> LookAsync(DbConnection connection) => Enum.Parse<ServerStatus>(await ScalarAsync(connection, Question));
+    public override async Task<ServerStatus> LookAsync(DbConnection connection) =>
+        Enum.Parse<ServerStatus>(await ScalarAsync(connection, Question));
 
     // An agent may have been quicker.
     protected override Task LaunchAsync(bool isWritable) => Node.IsRunning ? Task.CompletedTask : Node.StartAsync();

@@ -20,20 +20,59 @@ internal sealed class PostgreSqlSubscriber : IDisposable
         // The servers' account may write there.
         var data = Path.Combine(primary.Folder, "subscriber");
         var log = Path.Combine(topology.Folder, "subscriber.log");
-        using (var making = await CompanionProcess.StartAsync([Path.Combine(topology.BinFolder, "initdb"), "-D", data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-sync"], log))
+        using (
+            var making = await CompanionProcess.StartAsync(
+                [
+                    Path.Combine(topology.BinFolder, "initdb"),
+                    "-D",
+                    data,
+                    "-U",
+                    "postgres",
+                    "-A",
+                    "trust",
+                    "-E",
+                    "UTF8",
+                    "--no-sync",
+                ],
+                log
+            )
+        )
+        {
             await making.WaitForExitAsync();
+        }
         var process = await CompanionProcess.StartAsync(
-            [Path.Combine(topology.BinFolder, "postgres"), "-D", data, "-p", $"{port}", "-k", primary.SocketFolder, "-c", "listen_addresses=127.0.0.1", "-c", "fsync=off", "-c", "shared_buffers=8MB"],
-            log);
+            [
+                Path.Combine(topology.BinFolder, "postgres"),
+                "-D",
+                data,
+                "-p",
+                $"{port}",
+                "-k",
+                primary.SocketFolder,
+                "-c",
+                "listen_addresses=127.0.0.1",
+                "-c",
+                "fsync=off",
+                "-c",
+                "shared_buffers=8MB",
+            ],
+            log
+        );
         var subscriber = new PostgreSqlSubscriber(process);
         try
         {
             await primary.ExecuteAsync($"CREATE PUBLICATION copies FOR TABLE {table}");
-            await using var connection = await ConnectAsync($"Host={primary.SocketFolder};Port={port};Username=postgres;Database=postgres;Pooling=false");
-            await ExecuteAsync(connection, $"CREATE TABLE {table} (id bigint PRIMARY KEY, writer int NOT NULL, note text NOT NULL)");
+            await using var connection = await ConnectAsync(
+                $"Host={primary.SocketFolder};Port={port};Username=postgres;Database=postgres;Pooling=false"
+            );
             await ExecuteAsync(
                 connection,
-                $"CREATE SUBSCRIPTION copies CONNECTION 'host={primary.Host} port={primary.Port} dbname=postgres user={PostgreSqlAccounts.ManagerUser} password={PostgreSqlAccounts.ManagerPassword}' PUBLICATION copies");
+                $"CREATE TABLE {table} (id bigint PRIMARY KEY, writer int NOT NULL, note text NOT NULL)"
+            );
+            await ExecuteAsync(
+                connection,
+                $"CREATE SUBSCRIPTION copies CONNECTION 'host={primary.Host} port={primary.Port} dbname=postgres user={PostgreSqlAccounts.ManagerUser} password={PostgreSqlAccounts.ManagerPassword}' PUBLICATION copies"
+            );
             return subscriber;
         }
         catch
@@ -45,7 +84,10 @@ internal sealed class PostgreSqlSubscriber : IDisposable
 
     public void Dispose()
     {
-        if (!_process.HasExited) _process.Kill(entireProcessTree: true);
+        if (!_process.HasExited)
+        {
+            _process.Kill(entireProcessTree: true);
+        }
         _process.Dispose();
     }
 

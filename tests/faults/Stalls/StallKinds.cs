@@ -11,26 +11,49 @@ internal static class StallKinds
     private static readonly TimeSpan OfPrimary = TimeSpan.FromSeconds(1.3);
     private static readonly TimeSpan OfOthers = TimeSpan.FromSeconds(5);
 
-    public static IEnumerable<(string Name, TimeSpan Longest, Func<TimeSpan, Task> RunAsync)> For(LabFleet fleet, ServiceProcess manager)
+    public static IEnumerable<(string Name, TimeSpan Longest, Func<TimeSpan, Task> RunAsync)> For(
+        LabFleet fleet,
+        ServiceProcess manager
+    )
     {
         var primary = fleet.Servers[0];
-        Task ReplicasAsync(TimeSpan length) => Task.WhenAll(fleet.Servers.Skip(1).Select(replica => PauseAsync(replica.Hang, replica.Resume, length)));
+        Task ReplicasAsync(TimeSpan length) =>
+            Task.WhenAll(fleet.Servers.Skip(1).Select(replica => PauseAsync(replica.Hang, replica.Resume, length)));
         Task BusyManagerAsync(TimeSpan length) => StutterAsync(manager.Hang, manager.Resume, length);
 
-        yield return ("the primary stands still", OfPrimary, length => PauseAsync(primary.Hang, primary.Resume, length));
-        yield return ("the primary is overloaded", OfOthers, length => StutterAsync(primary.Hang, primary.Resume, length));
+        yield return ("the primary stands still", OfPrimary, length =>
+            PauseAsync(primary.Hang, primary.Resume, length)
+        );
+        yield return ("the primary is overloaded", OfOthers, length =>
+            StutterAsync(primary.Hang, primary.Resume, length)
+        );
         yield return ("all replicas stand still", OfOthers, ReplicasAsync);
         yield return ("the manager stands still", OfOthers, length => PauseAsync(manager.Hang, manager.Resume, length));
         yield return ("the manager is overloaded", OfOthers, BusyManagerAsync);
-        yield return ("everything stands still", OfOthers, length => Task.WhenAll(PauseAsync(manager.Hang, manager.Resume, length), PauseAsync(primary.Hang, primary.Resume, length), ReplicasAsync(length)));
-        if (fleet.Network is not { } network) yield break;
+        yield return ("everything stands still", OfOthers, length =>
+            Task.WhenAll(
+                PauseAsync(manager.Hang, manager.Resume, length),
+                PauseAsync(primary.Hang, primary.Resume, length),
+                ReplicasAsync(length)
+            )
+        );
+        if (fleet.Network is not { } network)
+        {
+            yield break;
+        }
 
-        Task CutOffAsync(TimeSpan length) => WhileAsync(network.CutFromManagerAsync(0), () => network.HealAsync(), length);
-        Task SlowAsync(TimeSpan length) => WhileAsync(network.ThrottleAsync(0, kilobits: 64), () => network.UnthrottleAsync(0), length);
+        Task CutOffAsync(TimeSpan length) =>
+            WhileAsync(network.CutFromManagerAsync(0), () => network.HealAsync(), length);
+        Task SlowAsync(TimeSpan length) =>
+            WhileAsync(network.ThrottleAsync(0, kilobits: 64), () => network.UnthrottleAsync(0), length);
         yield return ("the manager is cut off from the primary", OfOthers, CutOffAsync);
         yield return ("the primary's network is slow", OfOthers, SlowAsync);
-        yield return ("the manager is cut off, and the network slow", OfOthers, length => Task.WhenAll(CutOffAsync(length), SlowAsync(length)));
-        yield return ("the manager is cut off, and overloaded", OfOthers, length => Task.WhenAll(CutOffAsync(length), BusyManagerAsync(length)));
+        yield return ("the manager is cut off, and the network slow", OfOthers, length =>
+            Task.WhenAll(CutOffAsync(length), SlowAsync(length))
+        );
+        yield return ("the manager is cut off, and overloaded", OfOthers, length =>
+            Task.WhenAll(CutOffAsync(length), BusyManagerAsync(length))
+        );
     }
 
     private static async Task WhileAsync(Task beginning, Func<Task> end, TimeSpan length)
@@ -49,6 +72,9 @@ internal static class StallKinds
 
     private static async Task StutterAsync(Action hang, Action resume, TimeSpan length)
     {
-        for (var end = RunClock.Now + length; RunClock.Now < end; await Task.Delay(30)) await PauseAsync(hang, resume, TimeSpan.FromMilliseconds(300));
+        for (var end = RunClock.Now + length; RunClock.Now < end; await Task.Delay(30))
+        {
+            await PauseAsync(hang, resume, TimeSpan.FromMilliseconds(300));
+        }
     }
 }

@@ -22,13 +22,19 @@ internal static class StallRun
             SourceOf = [-1, 0, 0],
             Settings = new Settings { Waiting = seed % 2 == 1 ? Waiting.OneReplica : Waiting.Nobody, PollSeconds = 5 },
             // It is never dealt: it asks for a network that can be cut.
-            Faults = engine == LabEngine.PostgreSql ? [] : [new Fault(FaultKind.ManagerCutOff, FaultTarget.Primary, 0, null)],
+            Faults =
+                engine == LabEngine.PostgreSql
+                    ? []
+                    : [new Fault(FaultKind.ManagerCutOff, FaultTarget.Primary, 0, null)],
         };
         await using var fleet = await LabFleet.StartAsync(round);
         await using var manager = new ServiceProcess(round, fleet.ManagerOptions);
         await manager.StartAsync();
         using var api = new ManagerApi([manager.Address]);
-        if (!await LabRun.IsFoundAsync(fleet, api)) return "The servers were not found.";
+        if (!await LabRun.IsFoundAsync(fleet, api))
+        {
+            return "The servers were not found.";
+        }
 
         var (random, kinds) = (new Random((int)seed), StallKinds.For(fleet, manager).ToList());
         for (var number = 0; number < count; number++)
@@ -39,9 +45,13 @@ internal static class StallRun
             await Task.Delay(random.Next(100, 500));
             await kind.RunAsync(length);
             await Task.Delay(Rest);
-            var story = $"{number + 1,4} {kind.Name} for {length.TotalSeconds:0.0} s, {(clients is null ? "idle" : "under writes")}";
+            var story =
+                $"{number + 1, 4} {kind.Name} for {length.TotalSeconds:0.0} s, {(clients is null ? "idle" : "under writes")}";
             // One that is opened and given up has paged somebody, too.
-            if (await api.GetAsync("recoveries") is var recoveries && recoveries.GetArrayLength() > 0) return $"{story}: {recoveries}\n{manager.ReadLog()}";
+            if (await api.GetAsync("recoveries") is var recoveries && recoveries.GetArrayLength() > 0)
+            {
+                return $"{story}: {recoveries}\n{manager.ReadLog()}";
+            }
             tell($"well {story}");
         }
 
@@ -49,7 +59,14 @@ internal static class StallRun
         for (var waited = TimeSpan.Zero; waited < Patience; waited += Shortest)
         {
             await Task.Delay(Shortest);
-            if ((await api.GetAsync("recoveries")).EnumerateArray().Any(recovery => recovery.Text("status") == "succeeded")) return null;
+            if (
+                (await api.GetAsync("recoveries"))
+                    .EnumerateArray()
+                    .Any(recovery => recovery.Text("status") == "succeeded")
+            )
+            {
+                return null;
+            }
         }
 
         return $"The primary that hung at the end was not replaced.\n{manager.ReadLog()}";

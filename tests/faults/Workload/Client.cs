@@ -55,7 +55,10 @@ internal sealed class Client(Clients all, LabFleet fleet, int number)
     {
         var (id, server, sentAt) = (all.NextId(), _server, RunClock.Now);
         var table = LabFleet.Tables[id % 4 == 0 ? 1 : 0];
-        var insert = ExecuteAsync(connection, $"INSERT INTO {fleet.Schema}{table} (id, writer, note) VALUES ({id}, {number}, 'by server {server + 1}')");
+        var insert = ExecuteAsync(
+            connection,
+            $"INSERT INTO {fleet.Schema}{table} (id, writer, note) VALUES ({id}, {number}, 'by server {server + 1}')"
+        );
         try
         {
             await insert.WaitAsync(Patience);

@@ -15,7 +15,11 @@ internal sealed class Clients : IAsyncDisposable
     private long _next;
 
     public Clients(LabFleet fleet) =>
-        _loops = Task.WhenAll(Enumerable.Range(1, Count).Select(number => Task.Run(() => new Client(this, fleet, number).WriteAsync(_stop.Token))));
+        _loops = Task.WhenAll(
+            Enumerable
+                .Range(1, Count)
+                .Select(number => Task.Run(() => new Client(this, fleet, number).WriteAsync(_stop.Token)))
+        );
 
     /// <summary>When they began.</summary>
     public TimeSpan Start { get; } = RunClock.Now;
@@ -25,7 +29,10 @@ internal sealed class Clients : IAsyncDisposable
     {
         get
         {
-            lock (_lock) return [.. _acknowledged];
+            lock (_lock)
+            {
+                return [.. _acknowledged];
+            }
         }
     }
 
@@ -40,7 +47,10 @@ internal sealed class Clients : IAsyncDisposable
 
     public void Record(Acknowledged row)
     {
-        lock (_lock) _acknowledged.Add(row);
+        lock (_lock)
+        {
+            _acknowledged.Add(row);
+        }
     }
 
     /// <summary>Ends them; an answer that still comes is recorded.</summary>

@@ -38,14 +38,24 @@ public sealed class BackupTests : IDisposable
 
         var run = await saving;
         Assert.True(run.Code == 0, run.Errors);
-        Assert.Equal("0", await SqlAsync(Path.Combine(_folder.Path, "backup", "runtime.db"), "SELECT count(*) FROM instances WHERE status <> 1"));
+        Assert.Equal(
+            "0",
+            await SqlAsync(
+                Path.Combine(_folder.Path, "backup", "runtime.db"),
+                "SELECT count(*) FROM instances WHERE status <> 1"
+            )
+        );
     }
 
     [Fact]
     public async Task A_damaged_file_is_no_backup()
     {
         var data = await DataAsync("INSERT INTO instances VALUES ('recover:shop', 1)");
-        await File.WriteAllTextAsync(Path.Combine(data, "fleet.db"), new string('x', 8192), TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            Path.Combine(data, "fleet.db"),
+            new string('x', 8192),
+            TestContext.Current.CancellationToken
+        );
         var run = await ProgramRun.OfAsync(Program, ["save", data, Path.Combine(_folder.Path, "backup")]);
         Assert.NotEqual(0, run.Code);
         Assert.Equal(["data"], Directory.GetDirectories(_folder.Path).Select(path => Path.GetFileName(path)));
@@ -55,7 +65,10 @@ public sealed class BackupTests : IDisposable
     {
         var data = Path.Combine(_folder.Path, "data");
         Directory.CreateDirectory(data);
-        await SqlAsync(Path.Combine(data, "runtime.db"), "PRAGMA journal_mode = WAL; CREATE TABLE instances (instance_id TEXT, status INTEGER); " + sql);
+        await SqlAsync(
+            Path.Combine(data, "runtime.db"),
+            "PRAGMA journal_mode = WAL; CREATE TABLE instances (instance_id TEXT, status INTEGER); " + sql
+        );
         return data;
     }
 

@@ -20,11 +20,21 @@ public sealed class Published : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Folder = Environment.GetEnvironmentVariable("HAM4DB_PUBLISHED") ?? "";
-        if (Folder.Length > 0) return;
+        if (Folder.Length > 0)
+        {
+            return;
+        }
         Folder = Path.Combine(_folder.Path, "published");
         var run = await ProgramRun.OfAsync(Repository.Path("packaging", "publish.sh"), [Folder], limit: Limit);
         Assert.True(run.Code == 0, run.Output + run.Errors);
-        File.SetUnixFileMode(_folder.Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute);
+        File.SetUnixFileMode(
+            _folder.Path,
+            UnixFileMode.UserRead
+                | UnixFileMode.UserWrite
+                | UnixFileMode.UserExecute
+                | UnixFileMode.OtherRead
+                | UnixFileMode.OtherExecute
+        );
     }
 
     public ValueTask DisposeAsync()

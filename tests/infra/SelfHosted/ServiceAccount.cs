@@ -14,16 +14,17 @@ internal sealed class ServiceAccount : IAsyncDisposable
     private readonly HttpClient _client = new() { Timeout = TimeSpan.FromSeconds(30) };
     private readonly TemporaryFolder _folder = new();
 
-    private ServiceAccount()
-    {
-    }
+    private ServiceAccount() { }
 
     public string Folder => _folder.Path;
 
     public static async Task<ServiceAccount> CreateAsync()
     {
         var account = new ServiceAccount();
-        if (!Environment.IsPrivilegedProcess) return account;
+        if (!Environment.IsPrivilegedProcess)
+        {
+            return account;
+        }
         var run = await ProgramRun.OfAsync("chown", [$"{Nobody}:{Nobody}", account.Folder]);
         Assert.True(run.Code == 0, run.Errors);
         return account;
@@ -44,8 +45,13 @@ internal sealed class ServiceAccount : IAsyncDisposable
     public async Task<(Process Process, Uri Address)> StartAsync(string program, string configuration, string data)
     {
         var address = new Uri($"http://127.0.0.1:{FreePorts.Choose()}/");
-        var all = Command(program, ["up", "--config", configuration, "--data", Path.Combine(Folder, data), "--listen", address.Authority]);
-        var process = Process.Start(new ProcessStartInfo(all[0], all[1..]) { UseShellExecute = false, WorkingDirectory = Folder })!;
+        var all = Command(
+            program,
+            ["up", "--config", configuration, "--data", Path.Combine(Folder, data), "--listen", address.Authority]
+        );
+        var process = Process.Start(
+            new ProcessStartInfo(all[0], all[1..]) { UseShellExecute = false, WorkingDirectory = Folder }
+        )!;
         _processes.Add(process);
         var watch = Stopwatch.StartNew();
         while (!await IsReadyAsync(address))
@@ -70,7 +76,9 @@ internal sealed class ServiceAccount : IAsyncDisposable
     {
         using var kill = Process.Start("/bin/sh", ["-c", $"kill -TERM {process.Id}"]);
         await kill.WaitForExitAsync(TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken).WaitAsync(Limit, TestContext.Current.CancellationToken);
+        await process
+            .WaitForExitAsync(TestContext.Current.CancellationToken)
+            .WaitAsync(Limit, TestContext.Current.CancellationToken);
         return process.ExitCode;
     }
 
@@ -78,7 +86,10 @@ internal sealed class ServiceAccount : IAsyncDisposable
     {
         foreach (var process in _processes)
         {
-            if (!process.HasExited) process.Kill(entireProcessTree: true);
+            if (!process.HasExited)
+            {
+                process.Kill(entireProcessTree: true);
+            }
             await process.WaitForExitAsync();
             process.Dispose();
         }
@@ -91,7 +102,10 @@ internal sealed class ServiceAccount : IAsyncDisposable
     {
         try
         {
-            using var answer = await _client.GetAsync(new Uri(address, "health/ready"), TestContext.Current.CancellationToken);
+            using var answer = await _client.GetAsync(
+                new Uri(address, "health/ready"),
+                TestContext.Current.CancellationToken
+            );
             return answer.StatusCode == HttpStatusCode.OK;
         }
         catch (HttpRequestException)
@@ -102,7 +116,19 @@ internal sealed class ServiceAccount : IAsyncDisposable
 
     private string[] Command(string program, string[] arguments)
     {
-        string[] bare = ["env", "-i", "-C", Folder, "PATH=/usr/bin:/bin", $"DOTNET_BUNDLE_EXTRACT_BASE_DIR={Path.Combine(Folder, "cache")}", program, .. arguments];
-        return Environment.IsPrivilegedProcess ? ["setpriv", "--reuid", Nobody, "--regid", Nobody, "--clear-groups", "--no-new-privs", .. bare] : bare;
+        string[] bare =
+        [
+            "env",
+            "-i",
+            "-C",
+            Folder,
+            "PATH=/usr/bin:/bin",
+            $"DOTNET_BUNDLE_EXTRACT_BASE_DIR={Path.Combine(Folder, "cache")}",
+            program,
+            .. arguments,
+        ];
+        return Environment.IsPrivilegedProcess
+            ? ["setpriv", "--reuid", Nobody, "--regid", Nobody, "--clear-groups", "--no-new-privs", .. bare]
+            : bare;
     }
 }

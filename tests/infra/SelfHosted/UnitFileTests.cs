@@ -26,8 +26,14 @@ public sealed class UnitFileTests
     [Fact]
     public async Task Systemd_knows_each_of_its_keys()
     {
-        if (!File.Exists("/usr/bin/systemd-analyze")) Assert.Skip("There is no systemd-analyze on this machine.");
-        var run = await ProgramRun.OfAsync("/usr/bin/systemd-analyze", ["verify", Repository.Path("packaging", "ham4db.service")]);
+        if (!File.Exists("/usr/bin/systemd-analyze"))
+        {
+            Assert.Skip("There is no systemd-analyze on this machine.");
+        }
+        var run = await ProgramRun.OfAsync(
+            "/usr/bin/systemd-analyze",
+            ["verify", Repository.Path("packaging", "ham4db.service")]
+        );
         Assert.DoesNotMatch("Unknown|Failed to parse|Invalid", run.Output + run.Errors);
     }
 }

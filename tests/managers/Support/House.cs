@@ -34,12 +34,28 @@ internal sealed class House : IAsyncDisposable
     /// <param name="count">How many managers.</param>
     public static async Task<House> StartAsync(StoreServer? store, int count)
     {
-        if (store is not null) await store.InitializeAsync();
-        var house = new House(await Topology.StartAsync(new TopologyOptions { Layout = TopologyLayout.ThreeNodes }), store);
+        if (store is not null)
+        {
+            await store.InitializeAsync();
+        }
+        var house = new House(
+            await Topology.StartAsync(new TopologyOptions { Layout = TopologyLayout.ThreeNodes }),
+            store
+        );
         try
         {
             var address = store?.NewAddress() ?? await house.MakeStoreAsync();
-            for (var i = 0; i < count; i++) house.Managers.Add(new ManagerProcess(Path.Combine(house._folder, $"{i + 1}"), "127.0.0.1", house.Settings(address), []));
+            for (var i = 0; i < count; i++)
+            {
+                house.Managers.Add(
+                    new ManagerProcess(
+                        Path.Combine(house._folder, $"{i + 1}"),
+                        "127.0.0.1",
+                        house.Settings(address),
+                        []
+                    )
+                );
+            }
             await house.StartManagersAsync();
             return house;
         }
@@ -54,20 +70,44 @@ internal sealed class House : IAsyncDisposable
     public static async Task<House> StartApartAsync()
     {
         var layout = TopologyLayout.ThreeNodes;
-        var house = new House(await Topology.StartAsync(new TopologyOptions { Layout = layout, UseNetworkNamespaces = true, SpareHosts = 3 }), store: null);
+        var house = new House(
+            await Topology.StartAsync(
+                new TopologyOptions
+                {
+                    Layout = layout,
+                    UseNetworkNamespaces = true,
+                    SpareHosts = 3,
+                }
+            ),
+            store: null
+        );
         try
         {
             var network = house.Topology.Network!;
-            house._hostStore = await Topology.StartAsync(new TopologyOptions
-            {
-                Layout = new([-1]),
-                SemiSync = false,
-                ExtraSettings = new Dictionary<int, IReadOnlyList<string>> { [0] = ["bind-address=" + network.HostAddress] },
-            });
+            house._hostStore = await Topology.StartAsync(
+                new TopologyOptions
+                {
+                    Layout = new([-1]),
+                    SemiSync = false,
+                    ExtraSettings = new Dictionary<int, IReadOnlyList<string>>
+                    {
+                        [0] = ["bind-address=" + network.HostAddress],
+                    },
+                }
+            );
             await house._hostStore.Primary.ExecuteAsync(Account);
             var address = $"mysql://store:secret@{network.HostAddress}:{house._hostStore.Primary.Port}/ham4db";
             for (var host = layout.SourceOf.Count; host < layout.SourceOf.Count + 3; host++)
-                house.Managers.Add(new ManagerProcess(Path.Combine(house._folder, $"{host}"), network.AddressOf(host), house.Settings(address), ["ip", "netns", "exec", network.NamespaceOf(host)]));
+            {
+                house.Managers.Add(
+                    new ManagerProcess(
+                        Path.Combine(house._folder, $"{host}"),
+                        network.AddressOf(host),
+                        house.Settings(address),
+                        ["ip", "netns", "exec", network.NamespaceOf(host)]
+                    )
+                );
+            }
             await house.StartManagersAsync();
             return house;
         }
@@ -81,12 +121,15 @@ internal sealed class House : IAsyncDisposable
     /// <summary>The number of a manager's host in the network.</summary>
     public int HostOf(ManagerProcess manager) => Topology.Servers.Count + Managers.IndexOf(manager);
 
-    private const string Account = "CREATE DATABASE ham4db; CREATE USER store@'%' IDENTIFIED BY 'secret'; GRANT ALL ON ham4db.* TO store@'%'";
+    private const string Account =
+        "CREATE DATABASE ham4db; CREATE USER store@'%' IDENTIFIED BY 'secret'; GRANT ALL ON ham4db.* TO store@'%'";
 
     private async Task StartManagersAsync()
     {
         await Task.WhenAll(Managers.Select(manager => manager.StartAsync()));
-        await UntilAsync("every manager shows the cluster", async () => (await Task.WhenAll(Managers.Select(IsWellAsync))).All(isWell => isWell));
+        await UntilAsync("every manager shows the cluster", async () =>
+            (await Task.WhenAll(Managers.Select(IsWellAsync))).All(isWell => isWell)
+        );
         await UntilAsync("one of them leads", async () => await FindLeadAsync() is not null);
     }
 
@@ -96,19 +139,20 @@ internal sealed class House : IAsyncDisposable
         return $"mysql://store:secret@{string.Join(',', Topology.Servers.Select(server => $"{server.Host}:{server.Port}"))}/ham4db";
     }
 
-    private Dictionary<string, object> Settings(string storage) => new()
-    {
-        ["Storage"] = storage,
-        ["MySQLTopologyUser"] = Topology.ManagerUser,
-        ["MySQLTopologyPassword"] = Topology.ManagerPassword,
-        ["MySQLReplicationUser"] = Topology.ReplicationUser,
-        ["MySQLReplicationPassword"] = Topology.ReplicationPassword,
-        ["DiscoverySeeds"] = new[] { $"{Topology.Primary.Host}:{Topology.Primary.Port}" },
-        ["RecoverMasterClusterFilters"] = new[] { "*" },
-        ["RecoveryPeriodBlockSeconds"] = 1,
-        ["InstancePollSeconds"] = 1,
-        ["Webhooks"] = new[] { new { Name = "inbox", Url = Inbox.Address } },
-    };
+    private Dictionary<string, object> Settings(string storage) =>
+        new()
+        {
+            ["Storage"] = storage,
+            ["MySQLTopologyUser"] = Topology.ManagerUser,
+            ["MySQLTopologyPassword"] = Topology.ManagerPassword,
+            ["MySQLReplicationUser"] = Topology.ReplicationUser,
+            ["MySQLReplicationPassword"] = Topology.ReplicationPassword,
+            ["DiscoverySeeds"] = new[] { $"{Topology.Primary.Host}:{Topology.Primary.Port}" },
+            ["RecoverMasterClusterFilters"] = new[] { "*" },
+            ["RecoveryPeriodBlockSeconds"] = 1,
+            ["InstancePollSeconds"] = 1,
+            ["Webhooks"] = new[] { new { Name = "inbox", Url = Inbox.Address } },
+        };
 
     /// <summary>The manager that says it leads; null while none or two do.</summary>
     public async Task<ManagerProcess?> FindLeadAsync()
@@ -125,10 +169,16 @@ internal sealed class House : IAsyncDisposable
         await UntilAsync("somebody probes the cluster", async () =>
         {
             var status = (await AnyAsync("api/v2/work"))?.GetProperty("probers");
-            var name = status is { } probers && probers.GetArrayLength() == 1 ? probers[0].GetProperty("process").GetString() : null;
+            var name =
+                status is { } probers && probers.GetArrayLength() == 1
+                    ? probers[0].GetProperty("process").GetString()
+                    : null;
             foreach (var manager in Managers.Where(manager => manager.IsRunning))
             {
-                if ((await manager.TryGetAsync("api/v2/work"))?.GetProperty("process").GetString() == name) found = manager;
+                if ((await manager.TryGetAsync("api/v2/work"))?.GetProperty("process").GetString() == name)
+                {
+                    found = manager;
+                }
             }
 
             return found is not null;
@@ -143,7 +193,10 @@ internal sealed class House : IAsyncDisposable
         var asked = Managers.Where(manager => manager.IsRunning).Select(manager => manager.TryGetAsync(path)).ToList();
         await foreach (var answer in Task.WhenEach(asked))
         {
-            if (await answer is { } found) return found;
+            if (await answer is { } found)
+            {
+                return found;
+            }
         }
 
         return null;
@@ -158,7 +211,8 @@ internal sealed class House : IAsyncDisposable
     }
 
     /// <summary>Recoveries, newest first, as a manager has them.</summary>
-    public async Task<IReadOnlyList<JsonElement>> RecoveriesAsync() => [.. (await AnyAsync("api/v2/recoveries"))?.EnumerateArray() ?? default];
+    public async Task<IReadOnlyList<JsonElement>> RecoveriesAsync() =>
+        [.. (await AnyAsync("api/v2/recoveries"))?.EnumerateArray() ?? default];
 
     public async Task<DatabaseServer> PrimaryAsync()
     {
@@ -168,18 +222,31 @@ internal sealed class House : IAsyncDisposable
 
     /// <summary>Waits until one server takes writes and all others replicate from it.</summary>
     public Task UntilWholeAsync() => UntilAsync("one takes writes and all others follow it", async () =>
-    {
-        var primary = await PrimaryAsync();
-        foreach (var server in Topology.Servers)
         {
-            if (!server.IsRunning) return false;
-            var isWritable = await server.QueryAsync<string>("SELECT @@global.read_only") is "0" or "OFF";
-            var source = await server.QueryRowsAsync("SHOW SLAVE STATUS") is [var row, ..] ? row : null;
-            if (server == primary ? !isWritable || source is not null : isWritable || source?["Slave_IO_Running"] != "Yes" || source["Master_Port"] != $"{primary.Port}" || source["Master_Host"] != primary.Host) return false;
-        }
+            var primary = await PrimaryAsync();
+            foreach (var server in Topology.Servers)
+            {
+                if (!server.IsRunning)
+                {
+                    return false;
+                }
+                var isWritable = await server.QueryAsync<string>("SELECT @@global.read_only") is "0" or "OFF";
+                var source = await server.QueryRowsAsync("SHOW SLAVE STATUS") is [var row, ..] ? row : null;
+                if (
+                    server == primary
+                        ? !isWritable || source is not null
+                        : isWritable
+                            || source?["Slave_IO_Running"] != "Yes"
+                            || source["Master_Port"] != $"{primary.Port}"
+                            || source["Master_Host"] != primary.Host
+                )
+                {
+                    return false;
+                }
+            }
 
-        return true;
-    });
+            return true;
+        });
 
     public async Task UntilAsync(string what, Func<Task<bool>> condition)
     {
@@ -188,7 +255,10 @@ internal sealed class House : IAsyncDisposable
         {
             try
             {
-                if (await condition()) return;
+                if (await condition())
+                {
+                    return;
+                }
             }
             catch (Exception exception) when (exception is InvalidOperationException or System.Data.Common.DbException)
             {
@@ -206,8 +276,12 @@ internal sealed class House : IAsyncDisposable
         List<string> servers = [];
         foreach (var server in Topology.Servers.Where(server => server.IsRunning))
         {
-            var source = await server.QueryRowsAsync("SHOW SLAVE STATUS") is [var row, ..] ? $"follows {row["Master_Port"]}, receiver {row["Slave_IO_Running"]}, applier {row["Slave_SQL_Running"]}: {row["Last_IO_Error"]}{row["Last_SQL_Error"]}" : "follows nobody";
-            servers.Add($"{server.Port}: read-only {await server.QueryAsync<string>("SELECT @@global.read_only")}, {source}");
+            var source = await server.QueryRowsAsync("SHOW SLAVE STATUS") is [var row, ..]
+                ? $"follows {row["Master_Port"]}, receiver {row["Slave_IO_Running"]}, applier {row["Slave_SQL_Running"]}: {row["Last_IO_Error"]}{row["Last_SQL_Error"]}"
+                : "follows nobody";
+            servers.Add(
+                $"{server.Port}: read-only {await server.QueryAsync<string>("SELECT @@global.read_only")}, {source}"
+            );
         }
 
         foreach (var recovery in await RecoveriesAsync())
@@ -216,22 +290,36 @@ internal sealed class House : IAsyncDisposable
             servers.AddRange(detail?.GetProperty("steps").EnumerateArray().Select(step => $"{step}") ?? []);
         }
 
-        foreach (var happened in (await AnyAsync("api/v2/audit"))?.EnumerateArray().Take(20) ?? []) servers.Add($"{happened}");
+        foreach (var happened in (await AnyAsync("api/v2/audit"))?.EnumerateArray().Take(20) ?? [])
+        {
+            servers.Add($"{happened}");
+        }
         return $"{string.Join('\n', servers)}\n{await AnyAsync("api/v2/recoveries")}\n{await AnyAsync("api/v2/clusters")}\n{string.Join('\n', Managers)}";
     }
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var manager in Managers) await manager.DisposeAsync();
+        foreach (var manager in Managers)
+        {
+            await manager.DisposeAsync();
+        }
         await _checker.DisposeAsync();
         await Topology.DisposeAsync();
-        if (_store is not null) await _store.DisposeAsync();
-        if (_hostStore is not null) await _hostStore.DisposeAsync();
+        if (_store is not null)
+        {
+            await _store.DisposeAsync();
+        }
+        if (_hostStore is not null)
+        {
+            await _hostStore.DisposeAsync();
+        }
         Inbox.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
     private async Task<bool> IsWellAsync(ManagerProcess manager) =>
-        await manager.TryGetAsync("api/v2/clusters") is { } clusters && clusters.GetArrayLength() == 1 && clusters[0].GetProperty("instances").GetInt32() == Topology.Servers.Count
+        await manager.TryGetAsync("api/v2/clusters") is { } clusters
+        && clusters.GetArrayLength() == 1
+        && clusters[0].GetProperty("instances").GetInt32() == Topology.Servers.Count
         && clusters[0].GetProperty("instancesWithProblems").GetInt32() == 0;
 }

@@ -34,7 +34,9 @@ internal sealed class Inbox : IDisposable
             {
                 var context = await _listener.GetContextAsync();
                 using var body = await JsonDocument.ParseAsync(context.Request.InputStream);
-                _events.Enqueue((context.Request.Headers["webhook-id"] ?? "", body.RootElement.GetProperty("type").GetString()!));
+                _events.Enqueue(
+                    (context.Request.Headers["webhook-id"] ?? "", body.RootElement.GetProperty("type").GetString()!)
+                );
                 context.Response.Close();
             }
         }

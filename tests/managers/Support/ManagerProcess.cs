@@ -9,7 +9,10 @@ namespace Ham4Db.Managers.Tests.Support;
 /// <summary>One manager: <c>ham4db up</c> with a configuration file and a data folder of its own.</summary>
 internal sealed class ManagerProcess : IAsyncDisposable
 {
-    private static readonly string Program = typeof(ManagerProcess).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(m => m.Key == "Service").Value!;
+    private static readonly string Program = typeof(ManagerProcess)
+        .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+        .Single(m => m.Key == "Service")
+        .Value!;
 
     private readonly string _folder;
     private readonly string _configuration;
@@ -22,24 +25,45 @@ internal sealed class ManagerProcess : IAsyncDisposable
     /// <param name="host">Where it serves.</param>
     /// <param name="settings">Its configuration, but for the address and the folder.</param>
     /// <param name="prefix">Command that starts it elsewhere, such as in a network of its own.</param>
-    public ManagerProcess(string folder, string host, IReadOnlyDictionary<string, object> settings, IReadOnlyList<string> prefix)
+    public ManagerProcess(
+        string folder,
+        string host,
+        IReadOnlyDictionary<string, object> settings,
+        IReadOnlyList<string> prefix
+    )
     {
         (_folder, _prefix) = (Directory.CreateDirectory(folder).FullName, prefix);
         Address = new Uri($"http://{host}:{FreePorts.Choose()}/");
         _http = new HttpClient { BaseAddress = Address, Timeout = TimeSpan.FromSeconds(70) };
         _configuration = Path.Combine(folder, "ham4db.conf.json");
-        File.WriteAllText(_configuration, JsonSerializer.Serialize(new Dictionary<string, object>(settings) { ["ListenAddress"] = Address.Authority, ["DataFolder"] = Path.Combine(folder, "data") }));
+        File.WriteAllText(
+            _configuration,
+            JsonSerializer.Serialize(
+                new Dictionary<string, object>(settings)
+                {
+                    ["ListenAddress"] = Address.Authority,
+                    ["DataFolder"] = Path.Combine(folder, "data"),
+                }
+            )
+        );
     }
 
     public Uri Address { get; }
 
     public bool IsRunning => _process is { HasExited: false };
 
-    public async Task StartAsync() => _process = await CompanionProcess.StartAsync([.. _prefix, "dotnet", Program, "up", "--config", _configuration], Path.Combine(_folder, $"{++_starts}.log"));
+    public async Task StartAsync() =>
+        _process = await CompanionProcess.StartAsync(
+            [.. _prefix, "dotnet", Program, "up", "--config", _configuration],
+            Path.Combine(_folder, $"{++_starts}.log")
+        );
 
     public void Kill()
     {
-        if (_process is null) return;
+        if (_process is null)
+        {
+            return;
+        }
         _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
@@ -64,7 +88,8 @@ internal sealed class ManagerProcess : IAsyncDisposable
         {
             return await _http.GetFromJsonAsync<JsonElement>(path, limit.Token);
         }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or JsonException)
+        catch (Exception exception)
+            when (exception is HttpRequestException or OperationCanceledException or JsonException)
         {
             return null;
         }
@@ -97,5 +122,10 @@ internal sealed class ManagerProcess : IAsyncDisposable
         await ValueTask.CompletedTask;
     }
 
-    public override string ToString() => $"--- {Address}\n" + string.Join('\n', Enumerable.Range(1, _starts).SelectMany(n => File.ReadLines(Path.Combine(_folder, $"{n}.log")).TakeLast(60)));
+    public override string ToString() =>
+        $"--- {Address}\n"
+        + string.Join(
+            '\n',
+            Enumerable.Range(1, _starts).SelectMany(n => File.ReadLines(Path.Combine(_folder, $"{n}.log")).TakeLast(60))
+        );
 }

@@ -19,7 +19,12 @@ public sealed class ServerPresetTests
         await lab.WriteAsync(lab.Primary);
         await Lab.EventuallyAsync("the row arrives", async () => await lab.RowsAsync(lab.Replica) == 1);
         foreach (var server in lab.Topology.Servers)
-            await server.ExecuteAsync($"SET GLOBAL autocommit = 0, sql_select_limit = 1{(limit.Length > 0 ? ", " + limit : "")}", Token);
+        {
+            await server.ExecuteAsync(
+                $"SET GLOBAL autocommit = 0, sql_select_limit = 1{(limit.Length > 0 ? ", " + limit : "")}",
+                Token
+            );
+        }
 
         Assert.True((await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)).IsAlive);
         await lab.ProbeAsync(lab.Primary);
@@ -28,8 +33,14 @@ public sealed class ServerPresetTests
         Assert.False(await session.WaitForGtidSetAsync(missing, Lab.Second * 2, Token));
 
         // Kept connections hold no transaction open, behind which this would wait.
-        await lab.Primary.ExecuteAsync($"SET SESSION lock_wait_timeout = 5; SET SESSION autocommit = 1; ALTER TABLE {lab.Topology.DemoSchema}.writes ADD COLUMN more INT", Token);
-        Assert.Equal(0, await lab.Primary.QueryAsync<long>("SELECT COUNT(*) FROM information_schema.INNODB_TRX", Token));
+        await lab.Primary.ExecuteAsync(
+            $"SET SESSION lock_wait_timeout = 5; SET SESSION autocommit = 1; ALTER TABLE {lab.Topology.DemoSchema}.writes ADD COLUMN more INT",
+            Token
+        );
+        Assert.Equal(
+            0,
+            await lab.Primary.QueryAsync<long>("SELECT COUNT(*) FROM information_schema.INNODB_TRX", Token)
+        );
     }
 
     [Theory]
@@ -64,9 +75,16 @@ public sealed class ServerPresetTests
     private static async Task IdleTooLongAsync(Lab lab)
     {
         await lab.Primary.ExecuteAsync("SET GLOBAL wait_timeout = 1", Token);
-        for (var i = 0; i < 3; i++) Assert.True((await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)).IsAlive);
+        for (var i = 0; i < 3; i++)
+        {
+            Assert.True((await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)).IsAlive);
+        }
         await lab.ProbeAsync(lab.Primary);
         await Lab.EventuallyAsync("the server has ended all kept connections", async () =>
-            await lab.Primary.QueryAsync<int>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}'", Token) == 0);
+            await lab.Primary.QueryAsync<int>(
+                $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}'",
+                Token
+            ) == 0
+        );
     }
 }

@@ -31,7 +31,13 @@ public sealed class DialectTableTests
     [InlineData("10.0.38-MariaDB", "", "MariaDb", "10.0.38", "MariaDB 10")]
     [InlineData("5.5.5-10.3.39-MariaDB-log", "", "MariaDb", "10.3.39", "MariaDB 10")]
     [InlineData("5.5.5-10.11.19-MariaDB-0+deb12u1-log", "Debian 12", "MariaDb", "10.11.19", "MariaDB 10")]
-    [InlineData("10.5.29-MariaDB-1:10.5.29+maria~ubu2004-log", "mariadb.org binary distribution", "MariaDb", "10.5.29", "MariaDB 10")]
+    [InlineData(
+        "10.5.29-MariaDB-1:10.5.29+maria~ubu2004-log",
+        "mariadb.org binary distribution",
+        "MariaDb",
+        "10.5.29",
+        "MariaDB 10"
+    )]
     [InlineData("10.6.22", "mariadb.org binary distribution", "MariaDb", "10.6.22", "MariaDB 10")]
     [InlineData("11.4.7-MariaDB-ubu2404", "", "MariaDb", "11.4.7", "MariaDB 10")]
     [InlineData("11.8.3-MariaDB-log", "", "MariaDb", "11.8.3", "MariaDB 10")]
@@ -39,7 +45,13 @@ public sealed class DialectTableTests
     [InlineData("5.5.5-10.2.12 2.4.1-maxscale", "", "MaxScale", "10.2.12", "MaxScale")]
     [InlineData("nonsense", "", "MySql", "0.0.0", "MySQL 5.6")]
     [InlineData("", "", "MySql", "0.0.0", "MySQL 5.6")]
-    public void A_version_string_tells_flavour_number_and_dialect(string version, string comment, string flavor, string number, string dialect)
+    public void A_version_string_tells_flavour_number_and_dialect(
+        string version,
+        string comment,
+        string flavor,
+        string number,
+        string dialect
+    )
     {
         var parsed = ServerVersion.Parse(version, comment);
         Assert.Equal(flavor, parsed.Flavor.ToString());
@@ -48,24 +60,178 @@ public sealed class DialectTableTests
     }
 
     [Theory]
-    [InlineData("5.6.51", "SHOW SLAVE STATUS", "SHOW MASTER STATUS", "SHOW SLAVE HOSTS", "STOP SLAVE", "STOP SLAVE IO_THREAD", "RESET SLAVE ALL", "CHANGE MASTER TO", "log_slave_updates", "MASTER_POS_WAIT", false, false)]
-    [InlineData("5.7.44", "SHOW SLAVE STATUS", "SHOW MASTER STATUS", "SHOW SLAVE HOSTS", "STOP SLAVE FOR CHANNEL ''", "STOP SLAVE IO_THREAD FOR CHANNEL ''", "RESET SLAVE ALL FOR CHANNEL ''", "CHANGE MASTER TO", "log_slave_updates", "MASTER_POS_WAIT", true, false)]
-    [InlineData("8.0.21", "SHOW SLAVE STATUS", "SHOW MASTER STATUS", "SHOW SLAVE HOSTS", "STOP SLAVE FOR CHANNEL ''", "STOP SLAVE IO_THREAD FOR CHANNEL ''", "RESET SLAVE ALL FOR CHANNEL ''", "CHANGE MASTER TO", "log_slave_updates", "MASTER_POS_WAIT", true, true)]
-    [InlineData("8.0.22", "SHOW REPLICA STATUS", "SHOW MASTER STATUS", "SHOW REPLICAS", "STOP REPLICA FOR CHANNEL ''", "STOP REPLICA IO_THREAD FOR CHANNEL ''", "RESET REPLICA ALL FOR CHANNEL ''", "CHANGE MASTER TO", "log_slave_updates", "MASTER_POS_WAIT", true, true)]
-    [InlineData("8.0.23", "SHOW REPLICA STATUS", "SHOW MASTER STATUS", "SHOW REPLICAS", "STOP REPLICA FOR CHANNEL ''", "STOP REPLICA IO_THREAD FOR CHANNEL ''", "RESET REPLICA ALL FOR CHANNEL ''", "CHANGE REPLICATION SOURCE TO", "log_slave_updates", "MASTER_POS_WAIT", true, true)]
-    [InlineData("8.0.26", "SHOW REPLICA STATUS", "SHOW MASTER STATUS", "SHOW REPLICAS", "STOP REPLICA FOR CHANNEL ''", "STOP REPLICA IO_THREAD FOR CHANNEL ''", "RESET REPLICA ALL FOR CHANNEL ''", "CHANGE REPLICATION SOURCE TO", "log_replica_updates", "SOURCE_POS_WAIT", true, true)]
-    [InlineData("8.4.6", "SHOW REPLICA STATUS", "SHOW BINARY LOG STATUS", "SHOW REPLICAS", "STOP REPLICA FOR CHANNEL ''", "STOP REPLICA IO_THREAD FOR CHANNEL ''", "RESET REPLICA ALL FOR CHANNEL ''", "CHANGE REPLICATION SOURCE TO", "log_replica_updates", "SOURCE_POS_WAIT", true, true)]
-    [InlineData("9.7.4", "SHOW REPLICA STATUS", "SHOW BINARY LOG STATUS", "SHOW REPLICAS", "STOP REPLICA FOR CHANNEL ''", "STOP REPLICA IO_THREAD FOR CHANNEL ''", "RESET REPLICA ALL FOR CHANNEL ''", "CHANGE REPLICATION SOURCE TO", "log_replica_updates", "SOURCE_POS_WAIT", true, true)]
-    [InlineData("10.11.19-MariaDB", "SHOW ALL SLAVES STATUS", "SHOW MASTER STATUS", "SHOW SLAVE HOSTS", "STOP SLAVE", "STOP SLAVE IO_THREAD", "RESET SLAVE ALL", "CHANGE MASTER TO", "log_slave_updates", "MASTER_POS_WAIT", false, false)]
-    [InlineData("12.1.2-MariaDB", "SHOW ALL SLAVES STATUS", "SHOW MASTER STATUS", "SHOW SLAVE HOSTS", "STOP SLAVE", "STOP SLAVE IO_THREAD", "RESET SLAVE ALL", "CHANGE MASTER TO", "log_slave_updates", "MASTER_POS_WAIT", false, false)]
+    [InlineData(
+        "5.6.51",
+        "SHOW SLAVE STATUS",
+        "SHOW MASTER STATUS",
+        "SHOW SLAVE HOSTS",
+        "STOP SLAVE",
+        "STOP SLAVE IO_THREAD",
+        "RESET SLAVE ALL",
+        "CHANGE MASTER TO",
+        "log_slave_updates",
+        "MASTER_POS_WAIT",
+        false,
+        false
+    )]
+    [InlineData(
+        "5.7.44",
+        "SHOW SLAVE STATUS",
+        "SHOW MASTER STATUS",
+        "SHOW SLAVE HOSTS",
+        "STOP SLAVE FOR CHANNEL ''",
+        "STOP SLAVE IO_THREAD FOR CHANNEL ''",
+        "RESET SLAVE ALL FOR CHANNEL ''",
+        "CHANGE MASTER TO",
+        "log_slave_updates",
+        "MASTER_POS_WAIT",
+        true,
+        false
+    )]
+    [InlineData(
+        "8.0.21",
+        "SHOW SLAVE STATUS",
+        "SHOW MASTER STATUS",
+        "SHOW SLAVE HOSTS",
+        "STOP SLAVE FOR CHANNEL ''",
+        "STOP SLAVE IO_THREAD FOR CHANNEL ''",
+        "RESET SLAVE ALL FOR CHANNEL ''",
+        "CHANGE MASTER TO",
+        "log_slave_updates",
+        "MASTER_POS_WAIT",
+        true,
+        true
+    )]
+    [InlineData(
+        "8.0.22",
+        "SHOW REPLICA STATUS",
+        "SHOW MASTER STATUS",
+        "SHOW REPLICAS",
+        "STOP REPLICA FOR CHANNEL ''",
+        "STOP REPLICA IO_THREAD FOR CHANNEL ''",
+        "RESET REPLICA ALL FOR CHANNEL ''",
+        "CHANGE MASTER TO",
+        "log_slave_updates",
+        "MASTER_POS_WAIT",
+        true,
+        true
+    )]
+    [InlineData(
+        "8.0.23",
+        "SHOW REPLICA STATUS",
+        "SHOW MASTER STATUS",
+        "SHOW REPLICAS",
+        "STOP REPLICA FOR CHANNEL ''",
+        "STOP REPLICA IO_THREAD FOR CHANNEL ''",
+        "RESET REPLICA ALL FOR CHANNEL ''",
+        "CHANGE REPLICATION SOURCE TO",
+        "log_slave_updates",
+        "MASTER_POS_WAIT",
+        true,
+        true
+    )]
+    [InlineData(
+        "8.0.26",
+        "SHOW REPLICA STATUS",
+        "SHOW MASTER STATUS",
+        "SHOW REPLICAS",
+        "STOP REPLICA FOR CHANNEL ''",
+        "STOP REPLICA IO_THREAD FOR CHANNEL ''",
+        "RESET REPLICA ALL FOR CHANNEL ''",
+        "CHANGE REPLICATION SOURCE TO",
+        "log_replica_updates",
+        "SOURCE_POS_WAIT",
+        true,
+        true
+    )]
+    [InlineData(
+        "8.4.6",
+        "SHOW REPLICA STATUS",
+        "SHOW BINARY LOG STATUS",
+        "SHOW REPLICAS",
+        "STOP REPLICA FOR CHANNEL ''",
+        "STOP REPLICA IO_THREAD FOR CHANNEL ''",
+        "RESET REPLICA ALL FOR CHANNEL ''",
+        "CHANGE REPLICATION SOURCE TO",
+        "log_replica_updates",
+        "SOURCE_POS_WAIT",
+        true,
+        true
+    )]
+    [InlineData(
+        "9.7.4",
+        "SHOW REPLICA STATUS",
+        "SHOW BINARY LOG STATUS",
+        "SHOW REPLICAS",
+        "STOP REPLICA FOR CHANNEL ''",
+        "STOP REPLICA IO_THREAD FOR CHANNEL ''",
+        "RESET REPLICA ALL FOR CHANNEL ''",
+        "CHANGE REPLICATION SOURCE TO",
+        "log_replica_updates",
+        "SOURCE_POS_WAIT",
+        true,
+        true
+    )]
+    [InlineData(
+        "10.11.19-MariaDB",
+        "SHOW ALL SLAVES STATUS",
+        "SHOW MASTER STATUS",
+        "SHOW SLAVE HOSTS",
+        "STOP SLAVE",
+        "STOP SLAVE IO_THREAD",
+        "RESET SLAVE ALL",
+        "CHANGE MASTER TO",
+        "log_slave_updates",
+        "MASTER_POS_WAIT",
+        false,
+        false
+    )]
+    [InlineData(
+        "12.1.2-MariaDB",
+        "SHOW ALL SLAVES STATUS",
+        "SHOW MASTER STATUS",
+        "SHOW SLAVE HOSTS",
+        "STOP SLAVE",
+        "STOP SLAVE IO_THREAD",
+        "RESET SLAVE ALL",
+        "CHANGE MASTER TO",
+        "log_slave_updates",
+        "MASTER_POS_WAIT",
+        false,
+        false
+    )]
     public void A_dialect_has_the_words_of_its_servers(
-        string version, string status, string binlog, string replicas, string stop, string stopReceiver, string reset, string change, string logUpdates, string wait, bool superReadOnly, bool publicKey)
+        string version,
+        string status,
+        string binlog,
+        string replicas,
+        string stop,
+        string stopReceiver,
+        string reset,
+        string change,
+        string logUpdates,
+        string wait,
+        bool superReadOnly,
+        bool publicKey
+    )
     {
         var dialect = DialectTable.For(ServerVersion.Parse(version));
         Assert.Equal(
             (status, binlog, replicas, stop, stopReceiver, reset, change, logUpdates, wait, superReadOnly, publicKey),
-            (dialect.ChannelStatus, dialect.BinlogStatus, dialect.Replicas, dialect.Stop, dialect.StopReceiver, dialect.ResetAll, dialect.ChangeSource,
-                dialect.LogReplicaUpdates, dialect.PositionWait, dialect.HasSuperReadOnly, dialect.HasGetPublicKey));
+            (
+                dialect.ChannelStatus,
+                dialect.BinlogStatus,
+                dialect.Replicas,
+                dialect.Stop,
+                dialect.StopReceiver,
+                dialect.ResetAll,
+                dialect.ChangeSource,
+                dialect.LogReplicaUpdates,
+                dialect.PositionWait,
+                dialect.HasSuperReadOnly,
+                dialect.HasGetPublicKey
+            )
+        );
     }
 
     [Theory]

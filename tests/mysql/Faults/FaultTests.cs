@@ -33,7 +33,16 @@ public sealed class FaultTests
         {
             Assert.Equal(ProbeFailureKind.Timeout, (await engine.ProbeAsync(server.Key, left, Token)).Failure!.Kind);
             Assert.Equal(ProbeFailureKind.Timeout, (await engine.PingAsync(server.Key, left, Token)).Failure!.Kind);
-            Assert.Equal(ProbeFailureKind.Timeout, (await Assert.ThrowsAsync<InstanceUnreachableException>(() => engine.OpenSessionAsync(server.Key, left, Token))).Failure.Kind);
+            Assert.Equal(
+                ProbeFailureKind.Timeout,
+                (
+                    await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+                        engine.OpenSessionAsync(server.Key, left, Token)
+                    )
+                )
+                    .Failure
+                    .Kind
+            );
         }
     }
 
@@ -46,7 +55,12 @@ public sealed class FaultTests
     [InlineData("//db1")]
     [InlineData("db 1")]
     public async Task What_is_no_host_name_is_never_connected_to(string host) =>
-        await ExpectAsync(new(DatabaseEngine.MySql, host, 3306), ProbeFailureKind.UnknownHost, isAlive: false, patience: TimeSpan.FromSeconds(5));
+        await ExpectAsync(
+            new(DatabaseEngine.MySql, host, 3306),
+            ProbeFailureKind.UnknownHost,
+            isAlive: false,
+            patience: TimeSpan.FromSeconds(5)
+        );
 
     [Fact]
     public async Task An_address_outside_the_allow_list_is_never_connected_to()
@@ -57,9 +71,14 @@ public sealed class FaultTests
         var probe = await engine.ProbeAsync(server.Key, Patience, Token);
         var ping = await engine.PingAsync(server.Key, Patience, Token);
         var fenced = await engine.TryFenceAsync(server.Key, Patience, Token);
-        var refused = await Assert.ThrowsAsync<InstanceUnreachableException>(() => engine.OpenSessionAsync(server.Key, Patience, Token));
+        var refused = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+            engine.OpenSessionAsync(server.Key, Patience, Token)
+        );
 
-        Assert.Equal((ProbeFailureKind.NotAllowed, "127.0.0.1 is not allowed here"), (probe.Failure!.Kind, probe.Failure.Message));
+        Assert.Equal(
+            (ProbeFailureKind.NotAllowed, "127.0.0.1 is not allowed here"),
+            (probe.Failure!.Kind, probe.Failure.Message)
+        );
         Assert.Equal((ProbeFailureKind.NotAllowed, false, false), (ping.Failure!.Kind, ping.IsAlive, fenced));
         Assert.Equal(ProbeFailureKind.NotAllowed, refused.Failure.Kind);
         Assert.Equal(0, server.Connections);
@@ -87,12 +106,14 @@ public sealed class FaultTests
     [Fact]
     public async Task A_refused_login_is_classified()
     {
-        await using var server = new FakeServer(async (stream, token) =>
-        {
-            await FakeServer.GreetAsync(stream);
-            await FakeServer.ReadPacketAsync(stream, token);
-            await FakeServer.FailAsync(stream, 2, 1045, $"Access denied for user with {Secret}", "28000");
-        });
+        await using var server = new FakeServer(
+            async (stream, token) =>
+            {
+                await FakeServer.GreetAsync(stream);
+                await FakeServer.ReadPacketAsync(stream, token);
+                await FakeServer.FailAsync(stream, 2, 1045, $"Access denied for user with {Secret}", "28000");
+            }
+        );
         await ExpectAsync(server.Key, ProbeFailureKind.AccessDenied, isAlive: true);
     }
 
@@ -106,22 +127,26 @@ public sealed class FaultTests
     [Fact]
     public async Task A_server_that_greets_and_falls_silent_times_out()
     {
-        await using var server = new FakeServer(async (stream, token) =>
-        {
-            await FakeServer.GreetAsync(stream);
-            await FakeServer.SilenceAsync(token);
-        });
+        await using var server = new FakeServer(
+            async (stream, token) =>
+            {
+                await FakeServer.GreetAsync(stream);
+                await FakeServer.SilenceAsync(token);
+            }
+        );
         await ExpectAsync(server.Key, ProbeFailureKind.Timeout, isAlive: false);
     }
 
     [Fact]
     public async Task A_server_that_lets_us_in_and_falls_silent_times_out()
     {
-        await using var server = new FakeServer(async (stream, token) =>
-        {
-            await FakeServer.LogInAsync(stream, token);
-            await FakeServer.SilenceAsync(token);
-        });
+        await using var server = new FakeServer(
+            async (stream, token) =>
+            {
+                await FakeServer.LogInAsync(stream, token);
+                await FakeServer.SilenceAsync(token);
+            }
+        );
         await ExpectAsync(server.Key, ProbeFailureKind.Timeout, isAlive: false);
     }
 
@@ -135,40 +160,55 @@ public sealed class FaultTests
     [Fact]
     public async Task A_server_that_speaks_something_else_is_an_error()
     {
-        await using var server = new FakeServer(async (stream, token) =>
-        {
-            await stream.WriteAsync("HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray(), token);
-            await FakeServer.SilenceAsync(token);
-        });
+        await using var server = new FakeServer(
+            async (stream, token) =>
+            {
+                await stream.WriteAsync("HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray(), token);
+                await FakeServer.SilenceAsync(token);
+            }
+        );
         using var engine = NewEngine(_options);
         var outcome = await engine.ProbeAsync(server.Key, Patience, Token);
         Assert.False(outcome.Succeeded);
-        Assert.Contains(outcome.Failure!.Kind, (ProbeFailureKind[])[ProbeFailureKind.Error, ProbeFailureKind.Disconnected, ProbeFailureKind.Timeout]);
+        Assert.Contains(
+            outcome.Failure!.Kind,
+            (ProbeFailureKind[])[ProbeFailureKind.Error, ProbeFailureKind.Disconnected, ProbeFailureKind.Timeout]
+        );
     }
 
     [Fact]
     public async Task A_server_that_is_slow_to_greet_and_then_silent_did_not_answer_within_the_whole_bound()
     {
-        await using var server = new FakeServer(async (stream, token) =>
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(700), token);
-            await FakeServer.LogInAsync(stream, token);
-            await FakeServer.SilenceAsync(token);
-        });
+        await using var server = new FakeServer(
+            async (stream, token) =>
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(700), token);
+                await FakeServer.LogInAsync(stream, token);
+                await FakeServer.SilenceAsync(token);
+            }
+        );
         using var engine = NewEngine(_options);
         var bound = TimeSpan.FromMilliseconds(1500);
-        Assert.Equal($"{server.Key} did not answer within 1500 ms", (await engine.ProbeAsync(server.Key, bound, Token)).Failure!.Message);
-        Assert.Equal($"{server.Key} did not answer within 1500 ms", (await engine.PingAsync(server.Key, bound, Token)).Failure!.Message);
+        Assert.Equal(
+            $"{server.Key} did not answer within 1500 ms",
+            (await engine.ProbeAsync(server.Key, bound, Token)).Failure!.Message
+        );
+        Assert.Equal(
+            $"{server.Key} did not answer within 1500 ms",
+            (await engine.PingAsync(server.Key, bound, Token)).Failure!.Message
+        );
     }
 
     [Fact]
     public async Task Garbage_in_the_shape_of_a_packet_is_an_error()
     {
-        await using var server = new FakeServer(async (stream, token) =>
-        {
-            await FakeServer.SendAsync(stream, 0, [10, 1, 2, 3, 0, 9, 9]);
-            await FakeServer.SilenceAsync(token);
-        });
+        await using var server = new FakeServer(
+            async (stream, token) =>
+            {
+                await FakeServer.SendAsync(stream, 0, [10, 1, 2, 3, 0, 9, 9]);
+                await FakeServer.SilenceAsync(token);
+            }
+        );
         using var engine = NewEngine(_options);
         Assert.Equal(ProbeFailureKind.Error, (await engine.ProbeAsync(server.Key, Patience, Token)).Failure!.Kind);
     }
@@ -176,15 +216,17 @@ public sealed class FaultTests
     [Fact]
     public async Task Garbage_instead_of_an_answer_is_no_snapshot()
     {
-        await using var server = new FakeServer(async (stream, token) =>
-        {
-            await FakeServer.LogInAsync(stream, token);
-            while (true)
+        await using var server = new FakeServer(
+            async (stream, token) =>
             {
-                await FakeServer.ReadPacketAsync(stream, token);
-                await FakeServer.SendAsync(stream, 1, [250, 251, 252]);
+                await FakeServer.LogInAsync(stream, token);
+                while (true)
+                {
+                    await FakeServer.ReadPacketAsync(stream, token);
+                    await FakeServer.SendAsync(stream, 1, [250, 251, 252]);
+                }
             }
-        });
+        );
         using var engine = NewEngine(_options);
         Assert.False((await engine.ProbeAsync(server.Key, Patience, Token)).Succeeded);
         Assert.False((await engine.PingAsync(server.Key, Patience, Token)).IsWritable ?? false);
@@ -197,35 +239,51 @@ public sealed class FaultTests
     {
         await using var lab = await Lab.StartAsync(flavor, servers: 1, semiSync: false);
         using var engine = NewEngine(lab.Options with { Password = Secret });
-        await ExpectAsync(Lab.Key(lab.Primary), ProbeFailureKind.AccessDenied, isAlive: true, engine, TimeSpan.FromSeconds(2));
+        await ExpectAsync(
+            Lab.Key(lab.Primary),
+            ProbeFailureKind.AccessDenied,
+            isAlive: true,
+            engine,
+            TimeSpan.FromSeconds(2)
+        );
     }
 
     [Fact]
     public async Task A_password_is_only_sent_over_tls_or_when_keys_are_believed()
     {
         await using var lab = await Lab.StartAsync(Flavor.MySql, servers: 1, semiSync: false);
-        var address = NetworkInterface.GetAllNetworkInterfaces()
+        var address = NetworkInterface
+            .GetAllNetworkInterfaces()
             .SelectMany(card => card.GetIPProperties().UnicastAddresses)
             .Select(unicast => unicast.Address)
-            .First(candidate => candidate.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(candidate));
+            .First(candidate =>
+                candidate.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(candidate)
+            );
         await using var proxy = new CountingProxy(lab.Primary.Port, address);
         var key = new InstanceKey(DatabaseEngine.MySql, address.ToString(), proxy.Port);
         var authority = Path.Combine(Path.GetDirectoryName(lab.Primary.ErrorLogPath)!, "data", "ca.pem");
 
-        foreach (var (options, expected) in (IEnumerable<(MySqlEngineOptions, ProbeFailureKind?)>)[
-            (lab.Options, null),
-            (lab.Options with { TlsMode = TlsMode.Required }, null),
-            (lab.Options with { TlsMode = TlsMode.Disabled }, ProbeFailureKind.AccessDenied),
-            (lab.Options with { TlsMode = TlsMode.Disabled, AllowPublicKeyRetrieval = true }, null),
-            (lab.Options with { TlsMode = TlsMode.VerifyHost, TlsCaFile = authority }, ProbeFailureKind.Error),
-            (lab.Options with { TlsMode = TlsMode.VerifyCertificate, TlsCaFile = authority }, null)])
+        foreach (
+            var (options, expected) in (IEnumerable<(MySqlEngineOptions, ProbeFailureKind?)>)
+                [
+                    (lab.Options, null),
+                    (lab.Options with { TlsMode = TlsMode.Required }, null),
+                    (lab.Options with { TlsMode = TlsMode.Disabled }, ProbeFailureKind.AccessDenied),
+                    (lab.Options with { TlsMode = TlsMode.Disabled, AllowPublicKeyRetrieval = true }, null),
+                    (lab.Options with { TlsMode = TlsMode.VerifyHost, TlsCaFile = authority }, ProbeFailureKind.Error),
+                    (lab.Options with { TlsMode = TlsMode.VerifyCertificate, TlsCaFile = authority }, null),
+                ]
+        )
         {
             // The server remembers a password from one login to the next and then needs no more than a hash.
             await lab.Primary.ExecuteAsync("FLUSH PRIVILEGES", Token);
             using var engine = NewEngine(options);
             var failure = (await engine.ProbeAsync(key, TimeSpan.FromSeconds(3), Token)).Failure;
             Assert.Equal(expected, failure?.Kind);
-            if (expected == ProbeFailureKind.AccessDenied) Assert.Contains("use TLS", failure!.Message);
+            if (expected == ProbeFailureKind.AccessDenied)
+            {
+                Assert.Contains("use TLS", failure!.Message);
+            }
         }
     }
 
@@ -247,7 +305,13 @@ public sealed class FaultTests
     public async Task A_missing_privilege_is_named_and_the_failure_partial(Flavor flavor, string statement)
     {
         await using var lab = await Lab.StartAsync(flavor, servers: 1, semiSync: false);
-        using var engine = NewEngine(lab.Options with { User = lab.Topology.ReplicationUser, Password = lab.Topology.ReplicationPassword });
+        using var engine = NewEngine(
+            lab.Options with
+            {
+                User = lab.Topology.ReplicationUser,
+                Password = lab.Topology.ReplicationPassword,
+            }
+        );
 
         var failure = (await engine.ProbeAsync(Lab.Key(lab.Primary), TimeSpan.FromSeconds(3), Token)).Failure!;
 
@@ -264,21 +328,40 @@ public sealed class FaultTests
         var key = Lab.Key(lab.Primary);
         await lab.ProbeAsync(lab.Primary);
         await lab.Engine.PingAsync(key, Lab.Second, Token);
-        await using var session = await NewEngine(lab.Options with { OperationTimeout = Patience }).OpenSessionAsync(key, Lab.Second * 3, Token);
+        await using var session = await NewEngine(lab.Options with { OperationTimeout = Patience })
+            .OpenSessionAsync(key, Lab.Second * 3, Token);
         await Lab.HangAsync(lab.Primary);
 
         // The first of each finds a kept connection, the second has to connect.
         for (var i = 0; i < 2; i++)
         {
-            Assert.Equal(ProbeFailureKind.Timeout, (await TimedAsync(() => lab.Engine.ProbeAsync(key, Patience, Token))).Failure!.Kind);
-            Assert.Equal(ProbeFailureKind.Timeout, (await TimedAsync(() => lab.Engine.PingAsync(key, Patience, Token))).Failure!.Kind);
+            Assert.Equal(
+                ProbeFailureKind.Timeout,
+                (await TimedAsync(() => lab.Engine.ProbeAsync(key, Patience, Token))).Failure!.Kind
+            );
+            Assert.Equal(
+                ProbeFailureKind.Timeout,
+                (await TimedAsync(() => lab.Engine.PingAsync(key, Patience, Token))).Failure!.Kind
+            );
         }
 
-        var changed = await TimedAsync(() => Assert.ThrowsAsync<InstanceUnreachableException>(() => session.SetReadOnlyAsync(true, Token)), Slack + Slack);
+        var changed = await TimedAsync(
+            () => Assert.ThrowsAsync<InstanceUnreachableException>(() => session.SetReadOnlyAsync(true, Token)),
+            Slack + Slack
+        );
         Assert.Equal(ProbeFailureKind.Timeout, changed.Failure.Kind);
         Assert.Equal(
             ProbeFailureKind.Timeout,
-            (await TimedAsync(() => Assert.ThrowsAsync<InstanceUnreachableException>(() => lab.Engine.OpenSessionAsync(key, Patience, Token)))).Failure.Kind);
+            (
+                await TimedAsync(() =>
+                    Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+                        lab.Engine.OpenSessionAsync(key, Patience, Token)
+                    )
+                )
+            )
+                .Failure
+                .Kind
+        );
         await Assert.ThrowsAsync<InstanceUnreachableException>(() => session.StopReplicationAsync(Token));
 
         lab.Primary.Resume();
@@ -307,11 +390,14 @@ public sealed class FaultTests
         using var engine = NewEngine(_options);
         using var cancel = new CancellationTokenSource(TimeSpan.FromMilliseconds(100));
         var watch = Stopwatch.StartNew();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => engine.ProbeAsync(server.Key, TimeSpan.FromSeconds(20), cancel.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            engine.ProbeAsync(server.Key, TimeSpan.FromSeconds(20), cancel.Token)
+        );
         Assert.True(watch.ElapsedMilliseconds < 10_000);
     }
 
-    private static MySqlEngine NewEngine(MySqlEngineOptions options) => new(options, TimeProvider.System, new RecordingLogger());
+    private static MySqlEngine NewEngine(MySqlEngineOptions options) =>
+        new(options, TimeProvider.System, new RecordingLogger());
 
     private static InstanceKey Closed()
     {
@@ -329,7 +415,13 @@ public sealed class FaultTests
         return result;
     }
 
-    private async Task ExpectAsync(InstanceKey key, ProbeFailureKind kind, bool isAlive, MySqlEngine? given = null, TimeSpan? patience = null)
+    private async Task ExpectAsync(
+        InstanceKey key,
+        ProbeFailureKind kind,
+        bool isAlive,
+        MySqlEngine? given = null,
+        TimeSpan? patience = null
+    )
     {
         using var own = NewEngine(_options);
         var engine = given ?? own;
@@ -339,10 +431,17 @@ public sealed class FaultTests
         Assert.True(watch.Elapsed < bound + Slack, $"{watch.Elapsed}");
         Assert.False(probe.Succeeded);
         var ping = await engine.PingAsync(key, bound, Token);
-        var unreachable = await Assert.ThrowsAsync<InstanceUnreachableException>(() => engine.OpenSessionAsync(key, bound, Token));
-        Assert.Equal((kind, kind, isAlive, null), (probe.Failure!.Kind, ping.Failure!.Kind, ping.IsAlive, ping.IsWritable));
+        var unreachable = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+            engine.OpenSessionAsync(key, bound, Token)
+        );
+        Assert.Equal(
+            (kind, kind, isAlive, null),
+            (probe.Failure!.Kind, ping.Failure!.Kind, ping.IsAlive, ping.IsWritable)
+        );
         Assert.Equal(kind, unreachable.Failure.Kind);
-        Assert.All([probe.Failure.Message, ping.Failure.Message, unreachable.Message], message => Assert.DoesNotContain("s3cret", message));
+        Assert.All([probe.Failure.Message, ping.Failure.Message, unreachable.Message], message =>
+            Assert.DoesNotContain("s3cret", message)
+        );
         Assert.All([probe.Failure.Message, ping.Failure.Message], message => Assert.DoesNotContain('\n', message));
     }
 }

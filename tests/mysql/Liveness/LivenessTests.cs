@@ -18,11 +18,20 @@ public sealed class LivenessTests
     {
         await using var lab = await Lab.StartAsync(flavor);
 
-        Assert.Equal(new LivenessOutcome(true, true, null), await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second, Token));
-        Assert.Equal(new LivenessOutcome(true, false, null), await lab.Engine.PingAsync(Lab.Key(lab.Replica), Lab.Second, Token));
+        Assert.Equal(
+            new LivenessOutcome(true, true, null),
+            await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second, Token)
+        );
+        Assert.Equal(
+            new LivenessOutcome(true, false, null),
+            await lab.Engine.PingAsync(Lab.Key(lab.Replica), Lab.Second, Token)
+        );
 
         await lab.Primary.ExecuteAsync("SET GLOBAL read_only = ON", Token);
-        Assert.Equal(new LivenessOutcome(true, false, null), await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second, Token));
+        Assert.Equal(
+            new LivenessOutcome(true, false, null),
+            await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second, Token)
+        );
     }
 
     [Theory]
@@ -35,13 +44,20 @@ public sealed class LivenessTests
         var key = Lab.Key(lab.Primary) with { Port = proxy.Port };
         await lab.Engine.PingAsync(key, Lab.Second * 2, Token);
         await Lab.EventuallyAsync("the spare connection is there", async () =>
-            await lab.Primary.QueryAsync<int>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}' AND COMMAND = 'Sleep'", Token) == 2);
+            await lab.Primary.QueryAsync<int>(
+                $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}' AND COMMAND = 'Sleep'",
+                Token
+            ) == 2
+        );
 
         // The end of the spare's login may be counted with the first of them.
         await Lab.EventuallyAsync("ten questions take ten round trips and no new connection", async () =>
         {
             proxy.Reset();
-            for (var i = 0; i < 10; i++) Assert.True((await lab.Engine.PingAsync(key, Lab.Second, Token)).IsAlive);
+            for (var i = 0; i < 10; i++)
+            {
+                Assert.True((await lab.Engine.PingAsync(key, Lab.Second, Token)).IsAlive);
+            }
             return (proxy.Connections, proxy.RoundTrips) == (0, 10);
         });
     }
@@ -77,7 +93,10 @@ public sealed class LivenessTests
         for (var i = 0; i < 30; i++)
         {
             var watch = Stopwatch.StartNew();
-            Assert.Equal(ProbeFailureKind.Timeout, (await lab.Engine.PingAsync(key, TimeSpan.FromMilliseconds(100), Token)).Failure!.Kind);
+            Assert.Equal(
+                ProbeFailureKind.Timeout,
+                (await lab.Engine.PingAsync(key, TimeSpan.FromMilliseconds(100), Token)).Failure!.Kind
+            );
             Assert.True(watch.ElapsedMilliseconds < 3000, $"{watch.ElapsedMilliseconds} ms");
         }
 
@@ -93,14 +112,22 @@ public sealed class LivenessTests
     [InlineData(Flavor.MySql, false)]
     public async Task A_living_server_is_fenced_and_its_clients_are_ended(Flavor flavor, bool useSuperReadOnly)
     {
-        await using var lab = await Lab.StartAsync(flavor, configure: options => options with { UseSuperReadOnly = useSuperReadOnly });
+        await using var lab = await Lab.StartAsync(flavor, configure: options =>
+            options with
+            {
+                UseSuperReadOnly = useSuperReadOnly,
+            }
+        );
         await using var client = await OpenClientAsync(lab);
 
         Assert.True(await lab.Engine.TryFenceAsync(Lab.Key(lab.Primary), Lab.Second * 2, Token));
         Assert.True(await lab.Engine.TryFenceAsync(Lab.Key(lab.Primary), Lab.Second * 2, Token));
 
         var snapshot = await lab.ProbeAsync(lab.Primary);
-        Assert.Equal((true, flavor == Flavor.MySql && useSuperReadOnly), (snapshot.IsReadOnly, snapshot.IsSuperReadOnly));
+        Assert.Equal(
+            (true, flavor == Flavor.MySql && useSuperReadOnly),
+            (snapshot.IsReadOnly, snapshot.IsSuperReadOnly)
+        );
         await Lab.EventuallyAsync("the client is gone", async () => await ClientsAsync(lab) == 0);
         Assert.Equal(1, snapshot.SemiSync.ConnectedReplicas);
     }
@@ -113,7 +140,10 @@ public sealed class LivenessTests
         await using var lab = await Lab.StartAsync(flavor, semiSync: false);
         var key = Lab.Key(lab.Primary);
         await WarmUpAsync(lab);
-        await using var writer = new Topologies.WriterProbe(_ => new((lab.Primary.Host, lab.Primary.Port)), new() { Pause = TimeSpan.Zero });
+        await using var writer = new Topologies.WriterProbe(
+            _ => new((lab.Primary.Host, lab.Primary.Port)),
+            new() { Pause = TimeSpan.Zero }
+        );
         await writer.WaitForAsync(write => write.Id > 20, Token);
         await Lab.HangAsync(lab.Primary);
         Assert.False((await lab.Engine.PingAsync(key, Patience, Token)).IsAlive);
@@ -132,9 +162,14 @@ public sealed class LivenessTests
         await writer.StopAsync();
         var late = writer.Acknowledged.Where(write => write.AcknowledgedAt > woken).ToArray();
         var window = late.Length == 0 ? TimeSpan.Zero : late[^1].AcknowledgedAt - woken;
-        TestContext.Current.TestOutputHelper?.WriteLine($"{flavor}: seen read-only after {seen.TotalMilliseconds:0.0} ms; {late.Length} rows acknowledged in the {window.TotalMilliseconds:0.0} ms after waking");
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            $"{flavor}: seen read-only after {seen.TotalMilliseconds:0.0} ms; {late.Length} rows acknowledged in the {window.TotalMilliseconds:0.0} ms after waking"
+        );
 
-        Assert.True(window < TimeSpan.FromMilliseconds(250), $"writable for {window.TotalMilliseconds:0} ms, {late.Length} rows");
+        Assert.True(
+            window < TimeSpan.FromMilliseconds(250),
+            $"writable for {window.TotalMilliseconds:0} ms, {late.Length} rows"
+        );
         Assert.True(await lab.Engine.TryFenceAsync(key, Lab.Second, Token));
     }
 
@@ -172,7 +207,9 @@ public sealed class LivenessTests
         Assert.True((await lab.ProbeAsync(lab.Primary)).IsReadOnly);
         await Assert.ThrowsAnyAsync<Exception>(() => stuck);
         await Assert.ThrowsAnyAsync<Exception>(() => queued());
-        await Lab.EventuallyAsync("semi-sync is on again", async () => (await lab.ProbeAsync(lab.Primary)).SemiSync.SourceEnabled);
+        await Lab.EventuallyAsync("semi-sync is on again", async () =>
+            (await lab.ProbeAsync(lab.Primary)).SemiSync.SourceEnabled
+        );
     }
 
     [Theory]
@@ -208,25 +245,40 @@ public sealed class LivenessTests
         await lab.Engine.ForgetAsync(Lab.Key(lab.Primary));
 
         await Lab.EventuallyAsync("all connections are gone", async () =>
-            await lab.Primary.QueryAsync<int>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}'", Token) == 0);
+            await lab.Primary.QueryAsync<int>(
+                $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}'",
+                Token
+            ) == 0
+        );
     }
 
     private static async Task WarmUpAsync(Lab lab)
     {
-        for (var i = 0; i < 3; i++) Assert.True((await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second * 2, Token)).IsAlive);
+        for (var i = 0; i < 3; i++)
+        {
+            Assert.True((await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second * 2, Token)).IsAlive);
+        }
         await Lab.EventuallyAsync("the spare connection is there", async () =>
-            await lab.Primary.QueryAsync<int>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}' AND COMMAND = 'Sleep'", Token) >= 2);
+            await lab.Primary.QueryAsync<int>(
+                $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}' AND COMMAND = 'Sleep'",
+                Token
+            ) >= 2
+        );
         // It also sleeps between the statements that open it.
         await Task.Delay(Patience, Token);
     }
 
     private static async Task<int> ClientsAsync(Lab lab) =>
-        await lab.Primary.QueryAsync<int>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.AppUser}'", Token);
+        await lab.Primary.QueryAsync<int>(
+            $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.AppUser}'",
+            Token
+        );
 
     private static async Task<MySqlConnector.MySqlConnection> OpenClientAsync(Lab lab)
     {
         var connection = new MySqlConnector.MySqlConnection(
-            $"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={lab.Topology.AppUser};Password={lab.Topology.AppPassword};Pooling=false;Cancellation Timeout=-1;Default Command Timeout=60");
+            $"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={lab.Topology.AppUser};Password={lab.Topology.AppPassword};Pooling=false;Cancellation Timeout=-1;Default Command Timeout=60"
+        );
         await connection.OpenAsync(Token);
         return connection;
     }
@@ -239,7 +291,11 @@ public sealed class LivenessTests
         var second = await OpenClientAsync(lab);
         var stuck = InsertAsync(lab, first, 1);
         await Lab.EventuallyAsync("the commit waits", async () =>
-            await lab.Primary.QueryAsync<int>("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for semi-sync ACK%'", Token) == 1);
+            await lab.Primary.QueryAsync<int>(
+                "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for semi-sync ACK%'",
+                Token
+            ) == 1
+        );
         return (stuck, () => InsertAsync(lab, second, 2));
     }
 
@@ -247,7 +303,10 @@ public sealed class LivenessTests
     {
         await using (connection)
         {
-            await using var command = new MySqlConnector.MySqlCommand($"INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES ({id}, 'stuck')", connection);
+            await using var command = new MySqlConnector.MySqlCommand(
+                $"INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES ({id}, 'stuck')",
+                connection
+            );
             await command.ExecuteNonQueryAsync(CancellationToken.None);
         }
     }

@@ -18,14 +18,14 @@ public sealed class GroupReplicationTests
     {
         var (first, second) = (FreePorts.Choose(), FreePorts.Choose());
         IReadOnlyList<string> Settings(int port) =>
-        [
-            "plugin-load-add=group_replication.so",
-            $"loose-group_replication_group_name={GroupName}",
-            $"loose-group_replication_local_address=127.0.0.1:{port}",
-            $"loose-group_replication_group_seeds=127.0.0.1:{first},127.0.0.1:{second}",
-            "loose-group_replication_start_on_boot=OFF",
-            "loose-group_replication_recovery_get_public_key=ON",
-        ];
+            [
+                "plugin-load-add=group_replication.so",
+                $"loose-group_replication_group_name={GroupName}",
+                $"loose-group_replication_local_address=127.0.0.1:{port}",
+                $"loose-group_replication_group_seeds=127.0.0.1:{first},127.0.0.1:{second}",
+                "loose-group_replication_start_on_boot=OFF",
+                "loose-group_replication_recovery_get_public_key=ON",
+            ];
         await using var topology = await Topology.StartAsync(
             new TopologyOptions
             {
@@ -33,33 +33,51 @@ public sealed class GroupReplicationTests
                 Layout = new([-1, 0]),
                 SemiSync = false,
                 PerformanceSchema = true,
-                ExtraSettings = new Dictionary<int, IReadOnlyList<string>> { [0] = Settings(first), [1] = Settings(second) },
+                ExtraSettings = new Dictionary<int, IReadOnlyList<string>>
+                {
+                    [0] = Settings(first),
+                    [1] = Settings(second),
+                },
             },
-            Token);
+            Token
+        );
         await FormGroupAsync(topology);
         using var engine = new MySqlEngine(
-            new MySqlEngineOptions { User = topology.ManagerUser, Password = topology.ManagerPassword }, TimeProvider.System, new RecordingLogger());
+            new MySqlEngineOptions { User = topology.ManagerUser, Password = topology.ManagerPassword },
+            TimeProvider.System,
+            new RecordingLogger()
+        );
 
         var members = new List<ClusterMember>();
-        await Lab.EventuallyAsync("both are online", async () =>
-        {
-            members.Clear();
-            foreach (var server in topology.Servers)
+        await Lab.EventuallyAsync(
+            "both are online",
+            async () =>
             {
-                var outcome = await engine.ProbeAsync(Lab.Key(server), Lab.Second * 10, Token);
-                Assert.True(outcome.Succeeded, outcome.Failure?.Message);
-                members.Add(new ClusterMember { Snapshot = outcome.Snapshot! });
-            }
+                members.Clear();
+                foreach (var server in topology.Servers)
+                {
+                    var outcome = await engine.ProbeAsync(Lab.Key(server), Lab.Second * 10, Token);
+                    Assert.True(outcome.Succeeded, outcome.Failure?.Message);
+                    members.Add(new ClusterMember { Snapshot = outcome.Snapshot! });
+                }
 
-            return members.All(m => m.Snapshot.GroupMemberState == "ONLINE");
-        }, seconds: 60);
+                return members.All(m => m.Snapshot.GroupMemberState == "ONLINE");
+            },
+            seconds: 60
+        );
 
-        Assert.Equal([(GroupName, "PRIMARY"), (GroupName, "SECONDARY")], members.Select(m => (m.Snapshot.GroupName, m.Snapshot.GroupMemberRole)));
+        Assert.Equal(
+            [(GroupName, "PRIMARY"), (GroupName, "SECONDARY")],
+            members.Select(m => (m.Snapshot.GroupName, m.Snapshot.GroupMemberRole))
+        );
         Assert.All(members, m => Assert.Equal(topology.Servers.Select(Lab.Key).Order(), m.Snapshot.GroupMembers));
         Assert.Null(members[1].Snapshot.Replication);
         Assert.False(members[1].Snapshot.IsMultiSource);
         var cluster = new ClusterTopology("c", members);
-        Assert.Equal((Lab.Key(topology.Primary), DurabilityClass.Synchronous), (cluster.Primary!.Key, cluster.Durability));
+        Assert.Equal(
+            (Lab.Key(topology.Primary), DurabilityClass.Synchronous),
+            (cluster.Primary!.Key, cluster.Durability)
+        );
         Assert.False(cluster.IsPrimary(members[1].Key));
         var plan = RecoveryPlanner.PlanDeadPrimary(cluster, Lab.Key(topology.Primary), new RecoveryPolicy());
         Assert.Equal(BlockerCode.GroupReplicationManaged, Assert.Single(plan.Blockers).Code);
@@ -70,9 +88,14 @@ public sealed class GroupReplicationTests
     {
         await topology.Servers[1].ExecuteAsync("STOP REPLICA; RESET REPLICA ALL", Token);
         await topology.Primary.ExecuteAsync(
-            "SET GLOBAL group_replication_bootstrap_group = ON; START GROUP_REPLICATION; SET GLOBAL group_replication_bootstrap_group = OFF", Token);
-        await topology.Servers[1].ExecuteAsync(
-            $"CHANGE REPLICATION SOURCE TO SOURCE_USER='{topology.ReplicationUser}', SOURCE_PASSWORD='{topology.ReplicationPassword}' FOR CHANNEL 'group_replication_recovery'; START GROUP_REPLICATION",
-            Token);
+            "SET GLOBAL group_replication_bootstrap_group = ON; START GROUP_REPLICATION; SET GLOBAL group_replication_bootstrap_group = OFF",
+            Token
+        );
+        await topology
+            .Servers[1]
+            .ExecuteAsync(
+                $"CHANGE REPLICATION SOURCE TO SOURCE_USER='{topology.ReplicationUser}', SOURCE_PASSWORD='{topology.ReplicationPassword}' FOR CHANNEL 'group_replication_recovery'; START GROUP_REPLICATION",
+                Token
+            );
     }
 }

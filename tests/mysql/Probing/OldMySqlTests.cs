@@ -18,15 +18,35 @@ public sealed class OldMySqlTests
     {
         await using var lab = await Lab.StartAsync(flavor, servers: 3);
         await lab.WriteAsync(lab.Primary);
-        await Lab.EventuallyAsync("the replica applied the row", async () => await lab.ProbeAsync(lab.Replica) is { Replication: { } channel } && channel.Executed == (await lab.ProbeAsync(lab.Primary)).BinlogPosition);
+        await Lab.EventuallyAsync("the replica applied the row", async () =>
+            await lab.ProbeAsync(lab.Replica) is { Replication: { } channel }
+            && channel.Executed == (await lab.ProbeAsync(lab.Primary)).BinlogPosition
+        );
 
         var primary = await lab.ProbeAsync(lab.Primary);
         var replica = await lab.ProbeAsync(lab.Replica);
-        Assert.Equal((ServerFlavor.MySql, version, GtidKind.Oracle, "ON"), (primary.Flavor, primary.MajorVersion, primary.GtidKind, primary.GtidMode));
-        Assert.Equal([Lab.Key(lab.Replica), Lab.Key(lab.OtherReplica)], primary.Replicas.OrderBy(key => key == Lab.Key(lab.Replica) ? 0 : 1));
+        Assert.Equal(
+            (ServerFlavor.MySql, version, GtidKind.Oracle, "ON"),
+            (primary.Flavor, primary.MajorVersion, primary.GtidKind, primary.GtidMode)
+        );
+        Assert.Equal(
+            [Lab.Key(lab.Replica), Lab.Key(lab.OtherReplica)],
+            primary.Replicas.OrderBy(key => key == Lab.Key(lab.Replica) ? 0 : 1)
+        );
         Assert.Equal(primary.ExecutedGtidSet, replica.ExecutedGtidSet);
-        Assert.True(replica is { IsReadOnly: true, ReplicationCredentialsAvailable: true, Replication: { IsRunning: true, UsesOracleGtid: true } channel } && channel.SourceServerId == primary.ServerId);
-        Assert.True(primary.SemiSync is { IsAvailable: true, SourceEnabled: true, ReplicaEnabled: true } && replica is { IsSuperReadOnly: true, SemiSync.ReplicaActive: true });
+        Assert.True(
+            replica
+                is {
+                    IsReadOnly: true,
+                    ReplicationCredentialsAvailable: true,
+                    Replication: { IsRunning: true, UsesOracleGtid: true } channel
+                }
+                && channel.SourceServerId == primary.ServerId
+        );
+        Assert.True(
+            primary.SemiSync is { IsAvailable: true, SourceEnabled: true, ReplicaEnabled: true }
+                && replica is { IsSuperReadOnly: true, SemiSync.ReplicaActive: true }
+        );
 
         await using var session = await lab.SessionAsync(lab.Replica);
         Assert.True(await session.TryLockAsync("ham4db", Lab.Second, Token));
@@ -48,15 +68,25 @@ public sealed class OldMySqlTests
         Assert.Equal(lab.Topology.ReplicationUser, credentials!.User);
         await old.RepointAsync(Lab.Key(lab.Replica), new RepointOptions(credentials, WasPrimary: true), Token);
         await old.StartReplicationAsync(Token);
-        Assert.True(await old.ProbeAsync(Token) is { IsReadOnly: true, Replication: { IsRunning: true, UsesOracleGtid: true } });
+        Assert.True(
+            await old.ProbeAsync(Token) is { IsReadOnly: true, Replication: { IsRunning: true, UsesOracleGtid: true } }
+        );
     }
 
     [Fact]
     public async Task MySQL_5_7_tells_replicas_by_its_process_list_too()
     {
-        await using var lab = await Lab.StartAsync(Flavor.MySql57, semiSync: false, configure: options => options with { DiscoverByShowSlaveHosts = false });
+        await using var lab = await Lab.StartAsync(Flavor.MySql57, semiSync: false, configure: options =>
+            options with
+            {
+                DiscoverByShowSlaveHosts = false,
+            }
+        );
         Assert.Equal([Lab.Key(lab.Primary)], (await lab.ProbeAsync(lab.Primary)).Replicas);
-        Assert.True((await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)) is { IsAlive: true, IsWritable: true });
+        Assert.True(
+            (await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token))
+                is { IsAlive: true, IsWritable: true }
+        );
         Assert.True(await lab.Engine.TryFenceAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token));
         Assert.True((await lab.ProbeAsync(lab.Primary)).IsReadOnly);
     }

@@ -18,7 +18,10 @@ public sealed class ProbeTests
         await lab.WriteAsync(lab.Primary);
         var isMariaDb = flavor == Flavor.MariaDb;
 
-        await Lab.EventuallyAsync("the replica applied the row", async () => await lab.ProbeAsync(lab.Replica) is { Replication: { } channel } && channel.Executed == (await lab.ProbeAsync(lab.Primary)).BinlogPosition);
+        await Lab.EventuallyAsync("the replica applied the row", async () =>
+            await lab.ProbeAsync(lab.Replica) is { Replication: { } channel }
+            && channel.Executed == (await lab.ProbeAsync(lab.Primary)).BinlogPosition
+        );
         var primary = await lab.ProbeAsync(lab.Primary);
         var replica = await lab.ProbeAsync(lab.Replica);
 
@@ -29,27 +32,71 @@ public sealed class ProbeTests
         Assert.Equal(isMariaDb ? ServerFlavor.MariaDb : ServerFlavor.MySql, primary.Flavor);
         Assert.Equal(lab.Primary.Version.Major, int.Parse(primary.Version.Split('.')[0]));
         Assert.Equal(Environment.MachineName, primary.ReportedHost);
-        Assert.Equal((false, false, true, !isMariaDb), (primary.IsReadOnly, primary.IsSuperReadOnly, replica.IsReadOnly, replica.IsSuperReadOnly));
-        Assert.True(primary is { LogBin: true, LogReplicaUpdates: true, BinlogFormat: "ROW", BinlogRowImage: "FULL", UptimeSeconds: >= 0 and < 600 });
+        Assert.Equal(
+            (false, false, true, !isMariaDb),
+            (primary.IsReadOnly, primary.IsSuperReadOnly, replica.IsReadOnly, replica.IsSuperReadOnly)
+        );
+        Assert.True(
+            primary
+                is {
+                    LogBin: true,
+                    LogReplicaUpdates: true,
+                    BinlogFormat: "ROW",
+                    BinlogRowImage: "FULL",
+                    UptimeSeconds: >= 0 and < 600
+                }
+        );
         Assert.StartsWith("binlog.", primary.BinlogPosition.File);
         Assert.True(primary.BinlogPosition.Position > 4);
         Assert.Equal(isMariaDb ? GtidKind.MariaDb : GtidKind.Oracle, primary.GtidKind);
         Assert.Equal(isMariaDb ? "" : "ON", primary.GtidMode);
         Assert.NotEqual("", primary.ExecutedGtidSet);
         Assert.Equal(primary.ExecutedGtidSet, replica.ExecutedGtidSet);
-        Assert.Equal([Lab.Key(lab.Replica), Lab.Key(lab.OtherReplica)], primary.Replicas.OrderBy(key => key == Lab.Key(lab.Replica) ? 0 : 1));
+        Assert.Equal(
+            [Lab.Key(lab.Replica), Lab.Key(lab.OtherReplica)],
+            primary.Replicas.OrderBy(key => key == Lab.Key(lab.Replica) ? 0 : 1)
+        );
         Assert.Null(primary.Replication);
         Assert.Null(primary.LagSeconds);
-        Assert.True(primary.SemiSync is { IsAvailable: true, SourceEnabled: true, SourceActive: true, ConnectedReplicas: 2, WaitForReplicaCount: 1, TimeoutMilliseconds: 3_600_000, IsLossless: true });
+        Assert.True(
+            primary.SemiSync
+                is {
+                    IsAvailable: true,
+                    SourceEnabled: true,
+                    SourceActive: true,
+                    ConnectedReplicas: 2,
+                    WaitForReplicaCount: 1,
+                    TimeoutMilliseconds: 3_600_000,
+                    IsLossless: true
+                }
+        );
         Assert.True(replica.SemiSync is { ReplicaEnabled: true, ReplicaActive: true, SourceEnabled: false });
         var status = replica.Replication!;
         Assert.Equal(Lab.Key(lab.Primary), status.Source);
         Assert.Equal(isMariaDb ? "" : primary.ServerId, status.SourceServerId);
-        Assert.True(status is { IsRunning: true, UsesGtid: true, Channel: "", HasFilters: false, DelaySeconds: 0, LagSeconds: 0, ReceiverErrorNumber: 0, ApplierErrorNumber: 0 });
-        Assert.Equal((lab.Topology.ReplicationUser, isMariaDb ? "Slave_Pos" : "", lab.Primary.ReplicatesOverTls()), (status.User, status.UsingGtid, status.UsesTls));
+        Assert.True(
+            status
+                is {
+                    IsRunning: true,
+                    UsesGtid: true,
+                    Channel: "",
+                    HasFilters: false,
+                    DelaySeconds: 0,
+                    LagSeconds: 0,
+                    ReceiverErrorNumber: 0,
+                    ApplierErrorNumber: 0
+                }
+        );
+        Assert.Equal(
+            (lab.Topology.ReplicationUser, isMariaDb ? "Slave_Pos" : "", lab.Primary.ReplicatesOverTls()),
+            (status.User, status.UsingGtid, status.UsesTls)
+        );
         Assert.Equal((primary.BinlogPosition, primary.BinlogPosition), (status.Read, status.Executed));
         Assert.StartsWith("relay", status.RelayLog.File);
-        Assert.EndsWith(isMariaDb ? primary.ExecutedGtidSet : "-" + primary.ExecutedGtidSet.Split('-')[^1], status.RetrievedGtidSet);
+        Assert.EndsWith(
+            isMariaDb ? primary.ExecutedGtidSet : "-" + primary.ExecutedGtidSet.Split('-')[^1],
+            status.RetrievedGtidSet
+        );
         Assert.True(replica.IsReplica);
         Assert.True(replica.ProbeDuration > TimeSpan.Zero && replica.ProbeDuration < TimeSpan.FromSeconds(5));
     }
@@ -63,16 +110,18 @@ public sealed class ProbeTests
         await using var proxy = new CountingProxy(lab.Replica.Port);
         var key = Lab.Key(lab.Replica) with { Port = proxy.Port };
         using var plain = lab.NewEngine(lab.Options);
-        using var rich = lab.NewEngine(lab.Options with
-        {
-            ReplicationLagQuery = "SELECT 3",
-            DetectClusterAliasQuery = "SELECT 'shop';",
-            DetectPromotionRuleQuery = "SELECT 'prefer_not'",
-            DetectDataCenterQuery = "SELECT dc FROM nowhere.at_all",
-            DetectRegionQuery = "SELECT 'north'",
-            DetectSemiSyncEnforcedQuery = "SELECT also FROM nowhere.at_all",
-            DiscoverByShowSlaveHosts = false,
-        });
+        using var rich = lab.NewEngine(
+            lab.Options with
+            {
+                ReplicationLagQuery = "SELECT 3",
+                DetectClusterAliasQuery = "SELECT 'shop';",
+                DetectPromotionRuleQuery = "SELECT 'prefer_not'",
+                DetectDataCenterQuery = "SELECT dc FROM nowhere.at_all",
+                DetectRegionQuery = "SELECT 'north'",
+                DetectSemiSyncEnforcedQuery = "SELECT also FROM nowhere.at_all",
+                DiscoverByShowSlaveHosts = false,
+            }
+        );
 
         await plain.ProbeAsync(key, Lab.Second * 5, Token);
         proxy.Reset();
@@ -85,7 +134,16 @@ public sealed class ProbeTests
             proxy.Reset();
             var snapshot = (await rich.ProbeAsync(key, Lab.Second, Token)).Snapshot!;
             Assert.Equal((0, 2), (proxy.Connections, proxy.RoundTrips));
-            Assert.Equal(("shop", "north", "", PromotionRule.PreferNot, 3L), (snapshot.ClusterAlias, snapshot.Region, snapshot.DataCenter, snapshot.DetectedPromotionRule, snapshot.LagSeconds));
+            Assert.Equal(
+                ("shop", "north", "", PromotionRule.PreferNot, 3L),
+                (
+                    snapshot.ClusterAlias,
+                    snapshot.Region,
+                    snapshot.DataCenter,
+                    snapshot.DetectedPromotionRule,
+                    snapshot.LagSeconds
+                )
+            );
         }
 
         Assert.Equal(2, lab.Logger.Lines.Count(line => line.StartsWith("4001 ", StringComparison.Ordinal)));
@@ -98,7 +156,14 @@ public sealed class ProbeTests
     {
         await using var lab = await Lab.StartAsync(flavor);
         await using var proxy = new CountingProxy(lab.Replica.Port);
-        await using var session = await lab.Engine.OpenSessionAsync(Lab.Key(lab.Replica) with { Port = proxy.Port }, Lab.Second * 5, Token);
+        await using var session = await lab.Engine.OpenSessionAsync(
+            Lab.Key(lab.Replica) with
+            {
+                Port = proxy.Port,
+            },
+            Lab.Second * 5,
+            Token
+        );
 
         proxy.Reset();
         var snapshot = await session.ProbeAsync(Token);
@@ -110,31 +175,51 @@ public sealed class ProbeTests
     [Fact]
     public async Task Queries_and_patterns_fill_the_snapshot_and_a_query_is_stronger()
     {
-        await using var lab = await Lab.StartAsync(Flavor.MariaDb, configure: options => options with
-        {
-            HostNameMethod = HostNameMethod.ReportHost,
-            DataCenterPattern = "^([0-9]+)[.]",
-            RegionPattern = "[.]([0-9]+)$",
-            PhysicalEnvironmentPattern = "nothing (like) it",
-            DetectRegionQuery = "SELECT 'south'",
-            DetectInstanceAliasQuery = "SELECT 5, 'ignored' UNION SELECT 6, 'ignored'",
-            DetectClusterDomainQuery = "SELECT 'shop.example'",
-            DetectSemiSyncEnforcedQuery = "SELECT 7.0",
-            DetectPromotionRuleQuery = "SELECT 'whatever'",
-            ReplicationLagQuery = "SELECT -2",
-            ReplicationCredentialsQuery = "SELECT 'u', 'p'",
-        });
+        await using var lab = await Lab.StartAsync(Flavor.MariaDb, configure: options =>
+            options with
+            {
+                HostNameMethod = HostNameMethod.ReportHost,
+                DataCenterPattern = "^([0-9]+)[.]",
+                RegionPattern = "[.]([0-9]+)$",
+                PhysicalEnvironmentPattern = "nothing (like) it",
+                DetectRegionQuery = "SELECT 'south'",
+                DetectInstanceAliasQuery = "SELECT 5, 'ignored' UNION SELECT 6, 'ignored'",
+                DetectClusterDomainQuery = "SELECT 'shop.example'",
+                DetectSemiSyncEnforcedQuery = "SELECT 7.0",
+                DetectPromotionRuleQuery = "SELECT 'whatever'",
+                ReplicationLagQuery = "SELECT -2",
+                ReplicationCredentialsQuery = "SELECT 'u', 'p'",
+            }
+        );
 
         var snapshot = await lab.ProbeAsync(lab.Replica);
 
-        Assert.Equal(("127.0.0.1", "127", "south", ""), (snapshot.ReportedHost, snapshot.DataCenter, snapshot.Region, snapshot.Environment));
-        Assert.Equal(("5", "shop.example", 7, null, 0L, true), (snapshot.InstanceAlias, snapshot.ClusterDomain, snapshot.SemiSync.Priority, snapshot.DetectedPromotionRule, snapshot.LagSeconds, snapshot.ReplicationCredentialsAvailable));
+        Assert.Equal(
+            ("127.0.0.1", "127", "south", ""),
+            (snapshot.ReportedHost, snapshot.DataCenter, snapshot.Region, snapshot.Environment)
+        );
+        Assert.Equal(
+            ("5", "shop.example", 7, null, 0L, true),
+            (
+                snapshot.InstanceAlias,
+                snapshot.ClusterDomain,
+                snapshot.SemiSync.Priority,
+                snapshot.DetectedPromotionRule,
+                snapshot.LagSeconds,
+                snapshot.ReplicationCredentialsAvailable
+            )
+        );
     }
 
     [Fact]
     public async Task A_slow_query_costs_its_answer_and_not_the_probe()
     {
-        await using var lab = await Lab.StartAsync(Flavor.MariaDb, configure: options => options with { DetectClusterAliasQuery = "SELECT IF(SLEEP(5), '', 'late')" });
+        await using var lab = await Lab.StartAsync(Flavor.MariaDb, configure: options =>
+            options with
+            {
+                DetectClusterAliasQuery = "SELECT IF(SLEEP(5), '', 'late')",
+            }
+        );
 
         var outcome = await lab.Engine.ProbeAsync(Lab.Key(lab.Replica), Lab.Second, Token);
 
@@ -148,13 +233,24 @@ public sealed class ProbeTests
     [InlineData(Flavor.MySql)]
     public async Task Replicas_are_found_by_the_process_list_when_asked_so(Flavor flavor)
     {
-        await using var lab = await Lab.StartAsync(flavor, configure: options => options with { DiscoverByShowSlaveHosts = false });
+        await using var lab = await Lab.StartAsync(flavor, configure: options =>
+            options with
+            {
+                DiscoverByShowSlaveHosts = false,
+            }
+        );
         Assert.Equal([Lab.Key(lab.Primary)], (await lab.ProbeAsync(lab.Primary)).Replicas);
     }
 
     [Theory]
-    [InlineData(Flavor.MariaDb, "CHANGE MASTER 'side' TO MASTER_HOST='db9', MASTER_PORT=3399, MASTER_USER='u', MASTER_PASSWORD='p'")]
-    [InlineData(Flavor.MySql, "CHANGE REPLICATION SOURCE TO SOURCE_HOST='db9', SOURCE_PORT=3399, SOURCE_USER='u', SOURCE_PASSWORD='p' FOR CHANNEL 'side'")]
+    [InlineData(
+        Flavor.MariaDb,
+        "CHANGE MASTER 'side' TO MASTER_HOST='db9', MASTER_PORT=3399, MASTER_USER='u', MASTER_PASSWORD='p'"
+    )]
+    [InlineData(
+        Flavor.MySql,
+        "CHANGE REPLICATION SOURCE TO SOURCE_HOST='db9', SOURCE_PORT=3399, SOURCE_USER='u', SOURCE_PASSWORD='p' FOR CHANNEL 'side'"
+    )]
     public async Task A_second_source_is_shown_and_never_touched(Flavor flavor, string change)
     {
         await using var lab = await Lab.StartAsync(flavor);
@@ -164,8 +260,19 @@ public sealed class ProbeTests
         {
             await session.StopReplicationAsync(Token);
             await session.StartReplicationAsync(Token);
-            foreach (var forbidden in (Func<Task>[])[() => session.ResetReplicationAsync(Token), () => session.RepointAsync(Lab.Key(lab.Primary), new RepointOptions(), Token)])
-                Assert.Contains("'side' from db9:3399", (await Assert.ThrowsAsync<InstanceOperationException>(forbidden)).Message);
+            foreach (
+                var forbidden in (Func<Task>[])
+                    [
+                        () => session.ResetReplicationAsync(Token),
+                        () => session.RepointAsync(Lab.Key(lab.Primary), new RepointOptions(), Token),
+                    ]
+            )
+            {
+                Assert.Contains(
+                    "'side' from db9:3399",
+                    (await Assert.ThrowsAsync<InstanceOperationException>(forbidden)).Message
+                );
+            }
         }
 
         var snapshot = await lab.ProbeAsync(lab.Replica);
@@ -175,8 +282,14 @@ public sealed class ProbeTests
     }
 
     [Theory]
-    [InlineData(Flavor.MariaDb, "STOP SLAVE; CHANGE MASTER TO MASTER_DELAY=30; SET GLOBAL replicate_do_db='shop'; START SLAVE")]
-    [InlineData(Flavor.MySql, "STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_DELAY=30; CHANGE REPLICATION FILTER REPLICATE_DO_DB=(shop); START REPLICA")]
+    [InlineData(
+        Flavor.MariaDb,
+        "STOP SLAVE; CHANGE MASTER TO MASTER_DELAY=30; SET GLOBAL replicate_do_db='shop'; START SLAVE"
+    )]
+    [InlineData(
+        Flavor.MySql,
+        "STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_DELAY=30; CHANGE REPLICATION FILTER REPLICATE_DO_DB=(shop); START REPLICA"
+    )]
     public async Task A_delay_and_filters_are_seen(Flavor flavor, string change)
     {
         await using var lab = await Lab.StartAsync(flavor, semiSync: false);
@@ -207,7 +320,10 @@ public sealed class ProbeTests
         await using var session = await lab.SessionAsync(lab.Primary);
         await session.SetSemiSyncSourceAsync(true, Token);
 
-        Assert.True((await lab.ProbeAsync(lab.Primary)).SemiSync is { SourceEnabled: true, SourceActive: true, ConnectedReplicas: 0 });
+        Assert.True(
+            (await lab.ProbeAsync(lab.Primary)).SemiSync
+                is { SourceEnabled: true, SourceActive: true, ConnectedReplicas: 0 }
+        );
     }
 
     [Theory]
@@ -241,7 +357,9 @@ public sealed class ProbeTests
     public async Task Two_probes_at_once_both_succeed(Flavor flavor)
     {
         await using var lab = await Lab.StartAsync(flavor);
-        var outcomes = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => lab.Engine.ProbeAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)));
+        var outcomes = await Task.WhenAll(
+            Enumerable.Range(0, 8).Select(_ => lab.Engine.ProbeAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token))
+        );
         Assert.All(outcomes, outcome => Assert.True(outcome.Succeeded, outcome.Failure?.Message));
     }
 
@@ -256,8 +374,15 @@ public sealed class ProbeTests
         {
             Assert.True((await lab.Engine.ProbeAsync(key, Lab.Second * 2, Token)).Succeeded);
             Assert.True((await lab.Engine.PingAsync(key, Lab.Second * 2, Token)).IsAlive);
-            foreach (var row in await lab.Primary.QueryRowsAsync($"SELECT ID FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}'", Token))
+            foreach (
+                var row in await lab.Primary.QueryRowsAsync(
+                    $"SELECT ID FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}'",
+                    Token
+                )
+            )
+            {
                 await lab.Primary.ExecuteAsync($"KILL {row["ID"]}", Token);
+            }
         }
 
         Assert.True((await lab.Engine.ProbeAsync(key, Lab.Second * 2, Token)).Succeeded);

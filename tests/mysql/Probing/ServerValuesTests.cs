@@ -27,7 +27,8 @@ public sealed class ServerValuesTests
     [InlineData("", null)]
     [InlineData("x", null)]
     [InlineData(null, null)]
-    public void A_number_is_read_or_missing(string? text, int? number) => Assert.Equal(number, ServerValues.ParseNumber(text));
+    public void A_number_is_read_or_missing(string? text, int? number) =>
+        Assert.Equal(number, ServerValues.ParseNumber(text));
 
     private static async Task<ServerValues> ValuesAsync(string name, string value)
     {

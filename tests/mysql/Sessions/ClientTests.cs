@@ -14,12 +14,18 @@ public sealed class ClientTests
     public async Task All_who_could_write_are_ended_and_who_cannot_be_is_named(Flavor flavor, string rights)
     {
         await using var lab = await Lab.StartAsync(flavor, servers: 3);
-        await lab.Primary.ExecuteAsync($"CREATE USER job@'%' IDENTIFIED BY 'job'; GRANT {rights} ON *.* TO job@'%'", Token);
+        await lab.Primary.ExecuteAsync(
+            $"CREATE USER job@'%' IDENTIFIED BY 'job'; GRANT {rights} ON *.* TO job@'%'",
+            Token
+        );
         await using var session = await lab.SessionAsync(lab.Primary);
         await using var manager = await lab.SessionAsync(lab.Primary);
         await using var root = await lab.Primary.OpenAsync(Token);
         var clients = new List<MySqlConnection>();
-        for (var i = 0; i < 12; i++) clients.Add(await ConnectAsync(lab.Topology.AppUser, lab.Topology.AppPassword));
+        for (var i = 0; i < 12; i++)
+        {
+            clients.Add(await ConnectAsync(lab.Topology.AppUser, lab.Topology.AppPassword));
+        }
         clients.Add(await ConnectAsync("job", "job"));
 
         var ended = await session.KillClientConnectionsAsync(Token);
@@ -27,18 +33,39 @@ public sealed class ClientTests
         // A closing connection of the test's own counts as a client for a moment.
         Assert.InRange(ended.Ended, 13, 16);
         // MySQL lets nobody without SYSTEM_USER end the connections of those who have it.
-        if (flavor == Flavor.MySql) Assert.Contains(ended.Left, left => left.StartsWith("root from localhost: ", StringComparison.Ordinal) && left.Contains("SYSTEM_USER", StringComparison.Ordinal));
-        else Assert.Empty(ended.Left);
-        foreach (var client in clients) await Assert.ThrowsAnyAsync<Exception>(() => new MySqlCommand("SELECT 1", client).ExecuteScalarAsync(Token));
-        await Lab.EventuallyAsync("none is left", async () => (await session.KillClientConnectionsAsync(Token)).Ended == 0);
+        if (flavor == Flavor.MySql)
+        {
+            Assert.Contains(ended.Left, left =>
+                left.StartsWith("root from localhost: ", StringComparison.Ordinal)
+                && left.Contains("SYSTEM_USER", StringComparison.Ordinal)
+            );
+        }
+        else
+        {
+            Assert.Empty(ended.Left);
+        }
+        foreach (var client in clients)
+        {
+            await Assert.ThrowsAnyAsync<Exception>(() =>
+                new MySqlCommand("SELECT 1", client).ExecuteScalarAsync(Token)
+            );
+        }
+        await Lab.EventuallyAsync("none is left", async () =>
+            (await session.KillClientConnectionsAsync(Token)).Ended == 0
+        );
 
         Assert.True(await manager.TryLockAsync("still here", TimeSpan.Zero, Token));
         Assert.Equal(2, (await session.ProbeAsync(Token)).SemiSync.ConnectedReplicas);
-        foreach (var client in clients) await client.DisposeAsync();
+        foreach (var client in clients)
+        {
+            await client.DisposeAsync();
+        }
 
         async Task<MySqlConnection> ConnectAsync(string user, string password)
         {
-            var connection = new MySqlConnection($"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={user};Password={password};Pooling=false");
+            var connection = new MySqlConnection(
+                $"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={user};Password={password};Pooling=false"
+            );
             await connection.OpenAsync(Token);
             return connection;
         }
@@ -49,12 +76,19 @@ public sealed class ClientTests
     [InlineData(Flavor.MySql)]
     public async Task A_server_whose_clients_hold_all_connections_is_changed_over_the_one_that_we_keep(Flavor flavor)
     {
-        await using var lab = await Lab.StartAsync(flavor, servers: 1, semiSync: false, settings: ["max-connections=12"]);
+        await using var lab = await Lab.StartAsync(
+            flavor,
+            servers: 1,
+            semiSync: false,
+            settings: ["max-connections=12"]
+        );
         await using var root = await lab.Primary.OpenAsync(Token);
         var clients = new List<MySqlConnection>();
         while (clients.Count < 20)
         {
-            var client = new MySqlConnection($"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={lab.Topology.AppUser};Password={lab.Topology.AppPassword};Pooling=false");
+            var client = new MySqlConnection(
+                $"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={lab.Topology.AppUser};Password={lab.Topology.AppPassword};Pooling=false"
+            );
             clients.Add(client);
             try
             {
@@ -89,9 +123,14 @@ public sealed class ClientTests
                 Assert.True((await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second, Token)).IsAlive);
             }
 
-            await Lab.EventuallyAsync("our place is free again", async () => (await lab.Engine.ProbeAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)).Succeeded);
+            await Lab.EventuallyAsync("our place is free again", async () =>
+                (await lab.Engine.ProbeAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)).Succeeded
+            );
         }
 
-        foreach (var client in clients) await client.DisposeAsync();
+        foreach (var client in clients)
+        {
+            await client.DisposeAsync();
+        }
     }
 }

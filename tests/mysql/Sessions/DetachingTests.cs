@@ -25,15 +25,28 @@ public sealed class DetachingTests
         {
             await lab.WriteAsync(lab.Primary);
             var before = await ChannelAsync();
-            for (var i = 0; i < 2; i++) await session.DetachAsync(Token);
+            for (var i = 0; i < 2; i++)
+            {
+                await session.DetachAsync(Token);
+            }
             var detached = await ChannelAsync();
             Assert.Equal("//" + before.Source.Host, detached.Source.Host);
             Assert.Equal(before.Source.Port, detached.Source.Port);
-            Assert.True(detached is { IsDetached: true, Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped });
+            Assert.True(
+                detached
+                    is {
+                        IsDetached: true,
+                        Receiver: ReplicationThreadState.Stopped,
+                        Applier: ReplicationThreadState.Stopped
+                    }
+            );
             Assert.Equal(Settings(before), Settings(detached));
 
             await lab.WriteAsync(lab.Primary);
-            for (var i = 0; i < 2; i++) await session.ReattachAsync(Token);
+            for (var i = 0; i < 2; i++)
+            {
+                await session.ReattachAsync(Token);
+            }
             var back = await ChannelAsync();
             Assert.Equal(before.Source, back.Source);
             Assert.Equal(Settings(before), Settings(back));
@@ -50,7 +63,8 @@ public sealed class DetachingTests
                 flavor == Flavor.MariaDb
                     ? $"CHANGE MASTER TO MASTER_USE_GTID = no, MASTER_LOG_FILE = '{at.File}', MASTER_LOG_POS = {at.Position}"
                     : $"CHANGE REPLICATION SOURCE TO SOURCE_AUTO_POSITION = 0, SOURCE_LOG_FILE = '{at.File}', SOURCE_LOG_POS = {at.Position}",
-                Token);
+                Token
+            );
             await session.StartReplicationAsync(Token);
         }
 
@@ -74,8 +88,13 @@ public sealed class DetachingTests
     {
         await using var lab = await Lab.StartAsync(Flavor.MariaDb, semiSync: false);
         await lab.Replica.ExecuteAsync("STOP SLAVE SQL_THREAD", Token);
-        for (var i = 0; i < 5; i++) await lab.WriteAsync(lab.Primary);
-        await Lab.EventuallyAsync("all is received", async () => (await lab.ProbeAsync(lab.Replica)).Replication!.Read == (await lab.ProbeAsync(lab.Primary)).BinlogPosition);
+        for (var i = 0; i < 5; i++)
+        {
+            await lab.WriteAsync(lab.Primary);
+        }
+        await Lab.EventuallyAsync("all is received", async () =>
+            (await lab.ProbeAsync(lab.Replica)).Replication!.Read == (await lab.ProbeAsync(lab.Primary)).BinlogPosition
+        );
         lab.Primary.Kill();
         await using var session = await lab.SessionAsync(lab.Replica);
         // As one whose applier stands at an error is left by a failover: both threads have stopped.

@@ -23,19 +23,34 @@ public sealed class EventTests
         await using var next = await lab.SessionAsync(lab.Replica);
 
         await old.SetReadOnlyAsync(readOnly: true, Token);
-        for (var i = 0; i < 2; i++) await old.SetEventsAsync(enabled: false, Token);
+        for (var i = 0; i < 2; i++)
+        {
+            await old.SetEventsAsync(enabled: false, Token);
+        }
         var executed = (await old.ProbeAsync(Token)).ExecutedGtidSet;
         Assert.True(await next.WaitForGtidSetAsync(executed, Lab.Second * 10, Token));
         await next.ResetReplicationAsync(Token);
         await next.SetReadOnlyAsync(readOnly: false, Token);
-        for (var i = 0; i < 2; i++) await next.SetEventsAsync(enabled: true, Token);
+        for (var i = 0; i < 2; i++)
+        {
+            await next.SetEventsAsync(enabled: true, Token);
+        }
 
-        Assert.Equal(["off`_: DISABLED, root@localhost", "on_: ENABLED, boss@%"], (await EventsAsync(lab.Replica)).Select(e => e.Replace("REPLICA_SIDE_", "").Replace("SLAVESIDE_", "")));
+        Assert.Equal(
+            ["off`_: DISABLED, root@localhost", "on_: ENABLED, boss@%"],
+            (await EventsAsync(lab.Replica)).Select(e => e.Replace("REPLICA_SIDE_", "").Replace("SLAVESIDE_", ""))
+        );
         await Lab.EventuallyAsync("it runs there", async () => await RunsAsync(lab.Replica, 2) > 1);
         Assert.Equal(executed, (await old.ProbeAsync(Token)).ExecutedGtidSet);
-        await old.RepointAsync(Lab.Key(lab.Replica), new RepointOptions(new(lab.Topology.ReplicationUser, lab.Topology.ReplicationPassword), WasPrimary: true), Token);
+        await old.RepointAsync(
+            Lab.Key(lab.Replica),
+            new RepointOptions(new(lab.Topology.ReplicationUser, lab.Topology.ReplicationPassword), WasPrimary: true),
+            Token
+        );
         await old.StartReplicationAsync(Token);
-        await Lab.EventuallyAsync("it is off on the old primary", async () => (await EventsAsync(lab.Primary)).All(e => !e.Contains("ENABLED", StringComparison.Ordinal)));
+        await Lab.EventuallyAsync("it is off on the old primary", async () =>
+            (await EventsAsync(lab.Primary)).All(e => !e.Contains("ENABLED", StringComparison.Ordinal))
+        );
         var before = await RunsAsync(lab.Primary, 1);
         await Task.Delay(Lab.Second * 2, Token);
         Assert.Equal(before, await RunsAsync(lab.Primary, 1));
@@ -53,9 +68,19 @@ public sealed class EventTests
         await next.SetReadOnlyAsync(readOnly: false, Token);
         var before = await EventsAsync(lab.Replica);
 
-        Assert.Contains("not seen on a primary", (await Assert.ThrowsAsync<InstanceOperationException>(() => next.SetEventsAsync(enabled: true, Token))).Message);
+        Assert.Contains(
+            "not seen on a primary",
+            (
+                await Assert.ThrowsAsync<InstanceOperationException>(() => next.SetEventsAsync(enabled: true, Token))
+            ).Message
+        );
         await lab.ProbeAsync(lab.Primary);
-        Assert.Contains(flavor == Flavor.MariaDb ? "SET USER" : "SET_ANY_DEFINER", (await Assert.ThrowsAsync<InstanceOperationException>(() => next.SetEventsAsync(enabled: true, Token))).Message);
+        Assert.Contains(
+            flavor == Flavor.MariaDb ? "SET USER" : "SET_ANY_DEFINER",
+            (
+                await Assert.ThrowsAsync<InstanceOperationException>(() => next.SetEventsAsync(enabled: true, Token))
+            ).Message
+        );
         Assert.Equal(before, await EventsAsync(lab.Replica));
     }
 
@@ -69,7 +94,9 @@ public sealed class EventTests
         await Lab.EventuallyAsync("it is told", async () =>
         {
             using var engine = lab.NewEngine(lab.Options);
-            return (await engine.ProbeAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)).Snapshot!.Risks.Any(risk => risk.Setting == "event_scheduler");
+            return (await engine.ProbeAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)).Snapshot!.Risks.Any(risk =>
+                risk.Setting == "event_scheduler"
+            );
         });
         Assert.DoesNotContain((await lab.ProbeAsync(lab.Replica)).Risks, risk => risk.Setting == "event_scheduler");
     }
@@ -78,17 +105,29 @@ public sealed class EventTests
     {
         var lab = await Lab.StartAsync(flavor, semiSync: false, settings: ["event-scheduler=ON"]);
         var schema = lab.Topology.DemoSchema;
-        const string Job = "ON SCHEDULE EVERY 1 SECOND {0} DO INSERT INTO {1}.writes (id, token) VALUES (@@global.server_id, UUID_SHORT())";
+        const string Job =
+            "ON SCHEDULE EVERY 1 SECOND {0} DO INSERT INTO {1}.writes (id, token) VALUES (@@global.server_id, UUID_SHORT())";
         await lab.Primary.ExecuteAsync(
             $"GRANT {rights} ON *.* TO '{lab.Topology.ManagerUser}'@'%'; CREATE USER boss@'%' IDENTIFIED BY 'x'; GRANT ALL ON *.* TO boss@'%'; "
-            + $"CREATE DEFINER = boss@'%' EVENT {schema}.on_ {string.Format(Job, "", schema)}; CREATE EVENT {schema}.`off``_` {string.Format(Job, "DISABLE", schema)}",
-            Token);
-        await Lab.EventuallyAsync("both are known to the replica", async () => (await EventsAsync(lab.Replica)).Count == 2);
+                + $"CREATE DEFINER = boss@'%' EVENT {schema}.on_ {string.Format(Job, "", schema)}; CREATE EVENT {schema}.`off``_` {string.Format(Job, "DISABLE", schema)}",
+            Token
+        );
+        await Lab.EventuallyAsync("both are known to the replica", async () =>
+            (await EventsAsync(lab.Replica)).Count == 2
+        );
         return lab;
     }
 
     private static async Task<IReadOnlyList<string>> EventsAsync(DatabaseServer server) =>
-        [.. (await server.QueryRowsAsync("SELECT EVENT_NAME AS name, STATUS AS status, DEFINER AS definer FROM information_schema.EVENTS ORDER BY 1", Token)).Select(row => $"{row["name"]}: {row["status"]}, {row["definer"]}")];
+        [
+            .. (
+                await server.QueryRowsAsync(
+                    "SELECT EVENT_NAME AS name, STATUS AS status, DEFINER AS definer FROM information_schema.EVENTS ORDER BY 1",
+                    Token
+                )
+            ).Select(row => $"{row["name"]}: {row["status"]}, {row["definer"]}"),
+        ];
 
-    private static Task<long> RunsAsync(DatabaseServer server, int madeBy) => server.QueryAsync<long>($"SELECT COUNT(*) FROM ham4db_demo.writes WHERE id = {madeBy}", Token)!;
+    private static Task<long> RunsAsync(DatabaseServer server, int madeBy) =>
+        server.QueryAsync<long>($"SELECT COUNT(*) FROM ham4db_demo.writes WHERE id = {madeBy}", Token)!;
 }

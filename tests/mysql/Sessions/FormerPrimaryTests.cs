@@ -14,12 +14,18 @@ public sealed class FormerPrimaryTests
     public async Task A_primary_that_lost_the_end_of_its_log_gets_it_back_from_its_successor(Flavor flavor)
     {
         await using var lab = await Lab.StartAsync(flavor, semiSync: false);
-        var (folder, copy) = (Path.Combine(Path.GetDirectoryName(lab.Primary.ErrorLogPath)!, "data"), Path.Combine(Path.GetDirectoryName(lab.Primary.ErrorLogPath)!, "copy"));
+        var (folder, copy) = (
+            Path.Combine(Path.GetDirectoryName(lab.Primary.ErrorLogPath)!, "data"),
+            Path.Combine(Path.GetDirectoryName(lab.Primary.ErrorLogPath)!, "copy")
+        );
         await lab.WriteAsync(lab.Primary);
         await lab.Primary.StopAsync(Token);
         Copy(folder, copy);
         await lab.Primary.RestartAsync(readOnly: false, Token);
-        for (var i = 0; i < 5; i++) await lab.WriteAsync(lab.Primary);
+        for (var i = 0; i < 5; i++)
+        {
+            await lab.WriteAsync(lab.Primary);
+        }
         await Lab.EventuallyAsync("all rows arrive", async () => await lab.RowsAsync(lab.Replica) == 6);
         lab.Primary.Kill();
         Directory.Delete(folder, recursive: true);
@@ -41,7 +47,10 @@ public sealed class FormerPrimaryTests
 
         await Lab.EventuallyAsync("it has all rows", async () => await lab.RowsAsync(lab.Primary) == 8);
         var (now, successor) = (await lab.ProbeAsync(lab.Primary), await lab.ProbeAsync(lab.Replica));
-        Assert.Equal((before.ServerNumber, before.ServerId, successor.ExecutedGtidSet), (now.ServerNumber, now.ServerId, now.ExecutedGtidSet));
+        Assert.Equal(
+            (before.ServerNumber, before.ServerId, successor.ExecutedGtidSet),
+            (now.ServerNumber, now.ServerId, now.ExecutedGtidSet)
+        );
         Assert.Equal(1, await lab.Primary.QueryAsync<long>("SELECT @@global.server_id", Token));
         Assert.True(now.Replication!.IsRunning);
     }

@@ -20,7 +20,10 @@ public sealed class HalfwayTests
     [InlineData(Flavor.MySql, true)]
     [InlineData(Flavor.MySql, false)]
     [InlineData(Flavor.MySql57, true)]
-    public async Task A_replica_that_has_half_a_transaction_is_promoted_at_once_with_all_whole_ones(Flavor flavor, bool useGtid)
+    public async Task A_replica_that_has_half_a_transaction_is_promoted_at_once_with_all_whole_ones(
+        Flavor flavor,
+        bool useGtid
+    )
     {
         await using var lab = await Lab.StartAsync(flavor, semiSync: false, useGtid: useGtid);
         await using var source = await DieHalfwayAsync(lab, lab.Replica);
@@ -45,7 +48,10 @@ public sealed class HalfwayTests
     {
         await using var lab = await Lab.StartAsync(Flavor.MySql, semiSync: false);
         await using var source = await DieHalfwayAsync(lab, lab.Replica);
-        await lab.Replica.ExecuteAsync($"SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0; GRANT SYSTEM_USER ON *.* TO '{lab.Topology.ManagerUser}'@'%'; SET GLOBAL super_read_only = ON", Token);
+        await lab.Replica.ExecuteAsync(
+            $"SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0; GRANT SYSTEM_USER ON *.* TO '{lab.Topology.ManagerUser}'@'%'; SET GLOBAL super_read_only = ON",
+            Token
+        );
 
         await using (var session = await lab.SessionAsync(lab.Replica))
         {
@@ -53,8 +59,14 @@ public sealed class HalfwayTests
             await session.SetReadOnlyAsync(readOnly: false, Token);
         }
 
-        await Lab.EventuallyAsync("the server itself has no source any more", async () => (await lab.Replica.QueryRowsAsync("SHOW REPLICA STATUS", Token)).Count == 0, seconds: 30);
-        await Lab.EventuallyAsync("its setting is as it was", async () => await lab.Replica.QueryAsync<long>("SELECT @@global.rpl_stop_replica_timeout", Token) > 2);
+        await Lab.EventuallyAsync(
+            "the server itself has no source any more",
+            async () => (await lab.Replica.QueryRowsAsync("SHOW REPLICA STATUS", Token)).Count == 0,
+            seconds: 30
+        );
+        await Lab.EventuallyAsync("its setting is as it was", async () =>
+            await lab.Replica.QueryAsync<long>("SELECT @@global.rpl_stop_replica_timeout", Token) > 2
+        );
         Assert.Equal(0, await lab.Replica.QueryAsync<int>("SELECT COUNT(*) FROM information_schema.INNODB_TRX", Token));
     }
 
@@ -65,11 +77,16 @@ public sealed class HalfwayTests
         await using var source = await DieHalfwayAsync(lab, lab.Replica);
         await lab.Replica.ExecuteAsync(
             $"SET GLOBAL super_read_only = OFF; SET sql_log_bin = 0; GRANT SYSTEM_USER ON *.* TO '{lab.Topology.ManagerUser}'@'%'; STOP REPLICA IO_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'no-source.invalid'; SET GLOBAL read_only = OFF",
-            Token);
+            Token
+        );
 
         Assert.Null((await lab.ProbeAsync(lab.Replica)).Replication);
 
-        await Lab.EventuallyAsync("the server itself has no source any more", async () => (await lab.Replica.QueryRowsAsync("SHOW REPLICA STATUS", Token)).Count == 0, seconds: 30);
+        await Lab.EventuallyAsync(
+            "the server itself has no source any more",
+            async () => (await lab.Replica.QueryRowsAsync("SHOW REPLICA STATUS", Token)).Count == 0,
+            seconds: 30
+        );
     }
 
     [Fact]
@@ -99,17 +116,38 @@ public sealed class HalfwayTests
     private static async Task<DyingSource> DieHalfwayAsync(Lab lab, params DatabaseServer[] replicas)
     {
         var source = new DyingSource(lab.Primary);
-        await lab.Primary.ExecuteAsync($"CREATE TABLE {lab.Topology.DemoSchema}.large (id INT PRIMARY KEY, text LONGTEXT)", Token);
-        foreach (var replica in replicas) await source.FollowAsync(replica, Token);
-        for (var i = 0; i < 3; i++) await lab.WriteAsync(lab.Primary);
-        foreach (var replica in replicas) await Lab.EventuallyAsync("all rows arrive", async () => await lab.RowsAsync(replica) == 3);
+        await lab.Primary.ExecuteAsync(
+            $"CREATE TABLE {lab.Topology.DemoSchema}.large (id INT PRIMARY KEY, text LONGTEXT)",
+            Token
+        );
+        foreach (var replica in replicas)
+        {
+            await source.FollowAsync(replica, Token);
+        }
+        for (var i = 0; i < 3; i++)
+        {
+            await lab.WriteAsync(lab.Primary);
+        }
+        foreach (var replica in replicas)
+        {
+            await Lab.EventuallyAsync("all rows arrive", async () => await lab.RowsAsync(replica) == 3);
+        }
         source.DieAfter(150_000 * replicas.Length);
-        var inserts = string.Join("; ", Enumerable.Range(0, 10).Select(id => $"INSERT INTO {lab.Topology.DemoSchema}.large VALUES ({id}, REPEAT('x', 50000))"));
+        var inserts = string.Join(
+            "; ",
+            Enumerable
+                .Range(0, 10)
+                .Select(id => $"INSERT INTO {lab.Topology.DemoSchema}.large VALUES ({id}, REPEAT('x', 50000))")
+        );
         await lab.Primary.ExecuteAsync($"BEGIN; {inserts}; COMMIT", Token);
         await Lab.EventuallyAsync("the source has died halfway", () => Task.FromResult(source.IsDead));
         lab.Primary.Kill();
         foreach (var replica in replicas)
-            await Lab.EventuallyAsync("the replica has noticed", async () => (await lab.ProbeAsync(replica)).Replication!.Receiver != ReplicationThreadState.Running);
+        {
+            await Lab.EventuallyAsync("the replica has noticed", async () =>
+                (await lab.ProbeAsync(replica)).Replication!.Receiver != ReplicationThreadState.Running
+            );
+        }
         return source;
     }
 }

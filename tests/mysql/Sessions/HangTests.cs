@@ -23,7 +23,9 @@ public sealed class HangTests
         lab.Primary.Hang();
         try
         {
-            await Assert.ThrowsAsync<InstanceUnreachableException>(() => session.SetReadOnlyAsync(readOnly: false, Token));
+            await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+                session.SetReadOnlyAsync(readOnly: false, Token)
+            );
             Assert.InRange(watch.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(30));
         }
         finally

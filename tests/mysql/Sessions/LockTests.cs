@@ -15,7 +15,9 @@ public sealed class LockTests
     [Theory]
     [InlineData(Flavor.MariaDb)]
     [InlineData(Flavor.MySql)]
-    public async Task A_lock_is_taken_from_whoever_holds_it_for_a_recovery_that_is_named_and_from_nobody_else(Flavor flavor)
+    public async Task A_lock_is_taken_from_whoever_holds_it_for_a_recovery_that_is_named_and_from_nobody_else(
+        Flavor flavor
+    )
     {
         await using var lab = await Lab.StartAsync(flavor, servers: 1, semiSync: false);
         await using var next = await lab.SessionAsync(lab.Primary);
@@ -27,8 +29,13 @@ public sealed class LockTests
         earlier.ActFor("earlier", 1);
         Assert.True(await earlier.TryLockAsync(Name, TimeSpan.Zero, Token));
         Assert.True(await earlier.TryLockAsync("ham4db.cluster", TimeSpan.Zero, Token));
-        Assert.Matches(@"^ham4db from 127\.0\.0\.1( \(ham4db, process \d+\))?$", await next.DescribeLockHolderAsync(Name, Token));
-        Assert.False(await next.EndLockHoldersAsync([LockMark.Of(Name, "earlier", 2), LockMark.Of(Name, "another", 1)], Token));
+        Assert.Matches(
+            @"^ham4db from 127\.0\.0\.1( \(ham4db, process \d+\))?$",
+            await next.DescribeLockHolderAsync(Name, Token)
+        );
+        Assert.False(
+            await next.EndLockHoldersAsync([LockMark.Of(Name, "earlier", 2), LockMark.Of(Name, "another", 1)], Token)
+        );
         Assert.False(await next.TryLockAsync(Name, TimeSpan.Zero, Token));
 
         Assert.True(await next.EndLockHoldersAsync(Earlier, Token));

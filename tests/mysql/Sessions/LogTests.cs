@@ -62,8 +62,12 @@ public sealed class LogTests
         var end = (await session.ProbeAsync(Token)).BinlogPosition;
         await lab.Primary.ExecuteAsync("FLUSH LOCAL BINARY LOGS", Token);
 
-        Assert.DoesNotContain(await session.Binlog.ReadLogEventsAsync(LogKind.Binary, end, 10, Token), e => e.Type is "Query" or "Xid");
-        await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.ReadLogEventsAsync(LogKind.Binary, end with { Position = end.Position + 10_000 }, 10, Token));
+        Assert.DoesNotContain(await session.Binlog.ReadLogEventsAsync(LogKind.Binary, end, 10, Token), e =>
+            e.Type is "Query" or "Xid"
+        );
+        await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            session.Binlog.ReadLogEventsAsync(LogKind.Binary, end with { Position = end.Position + 10_000 }, 10, Token)
+        );
     }
 
     [Theory]
@@ -95,7 +99,9 @@ public sealed class LogTests
         await using (var session = await lab.SessionAsync(lab.Primary))
         {
             Assert.True(await session.TryLockAsync("the cluster", TimeSpan.Zero, Token));
-            await Assert.ThrowsAsync<InstanceUnreachableException>(() => session.Binlog.TryWritePseudoGtidAsync(Statement, Lab.Second, Token));
+            await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+                session.Binlog.TryWritePseudoGtidAsync(Statement, Lab.Second, Token)
+            );
         }
 
         await using var next = await lab.SessionAsync(lab.Primary);
@@ -112,9 +118,13 @@ public sealed class LogTests
 
         Assert.Empty(await session.Binlog.ListLogFilesAsync(LogKind.Relay, Token));
         Assert.Equal(["binlog.000001"], await session.Binlog.ListLogFilesAsync(LogKind.Binary, Token));
-        var missing = await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.ReadLogEventsAsync(LogKind.Binary, new("binlog.000099", 0), 10, Token));
+        var missing = await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            session.Binlog.ReadLogEventsAsync(LogKind.Binary, new("binlog.000099", 0), 10, Token)
+        );
         Assert.Contains("binlog.000099", missing.Message);
-        await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.ReadLogEventsAsync(LogKind.Binary, new("x'; DROP DATABASE ham4db_demo; --", 0), 10, Token));
+        await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            session.Binlog.ReadLogEventsAsync(LogKind.Binary, new("x'; DROP DATABASE ham4db_demo; --", 0), 10, Token)
+        );
         Assert.Equal(0, await lab.RowsAsync(lab.Primary));
     }
 
@@ -122,11 +132,23 @@ public sealed class LogTests
     {
         await lab.WriteAsync(lab.Primary);
         await lab.Primary.ExecuteAsync("FLUSH LOCAL BINARY LOGS", Token);
-        var statement = PseudoGtidRules.Statement(DateTimeOffset.UtcNow, serverNumber: 1, (ulong)Random.Shared.NextInt64());
+        var statement = PseudoGtidRules.Statement(
+            DateTimeOffset.UtcNow,
+            serverNumber: 1,
+            (ulong)Random.Shared.NextInt64()
+        );
         Assert.True(await primary.Binlog.TryWritePseudoGtidAsync(statement, Lab.Second * 5, Token));
-        await lab.Primary.ExecuteAsync("BEGIN; INSERT INTO ham4db_demo.writes (id, token) VALUES (1, UUID_SHORT()), (2, UUID_SHORT()); UPDATE ham4db_demo.writes SET id = id + 10; COMMIT", Token);
+        await lab.Primary.ExecuteAsync(
+            "BEGIN; INSERT INTO ham4db_demo.writes (id, token) VALUES (1, UUID_SHORT()), (2, UUID_SHORT()); UPDATE ham4db_demo.writes SET id = id + 10; COMMIT",
+            Token
+        );
         if (lab.Primary.Flavor == Flavor.MySql)
-            await lab.Primary.ExecuteAsync("SET SESSION binlog_transaction_compression = ON; BEGIN; INSERT INTO ham4db_demo.writes (id, token) VALUES (3, UUID_SHORT()); INSERT INTO ham4db_demo.writes (id, token) VALUES (4, UUID_SHORT()); COMMIT", Token);
+        {
+            await lab.Primary.ExecuteAsync(
+                "SET SESSION binlog_transaction_compression = ON; BEGIN; INSERT INTO ham4db_demo.writes (id, token) VALUES (3, UUID_SHORT()); INSERT INTO ham4db_demo.writes (id, token) VALUES (4, UUID_SHORT()); COMMIT",
+                Token
+            );
+        }
         await lab.Primary.ExecuteAsync("CREATE TABLE IF NOT EXISTS ham4db_demo.more (id INT PRIMARY KEY)", Token);
     }
 
@@ -135,13 +157,20 @@ public sealed class LogTests
         foreach (var replica in replicas)
         {
             await Lab.EventuallyAsync($"{replica.Key} has everything", async () =>
-                (await replica.ProbeAsync(Token)).Replication!.Executed == (await primary.ProbeAsync(Token)).BinlogPosition);
+                (await replica.ProbeAsync(Token)).Replication!.Executed
+                == (await primary.ProbeAsync(Token)).BinlogPosition
+            );
         }
 
         Assert.NotEqual(0, await lab.RowsAsync(lab.Primary));
     }
 
-    private static async Task AssertMatchesEndAsync(int chunk, IInstanceSession replica, LogKind kind, IInstanceSession source)
+    private static async Task AssertMatchesEndAsync(
+        int chunk,
+        IInstanceSession replica,
+        LogKind kind,
+        IInstanceSession source
+    )
     {
         var match = await MatchAsync(chunk, replica, kind, source);
         Assert.True(match.IsMatched, match.Description);
@@ -151,10 +180,20 @@ public sealed class LogTests
         Assert.True(match.SharedEvents >= 6, match.Description);
     }
 
-    private static async Task<PseudoGtidMatch> MatchAsync(int chunk, IInstanceSession replica, LogKind kind, IInstanceSession source)
+    private static async Task<PseudoGtidMatch> MatchAsync(
+        int chunk,
+        IInstanceSession replica,
+        LogKind kind,
+        IInstanceSession source
+    )
     {
         var snapshot = await replica.ProbeAsync(Token);
         var end = kind == LogKind.Binary ? snapshot.BinlogPosition : snapshot.Replication!.RelayLog;
-        return await new PseudoGtidMatcher(Rules, chunk).MatchAsync(new SessionLog(replica, kind), end, new SessionLog(source, LogKind.Binary), Token);
+        return await new PseudoGtidMatcher(Rules, chunk).MatchAsync(
+            new SessionLog(replica, kind),
+            end,
+            new SessionLog(source, LogKind.Binary),
+            Token
+        );
     }
 }

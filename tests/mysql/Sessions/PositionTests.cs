@@ -12,7 +12,9 @@ public sealed class PositionTests
     [Theory]
     [InlineData(Flavor.MariaDb)]
     [InlineData(Flavor.MySql)]
-    public async Task A_replica_goes_on_at_a_position_keeps_its_account_and_tls_and_applies_no_further_than_it_is_told(Flavor flavor)
+    public async Task A_replica_goes_on_at_a_position_keeps_its_account_and_tls_and_applies_no_further_than_it_is_told(
+        Flavor flavor
+    )
     {
         await using var lab = await Lab.StartAsync(flavor, semiSync: false);
         await using var session = await lab.SessionAsync(lab.Replica);
@@ -20,7 +22,14 @@ public sealed class PositionTests
         await session.StopReplicationAsync(Token);
         var before = await ChannelAsync();
 
-        for (var i = 0; i < 2; i++) await session.RepointAsync(Lab.Key(lab.Primary), new RepointOptions { Position = (await lab.ProbeAsync(lab.Primary)).BinlogPosition }, Token);
+        for (var i = 0; i < 2; i++)
+        {
+            await session.RepointAsync(
+                Lab.Key(lab.Primary),
+                new RepointOptions { Position = (await lab.ProbeAsync(lab.Primary)).BinlogPosition },
+                Token
+            );
+        }
         var after = await ChannelAsync();
         Assert.Equal((before.User, before.UsesTls, false), (after.User, after.UsesTls, after.UsesGtid));
 
@@ -28,15 +37,36 @@ public sealed class PositionTests
         await lab.WriteAsync(lab.Primary);
         var middle = (await lab.ProbeAsync(lab.Primary)).BinlogPosition;
         await lab.WriteAsync(lab.Primary);
-        for (var i = 0; i < 2; i++) Assert.True(await session.Binlog.ApplyUntilAsync(middle, TimeSpan.FromSeconds(30), Token));
+        for (var i = 0; i < 2; i++)
+        {
+            Assert.True(await session.Binlog.ApplyUntilAsync(middle, TimeSpan.FromSeconds(30), Token));
+        }
         Assert.Equal(rows + 1, await lab.RowsAsync(lab.Replica));
-        Assert.True(await ChannelAsync() is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped } channel && channel.Executed == middle);
+        Assert.True(
+            await ChannelAsync()
+                is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped } channel
+                && channel.Executed == middle
+        );
 
         var end = (await lab.ProbeAsync(lab.Primary)).BinlogPosition;
-        Assert.False(await session.Binlog.ApplyUntilAsync(end with { Position = end.Position + 1 }, TimeSpan.FromSeconds(1), Token));
+        Assert.False(
+            await session.Binlog.ApplyUntilAsync(
+                end with
+                {
+                    Position = end.Position + 1,
+                },
+                TimeSpan.FromSeconds(1),
+                Token
+            )
+        );
         Assert.Equal(rows + 2, await lab.RowsAsync(lab.Replica));
-        Assert.True(await ChannelAsync() is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped });
-        await Assert.ThrowsAsync<InstanceOperationException>(() => session.RepointAsync(Lab.Key(lab.Primary), new RepointOptions { Position = BinlogCoordinates.None }, Token));
+        Assert.True(
+            await ChannelAsync()
+                is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }
+        );
+        await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            session.RepointAsync(Lab.Key(lab.Primary), new RepointOptions { Position = BinlogCoordinates.None }, Token)
+        );
 
         async Task<ReplicationStatus> ChannelAsync() => (await session.ProbeAsync(Token)).Replication!;
     }

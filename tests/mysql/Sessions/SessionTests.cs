@@ -43,13 +43,19 @@ public sealed class SessionTests
         for (var i = 0; i < 2; i++)
         {
             await session.StopReceiverAsync(Token);
-            Assert.True((await session.ProbeAsync(Token)).Replication is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Running });
+            Assert.True(
+                (await session.ProbeAsync(Token)).Replication
+                    is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Running }
+            );
         }
 
         for (var i = 0; i < 2; i++)
         {
             await session.StopReplicationAsync(Token);
-            Assert.True((await session.ProbeAsync(Token)).Replication is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped });
+            Assert.True(
+                (await session.ProbeAsync(Token)).Replication
+                    is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }
+            );
         }
 
         for (var i = 0; i < 2; i++)
@@ -58,7 +64,10 @@ public sealed class SessionTests
             Assert.True((await session.ProbeAsync(Token)).Replication!.IsRunning);
         }
 
-        for (var i = 0; i < 2; i++) await session.ReconnectReceiverAsync(Token);
+        for (var i = 0; i < 2; i++)
+        {
+            await session.ReconnectReceiverAsync(Token);
+        }
         await lab.WriteAsync(lab.Primary);
         await Lab.EventuallyAsync("the row arrives", async () => await lab.RowsAsync(lab.Replica) == 1);
     }
@@ -91,12 +100,18 @@ public sealed class SessionTests
         for (var i = 0; i < 2; i++)
         {
             await session.RepointAsync(Lab.Key(lab.Replica), new(), Token);
-            Assert.True((await session.ProbeAsync(Token)).Replication is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped });
+            Assert.True(
+                (await session.ProbeAsync(Token)).Replication
+                    is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }
+            );
             await session.StartReplicationAsync(Token);
         }
 
         var status = (await session.ProbeAsync(Token)).Replication!;
-        Assert.Equal((Lab.Key(lab.Replica), lab.Topology.ReplicationUser, lab.Replica.ReplicatesOverTls(), true), (status.Source, status.User, status.UsesTls, status.UsesGtid));
+        Assert.Equal(
+            (Lab.Key(lab.Replica), lab.Topology.ReplicationUser, lab.Replica.ReplicatesOverTls(), true),
+            (status.Source, status.User, status.UsesTls, status.UsesGtid)
+        );
         await lab.WriteAsync(lab.Primary);
         await Lab.EventuallyAsync("the row arrives", async () => await lab.RowsAsync(lab.OtherReplica) == 1);
     }
@@ -107,12 +122,18 @@ public sealed class SessionTests
     public async Task A_replica_takes_over_and_the_old_primary_comes_back_below_it(Flavor flavor)
     {
         await using var lab = await Lab.StartAsync(flavor);
-        for (var i = 0; i < 5; i++) await lab.WriteAsync(lab.Primary);
+        for (var i = 0; i < 5; i++)
+        {
+            await lab.WriteAsync(lab.Primary);
+        }
         await using var old = await lab.SessionAsync(lab.Primary);
         await using var next = await lab.SessionAsync(lab.Replica);
         var credentials = new ReplicationCredentials(lab.Topology.ReplicationUser, lab.Topology.ReplicationPassword);
 
-        for (var i = 0; i < 2; i++) await old.SetReadOnlyAsync(true, Token);
+        for (var i = 0; i < 2; i++)
+        {
+            await old.SetReadOnlyAsync(true, Token);
+        }
         var executed = (await old.ProbeAsync(Token)).ExecutedGtidSet;
         Assert.True(await next.WaitForGtidSetAsync(executed, Lab.Second * 5, Token));
         for (var i = 0; i < 2; i++)
@@ -130,22 +151,36 @@ public sealed class SessionTests
         }
 
         await lab.WriteAsync(lab.Replica);
-        await Lab.EventuallyAsync("the row arrives at the old primary", async () => await lab.RowsAsync(lab.Primary) == 6);
+        await Lab.EventuallyAsync("the row arrives at the old primary", async () =>
+            await lab.RowsAsync(lab.Primary) == 6
+        );
         var (promoted, demoted) = (await lab.ProbeAsync(lab.Replica), await lab.ProbeAsync(lab.Primary));
-        Assert.True(promoted is { IsReadOnly: false, IsSuperReadOnly: false, IsReplica: false, SemiSync: { SourceEnabled: true, ConnectedReplicas: 1 } });
+        Assert.True(
+            promoted
+                is {
+                    IsReadOnly: false,
+                    IsSuperReadOnly: false,
+                    IsReplica: false,
+                    SemiSync: { SourceEnabled: true, ConnectedReplicas: 1 }
+                }
+        );
         Assert.True(demoted is { IsReadOnly: true, Replication.IsRunning: true, SemiSync.SourceEnabled: false });
         Assert.Equal(promoted.ExecutedGtidSet, demoted.ExecutedGtidSet);
 
         // And back again, with what the servers now have behind them.
         await next.SetReadOnlyAsync(true, Token);
         await next.SetSemiSyncSourceAsync(false, Token);
-        Assert.True(await old.WaitForGtidSetAsync((await next.ProbeAsync(Token)).ExecutedGtidSet, Lab.Second * 5, Token));
+        Assert.True(
+            await old.WaitForGtidSetAsync((await next.ProbeAsync(Token)).ExecutedGtidSet, Lab.Second * 5, Token)
+        );
         await old.ResetReplicationAsync(Token);
         await old.SetReadOnlyAsync(false, Token);
         await next.RepointAsync(Lab.Key(lab.Primary), new(credentials, WasPrimary: true), Token);
         await next.StartReplicationAsync(Token);
         await lab.WriteAsync(lab.Primary);
-        await Lab.EventuallyAsync("the row arrives at the first replica", async () => await lab.RowsAsync(lab.Replica) == 7);
+        await Lab.EventuallyAsync("the row arrives at the first replica", async () =>
+            await lab.RowsAsync(lab.Replica) == 7
+        );
     }
 
     [Fact]
@@ -169,14 +204,19 @@ public sealed class SessionTests
         await Task.WhenAll(writers);
         await Lab.EventuallyAsync("both have the same rows and follow each other", async () =>
             await lab.RowsAsync(lab.Primary) == await lab.RowsAsync(lab.Replica)
-            && (await lab.ProbeAsync(lab.Primary)).Replication is { IsRunning: true } && (await lab.ProbeAsync(lab.Replica)).Replication is { IsRunning: true });
+            && (await lab.ProbeAsync(lab.Primary)).Replication is { IsRunning: true }
+            && (await lab.ProbeAsync(lab.Replica)).Replication is { IsRunning: true }
+        );
 
         async Task WriteAsync()
         {
             await using var connection = await lab.Primary.OpenAsync(Token);
             while (!stop.IsCancellationRequested)
             {
-                await using var command = new MySqlConnector.MySqlCommand($"INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (1, '{Guid.NewGuid():N}')", connection);
+                await using var command = new MySqlConnector.MySqlCommand(
+                    $"INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (1, '{Guid.NewGuid():N}')",
+                    connection
+                );
                 await command.ExecuteNonQueryAsync(Token);
             }
         }
@@ -195,7 +235,11 @@ public sealed class SessionTests
         await lab.WriteAsync(lab.Replica);
         await lab.WriteAsync(lab.Replica);
         await old.SetReadOnlyAsync(true, Token);
-        await old.RepointAsync(Lab.Key(lab.Replica), new(new(lab.Topology.ReplicationUser, lab.Topology.ReplicationPassword), WasPrimary: true), Token);
+        await old.RepointAsync(
+            Lab.Key(lab.Replica),
+            new(new(lab.Topology.ReplicationUser, lab.Topology.ReplicationPassword), WasPrimary: true),
+            Token
+        );
 
         var refused = await Assert.ThrowsAsync<InstanceOperationException>(() => old.StartReplicationAsync(Token));
 
@@ -229,15 +273,28 @@ public sealed class SessionTests
         await lab.Replica.ExecuteAsync("SET GLOBAL sql_mode = 'NO_BACKSLASH_ESCAPES,ANSI_QUOTES'", Token);
         await using var session = await lab.SessionAsync(lab.Replica);
 
-        await session.RepointAsync(new(DatabaseEngine.MySql, hostile, 3306), new(new("us'er\\", "pass'\\\"word")), Token);
+        await session.RepointAsync(
+            new(DatabaseEngine.MySql, hostile, 3306),
+            new(new("us'er\\", "pass'\\\"word")),
+            Token
+        );
         var status = (await session.ProbeAsync(Token)).Replication!;
 
         Assert.Equal((hostile, "us'er\\"), (status.Source.Host, status.User));
         if (flavor == Flavor.MySql)
-            Assert.Equal("pass'\\\"word", await lab.Replica.QueryAsync<string>("SELECT User_password FROM mysql.slave_master_info", Token));
+        {
+            Assert.Equal(
+                "pass'\\\"word",
+                await lab.Replica.QueryAsync<string>("SELECT User_password FROM mysql.slave_master_info", Token)
+            );
+        }
         Assert.Equal(0, await lab.RowsAsync(lab.Replica));
-        await Assert.ThrowsAsync<InstanceOperationException>(() => session.RepointAsync(new(DatabaseEngine.MySql, "line\nbreak", 3306), new(), Token));
-        await Assert.ThrowsAnyAsync<InstanceOperationException>(() => session.WaitForGtidSetAsync("'; DROP DATABASE ham4db_demo; --", TimeSpan.Zero, Token));
+        await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            session.RepointAsync(new(DatabaseEngine.MySql, "line\nbreak", 3306), new(), Token)
+        );
+        await Assert.ThrowsAnyAsync<InstanceOperationException>(() =>
+            session.WaitForGtidSetAsync("'; DROP DATABASE ham4db_demo; --", TimeSpan.Zero, Token)
+        );
         Assert.Equal(0, await lab.RowsAsync(lab.Replica));
     }
 }

@@ -32,18 +32,28 @@ public sealed class SettingsTests
         await using var lab = await Lab.StartAsync(flavor);
         await using var session = await lab.SessionAsync(lab.Primary);
         await using var client = new MySqlConnector.MySqlConnection(
-            $"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={lab.Topology.AppUser};Password={lab.Topology.AppPassword};Pooling=false;Cancellation Timeout=-1");
+            $"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={lab.Topology.AppUser};Password={lab.Topology.AppPassword};Pooling=false;Cancellation Timeout=-1"
+        );
         await client.OpenAsync(Token);
-        await new MySqlConnector.MySqlCommand($"BEGIN; INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (1, 'open')", client).ExecuteNonQueryAsync(Token);
+        await new MySqlConnector.MySqlCommand(
+            $"BEGIN; INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (1, 'open')",
+            client
+        ).ExecuteNonQueryAsync(Token);
 
         await session.SetReadOnlyAsync(true, Token);
-        await Assert.ThrowsAsync<MySqlConnector.MySqlException>(() => new MySqlConnector.MySqlCommand("COMMIT", client).ExecuteNonQueryAsync(Token));
+        await Assert.ThrowsAsync<MySqlConnector.MySqlException>(() =>
+            new MySqlConnector.MySqlCommand("COMMIT", client).ExecuteNonQueryAsync(Token)
+        );
         await session.SetReadOnlyAsync(false, Token);
 
         await Lab.HangAsync(lab.Replica);
         var stuck = lab.WriteAsync(lab.Primary);
         await Lab.EventuallyAsync("the commit waits", async () =>
-            await lab.Primary.QueryAsync<int>("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for semi-sync ACK%'", Token) == 1);
+            await lab.Primary.QueryAsync<int>(
+                "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for semi-sync ACK%'",
+                Token
+            ) == 1
+        );
         var watch = Stopwatch.StartNew();
         await session.SetReadOnlyAsync(true, Token);
         TestContext.Current.TestOutputHelper?.WriteLine($"{flavor}: {watch.ElapsedMilliseconds} ms");
@@ -70,7 +80,10 @@ public sealed class SettingsTests
         }
 
         // MariaDB always waits for one.
-        foreach (var _ in (int[])[1, 2]) await session.SetSemiSyncWaitCountAsync(2, Token);
+        foreach (var _ in (int[])[1, 2])
+        {
+            await session.SetSemiSyncWaitCountAsync(2, Token);
+        }
         Assert.Equal(flavor == Flavor.MariaDb ? 1 : 2, (await session.ProbeAsync(Token)).SemiSync.WaitForReplicaCount);
     }
 
@@ -78,7 +91,10 @@ public sealed class SettingsTests
     public async Task Semi_sync_that_is_not_there_is_left_alone()
     {
         await using var lab = await Lab.StartAsync(Flavor.MySql, servers: 1, semiSync: false);
-        await lab.Primary.ExecuteAsync("UNINSTALL PLUGIN rpl_semi_sync_replica; UNINSTALL PLUGIN rpl_semi_sync_source", Token);
+        await lab.Primary.ExecuteAsync(
+            "UNINSTALL PLUGIN rpl_semi_sync_replica; UNINSTALL PLUGIN rpl_semi_sync_source",
+            Token
+        );
         await using var session = await lab.SessionAsync(lab.Primary);
 
         await session.SetSemiSyncSourceAsync(true, Token);
@@ -94,7 +110,10 @@ public sealed class SettingsTests
         await using var lab = await Lab.StartAsync(Flavor.MySql);
         await using var session = await lab.SessionAsync(lab.Replica);
 
-        Assert.Equal(new(lab.Topology.ReplicationUser, lab.Topology.ReplicationPassword), await session.ReadReplicationCredentialsAsync(Token));
+        Assert.Equal(
+            new(lab.Topology.ReplicationUser, lab.Topology.ReplicationPassword),
+            await session.ReadReplicationCredentialsAsync(Token)
+        );
         Assert.True((await session.ProbeAsync(Token)).ReplicationCredentialsAvailable);
         await using var primary = await lab.SessionAsync(lab.Primary);
         Assert.Null(await primary.ReadReplicationCredentialsAsync(Token));
@@ -106,13 +125,24 @@ public sealed class SettingsTests
     {
         await using var lab = await Lab.StartAsync(Flavor.MariaDb);
         await using (var session = await lab.SessionAsync(lab.Replica))
+        {
             Assert.Null(await session.ReadReplicationCredentialsAsync(Token));
+        }
         using var configured = lab.NewEngine(lab.Options with { ReplicationCredentialsQuery = "SELECT 'u', 'p';" });
         await using (var session = await configured.OpenSessionAsync(Lab.Key(lab.Replica), Lab.Second, Token))
+        {
             Assert.Equal(new("u", "p"), await session.ReadReplicationCredentialsAsync(Token));
-        using var failing = lab.NewEngine(lab.Options with { ReplicationCredentialsQuery = "SELECT secret FROM nowhere.at_all" });
+        }
+        using var failing = lab.NewEngine(
+            lab.Options with
+            {
+                ReplicationCredentialsQuery = "SELECT secret FROM nowhere.at_all",
+            }
+        );
         await using (var session = await failing.OpenSessionAsync(Lab.Key(lab.Replica), Lab.Second, Token))
+        {
             Assert.Null(await session.ReadReplicationCredentialsAsync(Token));
+        }
     }
 
     [Theory]
@@ -122,13 +152,26 @@ public sealed class SettingsTests
     {
         await using var lab = await Lab.StartAsync(flavor, servers: 1, semiSync: false);
         await using var connection = new MySqlConnector.MySqlConnection(
-            $"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={lab.Topology.ManagerUser};Password={lab.Topology.ManagerPassword};Pooling=false");
+            $"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={lab.Topology.ManagerUser};Password={lab.Topology.ManagerPassword};Pooling=false"
+        );
         await connection.OpenAsync(Token);
-        foreach (var statement in (string[])[
-            $"SELECT * FROM {lab.Topology.DemoSchema}.writes", $"INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (1, 'x')", $"DROP DATABASE {lab.Topology.DemoSchema}",
-            "CREATE DATABASE mine", "CREATE USER x", "SELECT * FROM mysql.user", "SHUTDOWN", "SELECT LOAD_FILE('/etc/passwd') FROM mysql.user"])
+        foreach (
+            var statement in (string[])
+                [
+                    $"SELECT * FROM {lab.Topology.DemoSchema}.writes",
+                    $"INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (1, 'x')",
+                    $"DROP DATABASE {lab.Topology.DemoSchema}",
+                    "CREATE DATABASE mine",
+                    "CREATE USER x",
+                    "SELECT * FROM mysql.user",
+                    "SHUTDOWN",
+                    "SELECT LOAD_FILE('/etc/passwd') FROM mysql.user",
+                ]
+        )
         {
-            var refused = await Assert.ThrowsAsync<MySqlConnector.MySqlException>(() => new MySqlConnector.MySqlCommand(statement, connection).ExecuteNonQueryAsync(Token));
+            var refused = await Assert.ThrowsAsync<MySqlConnector.MySqlException>(() =>
+                new MySqlConnector.MySqlCommand(statement, connection).ExecuteNonQueryAsync(Token)
+            );
             Assert.Contains(refused.Number, (int[])[1142, 1044, 1227, 1045]);
         }
     }

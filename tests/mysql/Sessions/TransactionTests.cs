@@ -25,14 +25,22 @@ public sealed class TransactionTests
         var events = await session.Binlog.ReadLogEventsAsync(LogKind.Binary, new(first.File, 0), 1000, Token);
         Assert.Equal("Format_desc", events[0].Type);
         Assert.Contains(events, e => e.Type.StartsWith("Write_rows", StringComparison.Ordinal));
-        Assert.Equal(events.Skip(2).Take(3), await session.Binlog.ReadLogEventsAsync(LogKind.Binary, events[2].At, 3, Token));
+        Assert.Equal(
+            events.Skip(2).Take(3),
+            await session.Binlog.ReadLogEventsAsync(LogKind.Binary, events[2].At, 3, Token)
+        );
 
         await session.Binlog.FlushBinaryLogsAsync(Token);
         var last = (await session.Binlog.ReadBinaryLogsAsync(Token))[^1];
         Assert.NotEqual(first.File, last.File);
-        for (var i = 0; i < 2; i++) await session.Binlog.PurgeBinaryLogsAsync(last.File, Token);
+        for (var i = 0; i < 2; i++)
+        {
+            await session.Binlog.PurgeBinaryLogsAsync(last.File, Token);
+        }
         Assert.Equal(last.File, Assert.Single(await session.Binlog.ReadBinaryLogsAsync(Token)).File);
-        await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.PurgeBinaryLogsAsync(first.File, Token));
+        await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            session.Binlog.PurgeBinaryLogsAsync(first.File, Token)
+        );
     }
 
     [Theory]
@@ -49,7 +57,10 @@ public sealed class TransactionTests
         await WriteErrantAsync();
         var errant = await ErrantAsync();
         Assert.False(errant.IsEmpty);
-        for (var i = 0; i < 2; i++) await primary.Binlog.InjectEmptyTransactionsAsync($"{errant}".Split(','), Token);
+        for (var i = 0; i < 2; i++)
+        {
+            await primary.Binlog.InjectEmptyTransactionsAsync($"{errant}".Split(','), Token);
+        }
         await CatchUpAsync();
         Assert.True((await ErrantAsync()).IsEmpty);
         await lab.WriteAsync(lab.Primary);
@@ -59,11 +70,20 @@ public sealed class TransactionTests
         await WriteErrantAsync();
         errant = await ErrantAsync();
         Assert.False(errant.IsEmpty);
-        var executed = await lab.Replica.QueryAsync<string>(flavor == Flavor.MariaDb ? "SELECT @@global.gtid_slave_pos" : "SELECT @@global.gtid_executed", Token);
-        var wanted = flavor == Flavor.MariaDb ? executed! : $"{GtidSet.Parse(GtidKind.Oracle, executed!).Subtract(errant)}";
-        await Assert.ThrowsAsync<InstanceOperationException>(() => replica.Binlog.ReplaceGtidHistoryAsync(wanted, Token));
+        var executed = await lab.Replica.QueryAsync<string>(
+            flavor == Flavor.MariaDb ? "SELECT @@global.gtid_slave_pos" : "SELECT @@global.gtid_executed",
+            Token
+        );
+        var wanted =
+            flavor == Flavor.MariaDb ? executed! : $"{GtidSet.Parse(GtidKind.Oracle, executed!).Subtract(errant)}";
+        await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            replica.Binlog.ReplaceGtidHistoryAsync(wanted, Token)
+        );
         await replica.StopReplicationAsync(Token);
-        for (var i = 0; i < 2; i++) await replica.Binlog.ReplaceGtidHistoryAsync(wanted, Token);
+        for (var i = 0; i < 2; i++)
+        {
+            await replica.Binlog.ReplaceGtidHistoryAsync(wanted, Token);
+        }
         await lab.WriteAsync(lab.Primary);
         await replica.StartReplicationAsync(Token);
         await CatchUpAsync();
@@ -72,16 +92,27 @@ public sealed class TransactionTests
         async Task<GtidSet> ErrantAsync()
         {
             var (mine, theirs) = (await replica.ProbeAsync(Token), await primary.ProbeAsync(Token));
-            return GtidSet.Parse(mine.GtidKind, mine.ExecutedGtidSet).Subtract(GtidSet.Parse(theirs.GtidKind, theirs.ExecutedGtidSet));
+            return GtidSet
+                .Parse(mine.GtidKind, mine.ExecutedGtidSet)
+                .Subtract(GtidSet.Parse(theirs.GtidKind, theirs.ExecutedGtidSet));
         }
 
-        async Task CatchUpAsync() => Assert.True(await replica.WaitForGtidSetAsync((await primary.ProbeAsync(Token)).ExecutedGtidSet, Lab.Second * 10, Token));
+        async Task CatchUpAsync() =>
+            Assert.True(
+                await replica.WaitForGtidSetAsync(
+                    (await primary.ProbeAsync(Token)).ExecutedGtidSet,
+                    Lab.Second * 10,
+                    Token
+                )
+            );
 
-        Task WriteErrantAsync() => lab.Replica.ExecuteAsync(
-            flavor == Flavor.MariaDb
-                ? $"SET SESSION gtid_domain_id = 7; INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (0, UUID_SHORT())"
-                : $"SET GLOBAL super_read_only = OFF; INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (0, UUID_SHORT()); SET GLOBAL super_read_only = ON",
-            Token);
+        Task WriteErrantAsync() =>
+            lab.Replica.ExecuteAsync(
+                flavor == Flavor.MariaDb
+                    ? $"SET SESSION gtid_domain_id = 7; INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (0, UUID_SHORT())"
+                    : $"SET GLOBAL super_read_only = OFF; INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (0, UUID_SHORT()); SET GLOBAL super_read_only = ON",
+                Token
+            );
     }
 
     [Fact]
@@ -93,8 +124,17 @@ public sealed class TransactionTests
         var before = await lab.ProbeAsync(lab.Primary);
         var wanted = $"{before.ServerId}:1:shop:1-3";
 
-        Assert.Contains("TRANSACTION_GTID_TAG", (await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.ReplaceGtidHistoryAsync(wanted, Token))).Message);
-        await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.ReplaceGtidHistoryAsync("rubbish", Token));
+        Assert.Contains(
+            "TRANSACTION_GTID_TAG",
+            (
+                await Assert.ThrowsAsync<InstanceOperationException>(() =>
+                    session.Binlog.ReplaceGtidHistoryAsync(wanted, Token)
+                )
+            ).Message
+        );
+        await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            session.Binlog.ReplaceGtidHistoryAsync("rubbish", Token)
+        );
         Assert.Equal(before.ExecutedGtidSet, (await lab.ProbeAsync(lab.Primary)).ExecutedGtidSet);
 
         await lab.Primary.ExecuteAsync($"GRANT TRANSACTION_GTID_TAG ON *.* TO '{lab.Topology.ManagerUser}'@'%'", Token);
@@ -113,7 +153,10 @@ public sealed class TransactionTests
         await using var client = await ConnectAsync();
         await using var sleep = new MySqlCommand("SELECT SLEEP(600)", client);
         var sleeping = sleep.ExecuteScalarAsync(Token);
-        await Lab.EventuallyAsync("it is killed", async () => await session.KillQueryAsync(client.ServerThread, Token) && await Task.WhenAny(sleeping, Task.Delay(50, Token)) == sleeping);
+        await Lab.EventuallyAsync("it is killed", async () =>
+            await session.KillQueryAsync(client.ServerThread, Token)
+            && await Task.WhenAny(sleeping, Task.Delay(50, Token)) == sleeping
+        );
         try
         {
             Assert.Equal(1L, Convert.ToInt64(await sleeping));
@@ -127,17 +170,31 @@ public sealed class TransactionTests
         Assert.False(await session.Binlog.AreClientsShutOutAsync(Token));
         if (flavor == Flavor.MariaDb)
         {
-            Assert.Contains("no offline mode", (await Assert.ThrowsAsync<InstanceOperationException>(() => session.Binlog.SetClientsShutOutAsync(shutOut: true, Token))).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                "no offline mode",
+                (
+                    await Assert.ThrowsAsync<InstanceOperationException>(() =>
+                        session.Binlog.SetClientsShutOutAsync(shutOut: true, Token)
+                    )
+                ).Message,
+                StringComparison.Ordinal
+            );
             Assert.Contains("MariaDB", await session.Binlog.WhyNotCloneAsync(Token), StringComparison.Ordinal);
             return;
         }
 
-        for (var i = 0; i < 2; i++) await session.Binlog.SetClientsShutOutAsync(shutOut: true, Token);
+        for (var i = 0; i < 2; i++)
+        {
+            await session.Binlog.SetClientsShutOutAsync(shutOut: true, Token);
+        }
         Assert.True(await session.Binlog.AreClientsShutOutAsync(Token));
         await using var write = new MySqlCommand("SELECT 1", client);
         await Assert.ThrowsAnyAsync<MySqlException>(() => write.ExecuteScalarAsync(Token));
         await Assert.ThrowsAnyAsync<MySqlException>(ConnectAsync);
-        for (var i = 0; i < 2; i++) await session.Binlog.SetClientsShutOutAsync(shutOut: false, Token);
+        for (var i = 0; i < 2; i++)
+        {
+            await session.Binlog.SetClientsShutOutAsync(shutOut: false, Token);
+        }
         await using var again = await ConnectAsync();
         Assert.Contains("no clone plugin", await session.Binlog.WhyNotCloneAsync(Token), StringComparison.Ordinal);
         Assert.False(await session.Binlog.IsCloningAsync(Token));
@@ -145,7 +202,8 @@ public sealed class TransactionTests
         async Task<MySqlConnection> ConnectAsync()
         {
             var connection = new MySqlConnection(
-                $"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={lab.Topology.AppUser};Password={lab.Topology.AppPassword};Pooling=false");
+                $"Server={lab.Primary.Host};Port={lab.Primary.Port};User ID={lab.Topology.AppUser};Password={lab.Topology.AppPassword};Pooling=false"
+            );
             await connection.OpenAsync(Token);
             return connection;
         }

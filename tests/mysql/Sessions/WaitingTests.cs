@@ -17,16 +17,19 @@ public sealed class WaitingTests
     {
         await using var lab = await Lab.StartAsync(flavor, semiSync: false);
         await using var session = await lab.SessionAsync(lab.Replica);
-        var delay = flavor == Flavor.MariaDb
-            ? "STOP SLAVE; CHANGE MASTER TO MASTER_DELAY=2; START SLAVE"
-            : "STOP REPLICA SQL_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_DELAY=2; START REPLICA SQL_THREAD";
+        var delay =
+            flavor == Flavor.MariaDb
+                ? "STOP SLAVE; CHANGE MASTER TO MASTER_DELAY=2; START SLAVE"
+                : "STOP REPLICA SQL_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_DELAY=2; START REPLICA SQL_THREAD";
         await lab.Replica.ExecuteAsync(delay, Token);
         var before = (await lab.ProbeAsync(lab.Primary)).ExecutedGtidSet;
         Assert.True(await session.WaitForGtidSetAsync(before, TimeSpan.Zero, Token));
 
         await lab.WriteAsync(lab.Primary);
         var after = (await lab.ProbeAsync(lab.Primary)).ExecutedGtidSet;
-        await Lab.EventuallyAsync("the row is received", async () => (await session.ProbeAsync(Token)).Replication!.Read == (await lab.ProbeAsync(lab.Primary)).BinlogPosition);
+        await Lab.EventuallyAsync("the row is received", async () =>
+            (await session.ProbeAsync(Token)).Replication!.Read == (await lab.ProbeAsync(lab.Primary)).BinlogPosition
+        );
         Assert.Equal(2, (await session.ProbeAsync(Token)).Replication!.DelaySeconds);
 
         await TimedOutAsync(timeout => session.WaitForGtidSetAsync(after, timeout, Token));
@@ -48,9 +51,12 @@ public sealed class WaitingTests
             flavor == Flavor.MariaDb
                 ? "STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_DELAY=2; START SLAVE"
                 : "STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_AUTO_POSITION=0, SOURCE_DELAY=2; START REPLICA",
-            Token);
+            Token
+        );
         await lab.WriteAsync(lab.Primary);
-        await Lab.EventuallyAsync("the row is received", async () => (await session.ProbeAsync(Token)).Replication!.Read == (await lab.ProbeAsync(lab.Primary)).BinlogPosition);
+        await Lab.EventuallyAsync("the row is received", async () =>
+            (await session.ProbeAsync(Token)).Replication!.Read == (await lab.ProbeAsync(lab.Primary)).BinlogPosition
+        );
         Assert.False((await session.ProbeAsync(Token)).Replication!.UsesGtid);
 
         await TimedOutAsync(timeout => session.WaitForRelayLogAppliedAsync(timeout, Token));
@@ -66,11 +72,16 @@ public sealed class WaitingTests
     {
         await using var lab = await Lab.StartAsync(flavor, semiSync: false);
         await using var session = await lab.SessionAsync(lab.Replica);
-        await lab.Replica.ExecuteAsync($"SET GLOBAL read_only = OFF; SET sql_log_bin = 0; DROP TABLE {lab.Topology.DemoSchema}.writes", Token);
+        await lab.Replica.ExecuteAsync(
+            $"SET GLOBAL read_only = OFF; SET sql_log_bin = 0; DROP TABLE {lab.Topology.DemoSchema}.writes",
+            Token
+        );
         await lab.WriteAsync(lab.Primary);
         var set = (await lab.ProbeAsync(lab.Primary)).ExecutedGtidSet;
 
-        var failed = await Assert.ThrowsAsync<InstanceOperationException>(() => session.WaitForGtidSetAsync(set, Lab.Second * 20, Token));
+        var failed = await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            session.WaitForGtidSetAsync(set, Lab.Second * 20, Token)
+        );
 
         Assert.Contains("1146", failed.Message);
         Assert.Equal(1146, (await session.ProbeAsync(Token)).Replication!.ApplierErrorNumber);
@@ -86,14 +97,22 @@ public sealed class WaitingTests
         await using (var blocker = await lab.Replica.OpenAsync(Token))
         {
             // The applier waits at the first row, and all that follow pile up behind it.
-            await new MySqlConnector.MySqlCommand($"LOCK TABLES {lab.Topology.DemoSchema}.writes READ", blocker).ExecuteNonQueryAsync(Token);
-            for (var i = 0; i < 50; i++) await lab.WriteAsync(lab.Primary);
+            await new MySqlConnector.MySqlCommand(
+                $"LOCK TABLES {lab.Topology.DemoSchema}.writes READ",
+                blocker
+            ).ExecuteNonQueryAsync(Token);
+            for (var i = 0; i < 50; i++)
+            {
+                await lab.WriteAsync(lab.Primary);
+            }
             await Lab.HangAsync(lab.Primary);
             for (var i = 0; i < 2; i++)
             {
                 var watch = Stopwatch.StartNew();
                 await session.ReconnectReceiverAsync(Token);
-                TestContext.Current.TestOutputHelper?.WriteLine($"{flavor}: reconnecting to a hung source took {watch.ElapsedMilliseconds} ms");
+                TestContext.Current.TestOutputHelper?.WriteLine(
+                    $"{flavor}: reconnecting to a hung source took {watch.ElapsedMilliseconds} ms"
+                );
                 // A minute is what a receiver waits for a source by itself; MySQL looks every two seconds whether it has ended.
                 Assert.True(watch.ElapsedMilliseconds < 30_000, $"{watch.ElapsedMilliseconds} ms");
             }
@@ -116,7 +135,9 @@ public sealed class WaitingTests
         await using var lab = await Lab.StartAsync(Flavor.MariaDb, semiSync: false);
         // What it wrote as a primary is in gtid_binlog_pos alone, and gtid_slave_pos stays behind it.
         await lab.Replica.ExecuteAsync(
-            $"SET SESSION gtid_domain_id = {domain}; INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (0, 'own'); STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID = current_pos", Token);
+            $"SET SESSION gtid_domain_id = {domain}; INSERT INTO {lab.Topology.DemoSchema}.writes (id, token) VALUES (0, 'own'); STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID = current_pos",
+            Token
+        );
         await using var session = await lab.SessionAsync(lab.Replica);
         var own = await lab.Replica.QueryAsync<string>("SELECT @@global.gtid_current_pos", Token);
         await lab.Replica.ExecuteAsync("START SLAVE SQL_THREAD", Token);
@@ -149,7 +170,10 @@ public sealed class WaitingTests
         await session.StopReplicationAsync(Token);
 
         Assert.True(watch.ElapsedMilliseconds < 10_000, $"{watch.ElapsedMilliseconds} ms");
-        Assert.Equal(0, await lab.Replica.QueryAsync<int>("SELECT @@global.rpl_semi_sync_slave_kill_conn_timeout", Token));
+        Assert.Equal(
+            0,
+            await lab.Replica.QueryAsync<int>("SELECT @@global.rpl_semi_sync_slave_kill_conn_timeout", Token)
+        );
     }
 
     private static async Task TimedOutAsync(Func<TimeSpan, Task<bool>> wait)

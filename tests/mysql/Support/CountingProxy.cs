@@ -69,7 +69,10 @@ internal sealed class CountingProxy : IAsyncDisposable
                 var heard = true;
                 var up = CopyAsync(client, server, () =>
                 {
-                    if (heard) Interlocked.Increment(ref _roundTrips);
+                    if (heard)
+                    {
+                        Interlocked.Increment(ref _roundTrips);
+                    }
                     heard = false;
                 });
                 var down = CopyAsync(server, client, () => heard = true);

@@ -27,11 +27,15 @@ internal sealed class DyingSource : IAsyncDisposable
     /// <summary>Lets a replica follow the source from here on.</summary>
     public async Task FollowAsync(DatabaseServer replica, CancellationToken cancellationToken)
     {
-        var (change, word, thread) = replica.Flavor.HasOldWords ? ("CHANGE MASTER TO", "MASTER", "SLAVE") : ("CHANGE REPLICATION SOURCE TO", "SOURCE", "REPLICA");
+        var (change, word, thread) = replica.Flavor.HasOldWords
+            ? ("CHANGE MASTER TO", "MASTER", "SLAVE")
+            : ("CHANGE REPLICATION SOURCE TO", "SOURCE", "REPLICA");
         await replica.ExecuteAsync($"STOP {thread}", cancellationToken);
         var status = (await replica.QueryRowsAsync($"SHOW {thread} STATUS", cancellationToken))[0];
         var usesGtid = replica.Flavor.IsMariaDb ? status["Using_Gtid"] != "No" : status["Auto_Position"] == "1";
-        var position = usesGtid ? "" : $", {word}_LOG_FILE = '{status[$"Relay_{Cased(word)}_Log_File"]}', {word}_LOG_POS = {status[$"Exec_{Cased(word)}_Log_Pos"]}";
+        var position = usesGtid
+            ? ""
+            : $", {word}_LOG_FILE = '{status[$"Relay_{Cased(word)}_Log_File"]}', {word}_LOG_POS = {status[$"Exec_{Cased(word)}_Log_Pos"]}";
         await replica.ExecuteAsync($"{change} {word}_PORT = {Port}{position}; START {thread}", cancellationToken);
     }
 
@@ -52,7 +56,10 @@ internal sealed class DyingSource : IAsyncDisposable
     {
         try
         {
-            while (true) _ = ServeAsync(await _listener.AcceptTcpClientAsync(_stop.Token));
+            while (true)
+            {
+                _ = ServeAsync(await _listener.AcceptTcpClientAsync(_stop.Token));
+            }
         }
         catch (OperationCanceledException)
         {
@@ -65,11 +72,17 @@ internal sealed class DyingSource : IAsyncDisposable
         using var server = new TcpClient();
         using (client)
         {
-            if (IsDead) return;
+            if (IsDead)
+            {
+                return;
+            }
             try
             {
                 await server.ConnectAsync(IPAddress.Loopback, _source.Port, _stop.Token);
-                await Task.WhenAny(client.GetStream().CopyToAsync(server.GetStream(), _stop.Token), SendAsync(server.GetStream(), client.GetStream()));
+                await Task.WhenAny(
+                    client.GetStream().CopyToAsync(server.GetStream(), _stop.Token),
+                    SendAsync(server.GetStream(), client.GetStream())
+                );
             }
             catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
             {
@@ -84,8 +97,14 @@ internal sealed class DyingSource : IAsyncDisposable
         while (await from.ReadAsync(buffer, _stop.Token) is > 0 and var count)
         {
             var sent = (int)Math.Min(count, Volatile.Read(ref _left));
-            if (sent > 0) await to.WriteAsync(buffer.AsMemory(0, sent), _stop.Token);
-            if (Volatile.Read(ref _left) != long.MaxValue && Interlocked.Add(ref _left, -count) <= 0) return;
+            if (sent > 0)
+            {
+                await to.WriteAsync(buffer.AsMemory(0, sent), _stop.Token);
+            }
+            if (Volatile.Read(ref _left) != long.MaxValue && Interlocked.Add(ref _left, -count) <= 0)
+            {
+                return;
+            }
         }
     }
 }

@@ -27,7 +27,8 @@ internal sealed class FakeServer : IAsyncDisposable
     public int Connections => Volatile.Read(ref _connections);
 
     /// <summary>Waits until the test ends.</summary>
-    public static Task SilenceAsync(CancellationToken cancellationToken) => Task.Delay(Timeout.Infinite, cancellationToken);
+    public static Task SilenceAsync(CancellationToken cancellationToken) =>
+        Task.Delay(Timeout.Infinite, cancellationToken);
 
     /// <summary>The greeting of a server of the given version with a native password.</summary>
     public static Task GreetAsync(NetworkStream stream, string version = "8.0.36")
@@ -40,9 +41,23 @@ internal sealed class FakeServer : IAsyncDisposable
     }
 
     /// <summary>An error packet.</summary>
-    public static Task FailAsync(NetworkStream stream, byte sequence, int number, string message, string state = "08004")
+    public static Task FailAsync(
+        NetworkStream stream,
+        byte sequence,
+        int number,
+        string message,
+        string state = "08004"
+    )
     {
-        byte[] body = [0xff, (byte)number, (byte)(number >> 8), (byte)'#', .. Encoding.ASCII.GetBytes(state), .. Encoding.UTF8.GetBytes(message)];
+        byte[] body =
+        [
+            0xff,
+            (byte)number,
+            (byte)(number >> 8),
+            (byte)'#',
+            .. Encoding.ASCII.GetBytes(state),
+            .. Encoding.UTF8.GetBytes(message),
+        ];
         return SendAsync(stream, sequence, body);
     }
 

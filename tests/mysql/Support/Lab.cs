@@ -42,7 +42,13 @@ internal sealed class Lab : IAsyncDisposable
     /// <param name="configure">Changes the engine's settings.</param>
     /// <param name="settings">Further lines of each server's configuration.</param>
     public static async Task<Lab> StartAsync(
-        Flavor flavor, int servers = 2, bool semiSync = true, bool useGtid = true, Func<MySqlEngineOptions, MySqlEngineOptions>? configure = null, IReadOnlyList<string>? settings = null)
+        Flavor flavor,
+        int servers = 2,
+        bool semiSync = true,
+        bool useGtid = true,
+        Func<MySqlEngineOptions, MySqlEngineOptions>? configure = null,
+        IReadOnlyList<string>? settings = null
+    )
     {
         var wanted = new TopologyOptions
         {
@@ -53,7 +59,10 @@ internal sealed class Lab : IAsyncDisposable
             ExtraSettings = Enumerable.Range(0, servers).ToDictionary(index => index, _ => settings ?? []),
             Pool = await TestContext.Current.GetFixture<ServerPool>(),
         };
-        if (wanted.WhyUnavailable is { } why) Assert.Skip(why);
+        if (wanted.WhyUnavailable is { } why)
+        {
+            Assert.Skip(why);
+        }
         var topology = await Topology.StartAsync(wanted, Token);
         var options = new MySqlEngineOptions { User = topology.ManagerUser, Password = topology.ManagerPassword };
         return new(topology, configure?.Invoke(options) ?? options);
@@ -63,7 +72,8 @@ internal sealed class Lab : IAsyncDisposable
 
     public MySqlEngine NewEngine(MySqlEngineOptions options) => new(options, TimeProvider.System, Logger);
 
-    public Task<IInstanceSession> SessionAsync(DatabaseServer server) => Engine.OpenSessionAsync(Key(server), TimeSpan.FromSeconds(5), Token);
+    public Task<IInstanceSession> SessionAsync(DatabaseServer server) =>
+        Engine.OpenSessionAsync(Key(server), TimeSpan.FromSeconds(5), Token);
 
     public async Task<InstanceSnapshot> ProbeAsync(DatabaseServer server)
     {
@@ -74,25 +84,38 @@ internal sealed class Lab : IAsyncDisposable
 
     /// <summary>Writes one row at the primary as an ordinary client would.</summary>
     public Task WriteAsync(DatabaseServer server) =>
-        server.ExecuteAsync($"INSERT INTO {Topology.DemoSchema}.writes (id, token) VALUES ({Random.Shared.Next()}, '{Guid.NewGuid():N}')", Token);
+        server.ExecuteAsync(
+            $"INSERT INTO {Topology.DemoSchema}.writes (id, token) VALUES ({Random.Shared.Next()}, '{Guid.NewGuid():N}')",
+            Token
+        );
 
-    public async Task<int> RowsAsync(DatabaseServer server) => await server.QueryAsync<int>($"SELECT COUNT(*) FROM {Topology.DemoSchema}.writes", Token);
+    public async Task<int> RowsAsync(DatabaseServer server) =>
+        await server.QueryAsync<int>($"SELECT COUNT(*) FROM {Topology.DemoSchema}.writes", Token);
 
     /// <summary>Hangs a server and returns when none of its threads runs any more.</summary>
     public static async Task HangAsync(DatabaseServer server)
     {
         server.Hang();
-        await EventuallyAsync("the server is stopped", () => Task.FromResult(Directory.EnumerateDirectories($"/proc/{server.Pid}/task").All(thread =>
-            File.ReadAllText(Path.Combine(thread, "stat")).Split(") ")[^1].StartsWith('T'))));
+        await EventuallyAsync("the server is stopped", () =>
+            Task.FromResult(
+                Directory
+                    .EnumerateDirectories($"/proc/{server.Pid}/task")
+                    .All(thread => File.ReadAllText(Path.Combine(thread, "stat")).Split(") ")[^1].StartsWith('T'))
+            )
+        );
     }
 
     /// <summary>Waits until a server is read-only, as the manager: connections of others are ended meanwhile.</summary>
     public async Task UntilReadOnlyAsync(DatabaseServer server)
     {
-        await using var connection = new MySqlConnection($"Server={server.Host};Port={server.Port};User ID={Options.User};Password={Options.Password};Pooling=false");
+        await using var connection = new MySqlConnection(
+            $"Server={server.Host};Port={server.Port};User ID={Options.User};Password={Options.Password};Pooling=false"
+        );
         await connection.OpenAsync(Token);
         await using var command = new MySqlCommand("SELECT @@global.read_only", connection);
-        await EventuallyAsync("the server is read-only", async () => Convert.ToInt32(await command.ExecuteScalarAsync(Token)) == 1);
+        await EventuallyAsync("the server is read-only", async () =>
+            Convert.ToInt32(await command.ExecuteScalarAsync(Token)) == 1
+        );
     }
 
     public static async Task EventuallyAsync(string what, Func<Task<bool>> condition, int seconds = 10)

@@ -14,8 +14,16 @@ public sealed class ServerPoolTests : IAsyncDisposable
     {
         await using var first = await StartAsync(servers: 2);
         var gtids = await first.Primary.QueryAsync<string>("SELECT @@gtid_executed", Token);
-        await first.Primary.ExecuteAsync("CREATE DATABASE left_over; SET PERSIST max_connections = 77; FLUSH BINARY LOGS", Token);
-        await first.Servers[1].ExecuteAsync("STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 3600; SET GLOBAL read_only = OFF", Token);
+        await first.Primary.ExecuteAsync(
+            "CREATE DATABASE left_over; SET PERSIST max_connections = 77; FLUSH BINARY LOGS",
+            Token
+        );
+        await first
+            .Servers[1]
+            .ExecuteAsync(
+                "STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 3600; SET GLOBAL read_only = OFF",
+                Token
+            );
         await using var client = await first.Primary.OpenAsync(Token);
         await first.DisposeAsync();
 
@@ -28,13 +36,18 @@ public sealed class ServerPoolTests : IAsyncDisposable
         Assert.Single(await second.Primary.QueryRowsAsync("SHOW BINARY LOGS", Token));
         Assert.Equal(100, await second.Primary.QueryAsync<int>("SELECT @@max_connections", Token));
         Assert.Equal(1, await second.Servers[1].QueryAsync<int>("SELECT @@super_read_only", Token));
-        Assert.Equal("0", Assert.Single(await second.Servers[1].QueryRowsAsync("SHOW REPLICA STATUS", Token))["SQL_Delay"]);
+        Assert.Equal(
+            "0",
+            Assert.Single(await second.Servers[1].QueryRowsAsync("SHOW REPLICA STATUS", Token))["SQL_Delay"]
+        );
     }
 
     [Theory]
     [InlineData("CREATE USER somebody")]
     [InlineData("CHANGE REPLICATION FILTER REPLICATE_IGNORE_DB = (anything)")]
-    [InlineData("XA START 'left'; INSERT INTO ham4db_demo.writes (id, token) VALUES (1, ''); XA END 'left'; XA PREPARE 'left'")]
+    [InlineData(
+        "XA START 'left'; INSERT INTO ham4db_demo.writes (id, token) VALUES (1, ''); XA END 'left'; XA PREPARE 'left'"
+    )]
     public async Task One_that_cannot_be_made_as_it_was_is_killed(string change)
     {
         await using var first = await StartAsync(servers: 1);
@@ -59,6 +72,15 @@ public sealed class ServerPoolTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _pool.DisposeAsync();
 
-    private Task<Topology> StartAsync(int servers) => Topology.StartAsync(
-        new TopologyOptions { Flavor = ServerFlavor.MySql, Layout = new([-1, .. Enumerable.Repeat(0, servers - 1)]), SemiSync = false, Pool = _pool }, Token);
+    private Task<Topology> StartAsync(int servers) =>
+        Topology.StartAsync(
+            new TopologyOptions
+            {
+                Flavor = ServerFlavor.MySql,
+                Layout = new([-1, .. Enumerable.Repeat(0, servers - 1)]),
+                SemiSync = false,
+                Pool = _pool,
+            },
+            Token
+        );
 }

@@ -6,5 +6,6 @@ namespace Ham4Db.Engines.MySql.Tests.Support;
 internal static class ServerPresets
 {
     /// <summary>Whether a replica encrypts its connection to its source.</summary>
-    public static bool ReplicatesOverTls(this DatabaseServer server) => !server.Flavor.IsMariaDb || server.Version >= new Version(11, 8);
+    public static bool ReplicatesOverTls(this DatabaseServer server) =>
+        !server.Flavor.IsMariaDb || server.Version >= new Version(11, 8);
 }

@@ -13,8 +13,17 @@ internal sealed class TestCertificates : IDisposable
     {
         using var authorityKey = RSA.Create(2048);
         var request = Request("CN=Ham4Db test authority", authorityKey);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
+        request.CertificateExtensions.Add(
+            new X509BasicConstraintsExtension(
+                certificateAuthority: true,
+                hasPathLengthConstraint: false,
+                0,
+                critical: true
+            )
+        );
+        request.CertificateExtensions.Add(
+            new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true)
+        );
         using var authority = request.CreateSelfSigned(From, Until);
         File.WriteAllText(Authority, authority.ExportCertificatePem());
         using var strangerKey = RSA.Create(2048);
@@ -33,7 +42,11 @@ internal sealed class TestCertificates : IDisposable
     public string ClientKey => Path.Combine(_folder, "client-key.pem");
 
     public IReadOnlyList<string> ServerSettings =>
-        [$"ssl-ca={Authority}", $"ssl-cert={Path.Combine(_folder, "server.pem")}", $"ssl-key={Path.Combine(_folder, "server-key.pem")}"];
+        [
+            $"ssl-ca={Authority}",
+            $"ssl-cert={Path.Combine(_folder, "server.pem")}",
+            $"ssl-key={Path.Combine(_folder, "server-key.pem")}",
+        ];
 
     private static DateTimeOffset From => TimeProvider.System.GetUtcNow().AddDays(-1);
 
@@ -41,7 +54,8 @@ internal sealed class TestCertificates : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    private static CertificateRequest Request(string name, RSA key) => new(name, key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+    private static CertificateRequest Request(string name, RSA key) =>
+        new(name, key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
 
     private void Issue(X509Certificate2 authority, string name, string file)
     {
@@ -51,8 +65,20 @@ internal sealed class TestCertificates : IDisposable
         names.AddIpAddress(IPAddress.Loopback);
         names.AddDnsName("localhost");
         request.CertificateExtensions.Add(names.Build());
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, 0, critical: true));
-        using var certificate = request.Create(authority, From.AddHours(1), Until.AddHours(-1), RandomNumberGenerator.GetBytes(8));
+        request.CertificateExtensions.Add(
+            new X509BasicConstraintsExtension(
+                certificateAuthority: false,
+                hasPathLengthConstraint: false,
+                0,
+                critical: true
+            )
+        );
+        using var certificate = request.Create(
+            authority,
+            From.AddHours(1),
+            Until.AddHours(-1),
+            RandomNumberGenerator.GetBytes(8)
+        );
         File.WriteAllText(Path.Combine(_folder, file + ".pem"), certificate.ExportCertificatePem());
         // The form that MySQL 5.7 reads too.
         File.WriteAllText(Path.Combine(_folder, file + "-key.pem"), key.ExportRSAPrivateKeyPem());

@@ -23,9 +23,25 @@ public sealed class OtherServersTests
         var snapshot = await ProbeAsync(engine, server);
         var answer = await engine.PingAsync(server.Key, Bound, Token);
 
-        Assert.True(snapshot is { IsBinlogServer: true, IsReadOnly: true, LogBin: true, LogReplicaUpdates: true, IsReplica: true, IsMultiSource: false });
-        Assert.Equal(("2.4.1-maxscale", 77L, "a-uuid", 3600L), (snapshot.Version, snapshot.ServerNumber, snapshot.ServerId, snapshot.UptimeSeconds));
-        Assert.Equal(("db1.example:3310", new BinlogCoordinates("bin.000042", 1200)), (snapshot.Replication!.Source.ToString(), snapshot.Replication.Executed));
+        Assert.True(
+            snapshot
+                is {
+                    IsBinlogServer: true,
+                    IsReadOnly: true,
+                    LogBin: true,
+                    LogReplicaUpdates: true,
+                    IsReplica: true,
+                    IsMultiSource: false
+                }
+        );
+        Assert.Equal(
+            ("2.4.1-maxscale", 77L, "a-uuid", 3600L),
+            (snapshot.Version, snapshot.ServerNumber, snapshot.ServerId, snapshot.UptimeSeconds)
+        );
+        Assert.Equal(
+            ("db1.example:3310", new BinlogCoordinates("bin.000042", 1200)),
+            (snapshot.Replication!.Source.ToString(), snapshot.Replication.Executed)
+        );
         Assert.Equal(new BinlogCoordinates("bin.000042", 1200), snapshot.BinlogPosition);
         Assert.Equal([new InstanceKey(DatabaseEngine.MySql, "db3.example", 3307)], snapshot.Replicas);
         Assert.True(answer is { IsAlive: true, IsWritable: false, Failure: null }, answer.Failure?.Message);
@@ -41,35 +57,53 @@ public sealed class OtherServersTests
         await using var session = await engine.OpenSessionAsync(server.Key, Bound, Token);
         Assert.True(await session.TryLockAsync("ham4db:c", Bound, Token));
         await session.StopReplicationAsync(Token);
-        await session.RepointAsync(new(DatabaseEngine.MySql, "bls-2.example", 5308), new() { Position = new("bin.000042", 1200) }, Token);
+        await session.RepointAsync(
+            new(DatabaseEngine.MySql, "bls-2.example", 5308),
+            new() { Position = new("bin.000042", 1200) },
+            Token
+        );
         await session.StartReplicationAsync(Token);
 
         Assert.Equal(
-            ["STOP SLAVE", "STOP SLAVE", "CHANGE MASTER TO MASTER_HOST = 'bls-2.example', MASTER_PORT = 5308, MASTER_LOG_FILE = 'bin.000042', MASTER_LOG_POS = 1200", "START SLAVE"],
-            server.Statements.Where(s => !s.StartsWith("SHOW ", StringComparison.Ordinal)));
+            [
+                "STOP SLAVE",
+                "STOP SLAVE",
+                "CHANGE MASTER TO MASTER_HOST = 'bls-2.example', MASTER_PORT = 5308, MASTER_LOG_FILE = 'bin.000042', MASTER_LOG_POS = 1200",
+                "START SLAVE",
+            ],
+            server.Statements.Where(s => !s.StartsWith("SHOW ", StringComparison.Ordinal))
+        );
     }
 
     [Fact]
     public async Task A_member_of_a_Galera_cluster_shows_the_states_of_the_cluster()
     {
         var version = FakeVersions.All["MariaDB 10.6"];
-        await using var server = new VersionServer(version with
-        {
-            Variables = new Dictionary<string, string>(version.Variables)
+        await using var server = new VersionServer(
+            version with
             {
-                ["wsrep_on"] = "ON",
-                ["wsrep_cluster_name"] = "shop",
-                ["wsrep_local_state_comment"] = "Donor/Desynced",
-                ["wsrep_incoming_addresses"] = "10.0.0.2:3306, 10.0.0.3:3307,AUTO",
-                ["wsrep_cluster_state_uuid"] = "cb4",
-            },
-        });
+                Variables = new Dictionary<string, string>(version.Variables)
+                {
+                    ["wsrep_on"] = "ON",
+                    ["wsrep_cluster_name"] = "shop",
+                    ["wsrep_local_state_comment"] = "Donor/Desynced",
+                    ["wsrep_incoming_addresses"] = "10.0.0.2:3306, 10.0.0.3:3307,AUTO",
+                    ["wsrep_cluster_state_uuid"] = "cb4",
+                },
+            }
+        );
         using var engine = NewEngine();
 
         var snapshot = await ProbeAsync(engine, server);
 
-        Assert.Equal(("shop", "Donor/Desynced", ""), (snapshot.GroupName, snapshot.GroupMemberState, snapshot.GroupMemberRole));
-        Assert.Equal(["10.0.0.2:3306", "10.0.0.3:3307", "AUTO:3306"], snapshot.GroupMembers.Select(key => key.ToString()));
+        Assert.Equal(
+            ("shop", "Donor/Desynced", ""),
+            (snapshot.GroupName, snapshot.GroupMemberState, snapshot.GroupMemberRole)
+        );
+        Assert.Equal(
+            ["10.0.0.2:3306", "10.0.0.3:3307", "AUTO:3306"],
+            snapshot.GroupMembers.Select(key => key.ToString())
+        );
     }
 
     [Theory]
@@ -81,44 +115,99 @@ public sealed class OtherServersTests
     public async Task A_member_of_a_replication_group_shows_the_states_of_the_group(string name)
     {
         var version = FakeVersions.All[name];
-        await using var server = new VersionServer(version with
+        await using var server = new VersionServer(
+            version with
+            {
+                Variables = new Dictionary<string, string>(version.Variables)
+                {
+                    ["group_replication_group_name"] = "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa",
+                },
+            }
+        )
         {
-            Variables = new Dictionary<string, string>(version.Variables) { ["group_replication_group_name"] = "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa" },
-        })
-        {
-            Override = statement => statement.Contains("replication_group_members", StringComparison.Ordinal)
-                ? new FakeAnswer(
-                    ["MEMBER_ID", "MEMBER_HOST", "MEMBER_PORT", "MEMBER_STATE", "MEMBER_ROLE"],
-                    [["other", "db1.example", "3306", "ONLINE", "PRIMARY"], [FakeVersions.Uuid, "db2.example", "3306", "RECOVERING", "SECONDARY"]])
-                : null,
+            Override = statement =>
+                statement.Contains("replication_group_members", StringComparison.Ordinal)
+                    ? new FakeAnswer(
+                        ["MEMBER_ID", "MEMBER_HOST", "MEMBER_PORT", "MEMBER_STATE", "MEMBER_ROLE"],
+                        [
+                            ["other", "db1.example", "3306", "ONLINE", "PRIMARY"],
+                            [FakeVersions.Uuid, "db2.example", "3306", "RECOVERING", "SECONDARY"],
+                        ]
+                    )
+                    : null,
         };
         using var engine = NewEngine();
 
         var snapshot = await ProbeAsync(engine, server);
 
-        Assert.Equal(("aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa", "RECOVERING", "SECONDARY"), (snapshot.GroupName, snapshot.GroupMemberState, snapshot.GroupMemberRole));
+        Assert.Equal(
+            ("aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa", "RECOVERING", "SECONDARY"),
+            (snapshot.GroupName, snapshot.GroupMemberState, snapshot.GroupMemberRole)
+        );
         Assert.Equal(["db1.example:3306", "db2.example:3306"], snapshot.GroupMembers.Select(key => key.ToString()));
     }
 
-    private static VersionServer Router(string version) => new(FakeVersions.All["MariaDB 10.2"] with { Version = version })
-    {
-        Override = statement => statement switch
+    private static VersionServer Router(string version) =>
+        new(FakeVersions.All["MariaDB 10.2"] with { Version = version })
         {
-            "SHOW VARIABLES LIKE 'maxscale%'" => new(["Variable_name", "Value"], [["MAXSCALE_VERSION", "2.4.1"]]),
-            "SHOW VARIABLES LIKE 'SERVER_ID'" => new(["Variable_name", "Value"], [["SERVER_ID", "77"]]),
-            "SHOW VARIABLES LIKE 'SERVER_UUID'" => new(["Variable_name", "Value"], [["SERVER_UUID", "a-uuid"]]),
-            "SHOW STATUS LIKE 'Uptime'" => new(["Variable_name", "Value"], [["Uptime", "3600"]]),
-            "SHOW SLAVE STATUS" => new(
-                ["Master_Host", "Master_Port", "Slave_IO_Running", "Slave_SQL_Running", "Relay_Master_Log_File", "Exec_Master_Log_Pos"],
-                [["db1.example", "3310", "Yes", "Yes", "bin.000042", "1200"]]),
-            "SHOW MASTER STATUS" => new(["File", "Position"], [["bin.000042", "1200"]]),
-            "SHOW SLAVE HOSTS" => new(ServerColumns.MariaDbSlaveHosts, [["3", "db3.example", "3307", "77"]]),
-            "SELECT UNIX_TIMESTAMP()" => FakeAnswer.Cell("1700000000"),
-            "STOP SLAVE" or "START SLAVE" => FakeAnswer.Done,
-            _ when statement.StartsWith("CHANGE MASTER TO ", StringComparison.Ordinal) => FakeAnswer.Done,
-            _ => FakeAnswer.Error(1064, "Unsupported SQL"),
-        },
-    };
+            Override = statement =>
+                statement switch
+                {
+                    "SHOW VARIABLES LIKE 'maxscale%'" => new(
+                        ["Variable_name", "Value"],
+                        [
+                            ["MAXSCALE_VERSION", "2.4.1"],
+                        ]
+                    ),
+                    "SHOW VARIABLES LIKE 'SERVER_ID'" => new(
+                        ["Variable_name", "Value"],
+                        [
+                            ["SERVER_ID", "77"],
+                        ]
+                    ),
+                    "SHOW VARIABLES LIKE 'SERVER_UUID'" => new(
+                        ["Variable_name", "Value"],
+                        [
+                            ["SERVER_UUID", "a-uuid"],
+                        ]
+                    ),
+                    "SHOW STATUS LIKE 'Uptime'" => new(
+                        ["Variable_name", "Value"],
+                        [
+                            ["Uptime", "3600"],
+                        ]
+                    ),
+                    "SHOW SLAVE STATUS" => new(
+                        [
+                            "Master_Host",
+                            "Master_Port",
+                            "Slave_IO_Running",
+                            "Slave_SQL_Running",
+                            "Relay_Master_Log_File",
+                            "Exec_Master_Log_Pos",
+                        ],
+                        [
+                            ["db1.example", "3310", "Yes", "Yes", "bin.000042", "1200"],
+                        ]
+                    ),
+                    "SHOW MASTER STATUS" => new(
+                        ["File", "Position"],
+                        [
+                            ["bin.000042", "1200"],
+                        ]
+                    ),
+                    "SHOW SLAVE HOSTS" => new(
+                        ServerColumns.MariaDbSlaveHosts,
+                        [
+                            ["3", "db3.example", "3307", "77"],
+                        ]
+                    ),
+                    "SELECT UNIX_TIMESTAMP()" => FakeAnswer.Cell("1700000000"),
+                    "STOP SLAVE" or "START SLAVE" => FakeAnswer.Done,
+                    _ when statement.StartsWith("CHANGE MASTER TO ", StringComparison.Ordinal) => FakeAnswer.Done,
+                    _ => FakeAnswer.Error(1064, "Unsupported SQL"),
+                },
+        };
 
     private static async Task<InstanceSnapshot> ProbeAsync(MySqlEngine engine, VersionServer server)
     {
@@ -128,7 +217,16 @@ public sealed class OtherServersTests
     }
 
     private static MySqlEngine NewEngine(bool detect = false) =>
-        new(new MySqlEngineOptions { User = "u", Password = "p", DetectBinlogServers = detect }, TimeProvider.System, NullLogger<MySqlEngine>.Instance);
+        new(
+            new MySqlEngineOptions
+            {
+                User = "u",
+                Password = "p",
+                DetectBinlogServers = detect,
+            },
+            TimeProvider.System,
+            NullLogger<MySqlEngine>.Instance
+        );
 
     [Fact]
     public async Task What_an_encrypted_MariaDB_has_purged_is_known()
@@ -136,12 +234,27 @@ public sealed class OtherServersTests
         string[] columns = ["Log_name", "Pos", "Event_type", "Server_id", "End_log_pos", "Info"];
         await using var server = new VersionServer(FakeVersions.All["MariaDB 10.11"])
         {
-            Override = statement => statement == "SHOW BINLOG EVENTS LIMIT 4"
-                ? new FakeAnswer(columns, [["b.1", "4", "Format_desc", "2", "256", ""], ["b.1", "256", "Start_encryption", "2", "296", ""], ["b.1", "296", "Gtid_list", "2", "339", "[0-1-12]"]])
-                : null,
+            Override = statement =>
+                statement == "SHOW BINLOG EVENTS LIMIT 4"
+                    ? new FakeAnswer(
+                        columns,
+                        [
+                            ["b.1", "4", "Format_desc", "2", "256", ""],
+                            ["b.1", "256", "Start_encryption", "2", "296", ""],
+                            ["b.1", "296", "Gtid_list", "2", "339", "[0-1-12]"],
+                        ]
+                    )
+                    : null,
         };
-        using var engine = new MySqlEngine(new MySqlEngineOptions { User = "u", Password = "p" }, TimeProvider.System, NullLogger<MySqlEngine>.Instance);
+        using var engine = new MySqlEngine(
+            new MySqlEngineOptions { User = "u", Password = "p" },
+            TimeProvider.System,
+            NullLogger<MySqlEngine>.Instance
+        );
 
-        Assert.Equal("0-1-12", (await engine.ProbeAsync(server.Key, TimeSpan.FromSeconds(20), Token)).Snapshot!.PurgedGtidSet);
+        Assert.Equal(
+            "0-1-12",
+            (await engine.ProbeAsync(server.Key, TimeSpan.FromSeconds(20), Token)).Snapshot!.PurgedGtidSet
+        );
     }
 }

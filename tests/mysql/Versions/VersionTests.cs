@@ -27,22 +27,74 @@ public sealed class VersionTests
         Assert.True(outcome.Succeeded, outcome.Failure?.Message);
         var snapshot = outcome.Snapshot!;
         var isMariaDb = version.IsMariaDb;
-        Assert.Equal((version.Version, version.Comment), (snapshot.Version, snapshot.VersionComment == "" ? "" : version.Comment));
-        Assert.Equal(isMariaDb ? ServerFlavor.MariaDb : ServerFlavor.MySql, name.StartsWith("Percona", StringComparison.Ordinal) ? ServerFlavor.MySql : snapshot.Flavor);
-        Assert.Equal(("db2.example", 2L, isMariaDb ? "" : FakeVersions.Uuid), (snapshot.ReportedHost, snapshot.ServerNumber, snapshot.ServerId));
-        Assert.True(snapshot is { IsReadOnly: true, LogBin: true, LogReplicaUpdates: true, BinlogFormat: "ROW", BinlogRowImage: "FULL", UptimeSeconds: >= 86400 });
+        Assert.Equal(
+            (version.Version, version.Comment),
+            (snapshot.Version, snapshot.VersionComment == "" ? "" : version.Comment)
+        );
+        Assert.Equal(
+            isMariaDb ? ServerFlavor.MariaDb : ServerFlavor.MySql,
+            name.StartsWith("Percona", StringComparison.Ordinal) ? ServerFlavor.MySql : snapshot.Flavor
+        );
+        Assert.Equal(
+            ("db2.example", 2L, isMariaDb ? "" : FakeVersions.Uuid),
+            (snapshot.ReportedHost, snapshot.ServerNumber, snapshot.ServerId)
+        );
+        Assert.True(
+            snapshot
+                is {
+                    IsReadOnly: true,
+                    LogBin: true,
+                    LogReplicaUpdates: true,
+                    BinlogFormat: "ROW",
+                    BinlogRowImage: "FULL",
+                    UptimeSeconds: >= 86400
+                }
+        );
         Assert.Equal(name != "MySQL 5.6" && !isMariaDb, snapshot.IsSuperReadOnly);
         Assert.Equal(new BinlogCoordinates("binlog.000007", 4711), snapshot.BinlogPosition);
-        Assert.Equal(isMariaDb ? "0-1-77" : $"{FakeVersions.Uuid}:1-3,{FakeVersions.SourceUuid}:1-77", snapshot.ExecutedGtidSet);
+        Assert.Equal(
+            isMariaDb ? "0-1-77" : $"{FakeVersions.Uuid}:1-3,{FakeVersions.SourceUuid}:1-77",
+            snapshot.ExecutedGtidSet
+        );
         Assert.Equal(isMariaDb ? "0-1-12" : $"{FakeVersions.SourceUuid}:1-10", snapshot.PurgedGtidSet);
         Assert.Equal([new InstanceKey(DatabaseEngine.MySql, "db3.example", 3307)], snapshot.Replicas);
-        Assert.True(snapshot.SemiSync is { IsAvailable: true, SourceEnabled: false, ReplicaEnabled: true, ReplicaActive: true, TimeoutMilliseconds: 10000 });
+        Assert.True(
+            snapshot.SemiSync
+                is {
+                    IsAvailable: true,
+                    SourceEnabled: false,
+                    ReplicaEnabled: true,
+                    ReplicaActive: true,
+                    TimeoutMilliseconds: 10000
+                }
+        );
         Assert.Equal(!isMariaDb, snapshot.ReplicationCredentialsAvailable);
         var channel = snapshot.Replication!;
-        Assert.Equal(("db1.example:3310", isMariaDb ? "" : FakeVersions.SourceUuid, "repl"), (channel.Source.ToString(), channel.SourceServerId, channel.User));
-        Assert.True(channel is { IsRunning: true, Channel: "", LagSeconds: 5, DelaySeconds: 30, HasFilters: true, UsesTls: true, UsesGtid: true });
+        Assert.Equal(
+            ("db1.example:3310", isMariaDb ? "" : FakeVersions.SourceUuid, "repl"),
+            (channel.Source.ToString(), channel.SourceServerId, channel.User)
+        );
+        Assert.True(
+            channel
+                is {
+                    IsRunning: true,
+                    Channel: "",
+                    LagSeconds: 5,
+                    DelaySeconds: 30,
+                    HasFilters: true,
+                    UsesTls: true,
+                    UsesGtid: true
+                }
+        );
         Assert.Equal((isMariaDb, !isMariaDb), (channel.UsesMariaDbGtid, channel.UsesOracleGtid));
-        Assert.Equal((new BinlogCoordinates("bin.000042", 1200), new BinlogCoordinates("bin.000042", 1200), new BinlogCoordinates("relay.000002", 340)), (channel.Read, channel.Executed, channel.RelayLog));
+        Assert.Equal(
+            (
+                new BinlogCoordinates("bin.000042", 1200),
+                new BinlogCoordinates("bin.000042", 1200),
+                new BinlogCoordinates("relay.000002", 340)
+            ),
+            (channel.Read, channel.Executed, channel.RelayLog)
+        );
         Assert.Equal(isMariaDb ? "0-1-77" : $"{FakeVersions.SourceUuid}:11-77", channel.RetrievedGtidSet);
         Assert.Contains(version.Status.Statement, server.Statements);
         Assert.Contains(version.Binlog.Statement, server.Statements);
@@ -54,17 +106,116 @@ public sealed class VersionTests
 
     [Theory]
     [InlineData("MySQL 5.6", "SLAVE", "CHANGE MASTER TO", "MASTER", "", "read_only", "master", "slave", "")]
-    [InlineData("MySQL 5.7", "SLAVE", "CHANGE MASTER TO", "MASTER", " FOR CHANNEL ''", "super_read_only", "master", "slave", "")]
-    [InlineData("Percona Server 5.7", "SLAVE", "CHANGE MASTER TO", "MASTER", " FOR CHANNEL ''", "super_read_only", "master", "slave", "")]
-    [InlineData("MySQL 8.0.21", "SLAVE", "CHANGE MASTER TO", "MASTER", " FOR CHANNEL ''", "super_read_only", "master", "slave", ", GET_MASTER_PUBLIC_KEY = 1")]
-    [InlineData("MySQL 8.0.22", "REPLICA", "CHANGE MASTER TO", "MASTER", " FOR CHANNEL ''", "super_read_only", "master", "slave", ", GET_MASTER_PUBLIC_KEY = 1")]
-    [InlineData("MySQL 8.0.23", "REPLICA", "CHANGE REPLICATION SOURCE TO", "SOURCE", " FOR CHANNEL ''", "super_read_only", "master", "slave", ", GET_SOURCE_PUBLIC_KEY = 1")]
-    [InlineData("MySQL 8.0.43", "REPLICA", "CHANGE REPLICATION SOURCE TO", "SOURCE", " FOR CHANNEL ''", "super_read_only", "source", "replica", ", GET_SOURCE_PUBLIC_KEY = 1")]
-    [InlineData("Percona Server 8.0", "REPLICA", "CHANGE REPLICATION SOURCE TO", "SOURCE", " FOR CHANNEL ''", "super_read_only", "source", "replica", ", GET_SOURCE_PUBLIC_KEY = 1")]
-    [InlineData("MySQL 8.4", "REPLICA", "CHANGE REPLICATION SOURCE TO", "SOURCE", " FOR CHANNEL ''", "super_read_only", "source", "replica", ", GET_SOURCE_PUBLIC_KEY = 1")]
-    [InlineData("MySQL 9.4", "REPLICA", "CHANGE REPLICATION SOURCE TO", "SOURCE", " FOR CHANNEL ''", "super_read_only", "source", "replica", ", GET_SOURCE_PUBLIC_KEY = 1")]
+    [InlineData(
+        "MySQL 5.7",
+        "SLAVE",
+        "CHANGE MASTER TO",
+        "MASTER",
+        " FOR CHANNEL ''",
+        "super_read_only",
+        "master",
+        "slave",
+        ""
+    )]
+    [InlineData(
+        "Percona Server 5.7",
+        "SLAVE",
+        "CHANGE MASTER TO",
+        "MASTER",
+        " FOR CHANNEL ''",
+        "super_read_only",
+        "master",
+        "slave",
+        ""
+    )]
+    [InlineData(
+        "MySQL 8.0.21",
+        "SLAVE",
+        "CHANGE MASTER TO",
+        "MASTER",
+        " FOR CHANNEL ''",
+        "super_read_only",
+        "master",
+        "slave",
+        ", GET_MASTER_PUBLIC_KEY = 1"
+    )]
+    [InlineData(
+        "MySQL 8.0.22",
+        "REPLICA",
+        "CHANGE MASTER TO",
+        "MASTER",
+        " FOR CHANNEL ''",
+        "super_read_only",
+        "master",
+        "slave",
+        ", GET_MASTER_PUBLIC_KEY = 1"
+    )]
+    [InlineData(
+        "MySQL 8.0.23",
+        "REPLICA",
+        "CHANGE REPLICATION SOURCE TO",
+        "SOURCE",
+        " FOR CHANNEL ''",
+        "super_read_only",
+        "master",
+        "slave",
+        ", GET_SOURCE_PUBLIC_KEY = 1"
+    )]
+    [InlineData(
+        "MySQL 8.0.43",
+        "REPLICA",
+        "CHANGE REPLICATION SOURCE TO",
+        "SOURCE",
+        " FOR CHANNEL ''",
+        "super_read_only",
+        "source",
+        "replica",
+        ", GET_SOURCE_PUBLIC_KEY = 1"
+    )]
+    [InlineData(
+        "Percona Server 8.0",
+        "REPLICA",
+        "CHANGE REPLICATION SOURCE TO",
+        "SOURCE",
+        " FOR CHANNEL ''",
+        "super_read_only",
+        "source",
+        "replica",
+        ", GET_SOURCE_PUBLIC_KEY = 1"
+    )]
+    [InlineData(
+        "MySQL 8.4",
+        "REPLICA",
+        "CHANGE REPLICATION SOURCE TO",
+        "SOURCE",
+        " FOR CHANNEL ''",
+        "super_read_only",
+        "source",
+        "replica",
+        ", GET_SOURCE_PUBLIC_KEY = 1"
+    )]
+    [InlineData(
+        "MySQL 9.4",
+        "REPLICA",
+        "CHANGE REPLICATION SOURCE TO",
+        "SOURCE",
+        " FOR CHANNEL ''",
+        "super_read_only",
+        "source",
+        "replica",
+        ", GET_SOURCE_PUBLIC_KEY = 1"
+    )]
     public async Task Changes_are_sent_in_the_words_of_an_Oracle_version(
-        string name, string replica, string change, string source, string channel, string readOnly, string semiSyncSource, string semiSyncReplica, string publicKey)
+        string name,
+        string replica,
+        string change,
+        string source,
+        string channel,
+        string readOnly,
+        string semiSyncSource,
+        string semiSyncReplica,
+        string publicKey
+    )
     {
         await using var server = new VersionServer(FakeVersions.All[name]);
         await ChangeEverythingAsync(server);
@@ -86,7 +237,8 @@ public sealed class VersionTests
                 $"SET GLOBAL {readOnly} = ON",
                 $"{change} {source}_HOST = 'db7.example', {source}_PORT = 3306, {source}_USER = 'r', {source}_PASSWORD = 'p', {source}_AUTO_POSITION = 1{publicKey}, {source}_CONNECT_RETRY = 1, {source}_RETRY_COUNT = 86400{channel}",
             ],
-            server.Changes);
+            server.Changes
+        );
         var waits = FakeVersions.All[name].WaitFunctions;
         Assert.Contains(server.Statements, statement => statement.Contains(waits[1] + "(", StringComparison.Ordinal));
     }
@@ -110,13 +262,21 @@ public sealed class VersionTests
         const string Back = "SET GLOBAL rpl_semi_sync_slave_kill_conn_timeout = 5";
         Assert.Equal(
             [
-                Quick, "STOP SLAVE IO_THREAD", Back,
-                Quick, "STOP SLAVE", Back,
+                Quick,
+                "STOP SLAVE IO_THREAD",
+                Back,
+                Quick,
+                "STOP SLAVE",
+                Back,
                 "CHANGE MASTER TO MASTER_HOST = 'db9.example', MASTER_PORT = 3399, MASTER_USER = 'r', MASTER_PASSWORD = 'it''s', MASTER_SSL = 0, MASTER_USE_GTID = slave_pos",
                 "START SLAVE",
-                Quick, "STOP SLAVE IO_THREAD", Back,
+                Quick,
+                "STOP SLAVE IO_THREAD",
+                Back,
                 "START SLAVE IO_THREAD",
-                Quick, "STOP SLAVE", Back,
+                Quick,
+                "STOP SLAVE",
+                Back,
                 "CHANGE MASTER TO MASTER_HOST = 'db8.example', MASTER_PORT = 3306, MASTER_SSL = 1, MASTER_USE_GTID = slave_pos",
                 "RESET SLAVE ALL",
                 "SET GLOBAL rpl_semi_sync_slave_enabled = OFF",
@@ -125,8 +285,11 @@ public sealed class VersionTests
                 "SET GLOBAL read_only = ON",
                 "CHANGE MASTER TO MASTER_HOST = 'db7.example', MASTER_PORT = 3306, MASTER_USER = 'r', MASTER_PASSWORD = 'p', MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1",
             ],
-            server.Changes);
-        Assert.Contains(server.Statements, statement => statement.StartsWith("SELECT IF(MASTER_GTID_WAIT('0-1-77', ", StringComparison.Ordinal));
+            server.Changes
+        );
+        Assert.Contains(server.Statements, statement =>
+            statement.StartsWith("SELECT IF(MASTER_GTID_WAIT('0-1-77', ", StringComparison.Ordinal)
+        );
     }
 
     [Theory]
@@ -140,23 +303,48 @@ public sealed class VersionTests
         Assert.True(answer is { IsAlive: true, IsWritable: false, Failure: null }, answer.Failure?.Message);
         Assert.True(await engine.TryFenceAsync(server.Key, Bound, Token));
 
-        Assert.Contains(FakeVersions.All[name].Variables.ContainsKey("super_read_only") ? "SET GLOBAL super_read_only = ON" : "SET GLOBAL read_only = ON", server.Changes);
+        Assert.Contains(
+            FakeVersions.All[name].Variables.ContainsKey("super_read_only")
+                ? "SET GLOBAL super_read_only = ON"
+                : "SET GLOBAL read_only = ON",
+            server.Changes
+        );
     }
 
     [Fact]
     public async Task Replicas_are_told_the_registered_name_of_a_source_and_one_that_leads_elsewhere_is_refused()
     {
         await using var server = new VersionServer(FakeVersions.All["MySQL 8.4"]);
-        var options = new MySqlEngineOptions { User = "u", Password = "p", ReplicationAddress = (source, _) => ValueTask.FromResult(source with { Host = "vip" }) };
+        var options = new MySqlEngineOptions
+        {
+            User = "u",
+            Password = "p",
+            ReplicationAddress = (source, _) => ValueTask.FromResult(source with { Host = "vip" }),
+        };
         using var engine = new MySqlEngine(options, TimeProvider.System, NullLogger<MySqlEngine>.Instance);
         await using (var session = await engine.OpenSessionAsync(server.Key, Bound, Token))
-            await session.RepointAsync(new InstanceKey(DatabaseEngine.MySql, "db9.example", 3399), new RepointOptions(), Token);
+        {
+            await session.RepointAsync(
+                new InstanceKey(DatabaseEngine.MySql, "db9.example", 3399),
+                new RepointOptions(),
+                Token
+            );
+        }
         Assert.StartsWith("CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'vip', SOURCE_PORT = 3399", server.Changes[^1]);
 
-        using var careful = new MySqlEngine(options with { ReplicationAddress = (_, _) => throw new InstanceOperationException("elsewhere") }, TimeProvider.System, NullLogger<MySqlEngine>.Instance);
+        using var careful = new MySqlEngine(
+            options with
+            {
+                ReplicationAddress = (_, _) => throw new InstanceOperationException("elsewhere"),
+            },
+            TimeProvider.System,
+            NullLogger<MySqlEngine>.Instance
+        );
         var before = server.Changes.Count;
         await using var refused = await careful.OpenSessionAsync(server.Key, Bound, Token);
-        await Assert.ThrowsAsync<InstanceOperationException>(() => refused.RepointAsync(server.Key, new RepointOptions(), Token));
+        await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            refused.RepointAsync(server.Key, new RepointOptions(), Token)
+        );
         Assert.Equal(before, server.Changes.Count);
     }
 
@@ -169,31 +357,70 @@ public sealed class VersionTests
         const string Query = "SELECT * FROM meta.replication";
         await using var server = new VersionServer(FakeVersions.All["MySQL 8.4"])
         {
-            Override = statement => statement == Query ? new FakeAnswer([.. answer.Select((_, i) => $"c{i}")], [answer]) : null,
+            Override = statement =>
+                statement == Query ? new FakeAnswer([.. answer.Select((_, i) => $"c{i}")], [answer]) : null,
         };
-        var options = new MySqlEngineOptions { User = "u", Password = "p", ReplicationCredentialsQuery = Query, RefusalFor = RefuseOthers };
+        var options = new MySqlEngineOptions
+        {
+            User = "u",
+            Password = "p",
+            ReplicationCredentialsQuery = Query,
+            RefusalFor = RefuseOthers,
+        };
         using var engine = new MySqlEngine(options, TimeProvider.System, NullLogger<MySqlEngine>.Instance);
         await using var session = await engine.OpenSessionAsync(server.Key, Bound, Token);
 
         var credentials = await session.ReadReplicationCredentialsAsync(Token);
 
-        var tls = hasTls ? new ReplicationTls { CaFile = "/ca.pem", CertificateFile = "/cert.pem", KeyFile = "/key.pem" } : null;
+        var tls = hasTls
+            ? new ReplicationTls
+            {
+                CaFile = "/ca.pem",
+                CertificateFile = "/cert.pem",
+                KeyFile = "/key.pem",
+            }
+            : null;
         Assert.Equal(new ReplicationCredentials("user", "password", tls), credentials);
         await session.ResetReplicationAsync(Token);
-        await session.RepointAsync(new InstanceKey(DatabaseEngine.MySql, "db9", 3306), new RepointOptions(credentials, Tls: credentials!.Tls), Token);
-        Assert.Equal(hasTls, server.Changes[^1].Contains(", SOURCE_SSL = 1, SOURCE_SSL_CA = '/ca.pem', SOURCE_SSL_CERT = '/cert.pem', SOURCE_SSL_KEY = '/key.pem', SOURCE_SSL_VERIFY_SERVER_CERT = 0", StringComparison.Ordinal));
+        await session.RepointAsync(
+            new InstanceKey(DatabaseEngine.MySql, "db9", 3306),
+            new RepointOptions(credentials, Tls: credentials!.Tls),
+            Token
+        );
+        Assert.Equal(
+            hasTls,
+            server
+                .Changes[^1]
+                .Contains(
+                    ", SOURCE_SSL = 1, SOURCE_SSL_CA = '/ca.pem', SOURCE_SSL_CERT = '/cert.pem', SOURCE_SSL_KEY = '/key.pem', SOURCE_SSL_VERIFY_SERVER_CERT = 0",
+                    StringComparison.Ordinal
+                )
+        );
     }
 
     [Fact]
     public async Task The_scripted_servers_do_not_understand_other_words()
     {
         await using var server = new VersionServer(FakeVersions.All["MySQL 8.4"]);
-        await using var connection = new MySqlConnector.MySqlConnection($"Server=127.0.0.1;Port={server.Key.Port};User ID=u;Password=p;Pooling=false");
+        await using var connection = new MySqlConnector.MySqlConnection(
+            $"Server=127.0.0.1;Port={server.Key.Port};User ID=u;Password=p;Pooling=false"
+        );
         await connection.OpenAsync(Token);
-        foreach (var statement in (string[])["SHOW SLAVE STATUS", "SHOW MASTER STATUS", "STOP SLAVE", "CHANGE MASTER TO MASTER_HOST = 'a'", "SELECT @@global.no_such_variable"])
+        foreach (
+            var statement in (string[])
+                [
+                    "SHOW SLAVE STATUS",
+                    "SHOW MASTER STATUS",
+                    "STOP SLAVE",
+                    "CHANGE MASTER TO MASTER_HOST = 'a'",
+                    "SELECT @@global.no_such_variable",
+                ]
+        )
         {
             await using var command = new MySqlConnector.MySqlCommand(statement, connection);
-            var refused = await Assert.ThrowsAsync<MySqlConnector.MySqlException>(() => command.ExecuteNonQueryAsync(Token));
+            var refused = await Assert.ThrowsAsync<MySqlConnector.MySqlException>(() =>
+                command.ExecuteNonQueryAsync(Token)
+            );
             Assert.True(refused.Number is 1064 or 1193, refused.Message);
         }
     }
@@ -206,11 +433,23 @@ public sealed class VersionTests
         Assert.True(await session.TryLockAsync("lock", TimeSpan.FromSeconds(1), Token));
         await session.StopReceiverAsync(Token);
         Assert.True(await session.WaitForRelayLogAppliedAsync(TimeSpan.FromSeconds(5), Token));
-        await session.RepointAsync(first, new RepointOptions(new ReplicationCredentials("r", "it's"), UseTls: false), Token);
+        await session.RepointAsync(
+            first,
+            new RepointOptions(new ReplicationCredentials("r", "it's"), UseTls: false),
+            Token
+        );
         await session.StartReplicationAsync(Token);
         await session.ReconnectReceiverAsync(Token);
         Assert.Equal(first, (await session.ProbeAsync(Token)).Replication!.Source);
-        await session.RepointAsync(first with { Host = "db8.example", Port = 3306 }, new RepointOptions(UseTls: true), Token);
+        await session.RepointAsync(
+            first with
+            {
+                Host = "db8.example",
+                Port = 3306,
+            },
+            new RepointOptions(UseTls: true),
+            Token
+        );
         await session.ResetReplicationAsync(Token);
         await session.ResetReplicationAsync(Token);
         Assert.Null((await session.ProbeAsync(Token)).Replication);
@@ -219,10 +458,28 @@ public sealed class VersionTests
         await session.SetReadOnlyAsync(readOnly: false, Token);
         await session.SetReadOnlyAsync(readOnly: true, Token);
         Assert.Equal(0, (await session.KillClientConnectionsAsync(Token)).Ended);
-        await session.RepointAsync(first with { Host = "db7.example", Port = 3306 }, new RepointOptions(new ReplicationCredentials("r", "p")), Token);
+        await session.RepointAsync(
+            first with
+            {
+                Host = "db7.example",
+                Port = 3306,
+            },
+            new RepointOptions(new ReplicationCredentials("r", "p")),
+            Token
+        );
     }
 
     private static string? RefuseOthers(InstanceKey key) => key.Host == "127.0.0.1" ? null : "it is only a name";
 
-    private static MySqlEngine NewEngine() => new(new MySqlEngineOptions { User = "u", Password = "p", RefusalFor = RefuseOthers }, TimeProvider.System, NullLogger<MySqlEngine>.Instance);
+    private static MySqlEngine NewEngine() =>
+        new(
+            new MySqlEngineOptions
+            {
+                User = "u",
+                Password = "p",
+                RefusalFor = RefuseOthers,
+            },
+            TimeProvider.System,
+            NullLogger<MySqlEngine>.Instance
+        );
 }

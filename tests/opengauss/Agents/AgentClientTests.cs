@@ -28,22 +28,73 @@ public sealed class AgentClientTests : IDisposable
         using var agent = await StartAsync();
         var instance = await _client.DescribeAsync(agent.Address, members: false, Generous, Token);
         Assert.Equal(("n1", "orders", Engine.Opengauss), (instance.NodeName, instance.ClusterName, instance.Engine));
-        var request = new ActRequest { OperationId = "r:1", Action = Action.SetReadOnly, Epoch = 5 };
+        var request = new ActRequest
+        {
+            OperationId = "r:1",
+            Action = Action.SetReadOnly,
+            Epoch = 5,
+        };
         for (var i = 0; i < 2; i++)
-            Assert.Equal(OperationStatus.OperationSucceeded, (await _client.ActAsync(agent.Address, request, Generous, null, Token)).Status);
+        {
+            Assert.Equal(
+                OperationStatus.OperationSucceeded,
+                (await _client.ActAsync(agent.Address, request, Generous, null, Token)).Status
+            );
+        }
         Assert.Single(_programs.Changes);
-        Assert.Equal(OperationStatus.OperationSucceeded, (await _client.FindAsync(agent.Address, "r:1", Generous, Token))?.Status);
+        Assert.Equal(
+            OperationStatus.OperationSucceeded,
+            (await _client.FindAsync(agent.Address, "r:1", Generous, Token))?.Status
+        );
         Assert.Null(await _client.FindAsync(agent.Address, "r:2", Generous, Token));
 
-        var old = await Assert.ThrowsAsync<InstanceOperationException>(() => ActAsync(agent, new() { OperationId = "r:2", Action = Action.SetWritable, Epoch = 4 }));
-        Assert.All([$"{agent.Address}", "stale epoch", "4, older than 5"], fact => Assert.Contains(fact, old.Message, StringComparison.Ordinal));
-        var nothing = await Assert.ThrowsAsync<InstanceOperationException>(() => ActAsync(agent, new() { OperationId = "r:3", Epoch = 5 }));
+        var old = await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            ActAsync(
+                agent,
+                new()
+                {
+                    OperationId = "r:2",
+                    Action = Action.SetWritable,
+                    Epoch = 4,
+                }
+            )
+        );
+        Assert.All([$"{agent.Address}", "stale epoch", "4, older than 5"], fact =>
+            Assert.Contains(fact, old.Message, StringComparison.Ordinal)
+        );
+        var nothing = await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            ActAsync(agent, new() { OperationId = "r:3", Epoch = 5 })
+        );
         Assert.Contains("ACTION_NONE", nothing.Message, StringComparison.Ordinal);
-        var other = await Assert.ThrowsAsync<InstanceOperationException>(() => ActAsync(agent, new() { OperationId = "r:1", Action = Action.Stop, Epoch = 5 }));
+        var other = await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            ActAsync(
+                agent,
+                new()
+                {
+                    OperationId = "r:1",
+                    Action = Action.Stop,
+                    Epoch = 5,
+                }
+            )
+        );
         Assert.Contains("'operation_id'", other.Message, StringComparison.Ordinal);
         _programs.Write("gs_ctl", "echo 'it is \x1b[31mbroken'; exit 3");
-        var failed = await Assert.ThrowsAsync<InstanceOperationException>(() => ActAsync(agent, new() { OperationId = "r:4", Action = Action.Restart, Epoch = 5 }));
-        Assert.Contains("Restart (r:4): gs_ctl failed with exit code 3: it is  [31mbroken", failed.Message, StringComparison.Ordinal);
+        var failed = await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            ActAsync(
+                agent,
+                new()
+                {
+                    OperationId = "r:4",
+                    Action = Action.Restart,
+                    Epoch = 5,
+                }
+            )
+        );
+        Assert.Contains(
+            "Restart (r:4): gs_ctl failed with exit code 3: it is  [31mbroken",
+            failed.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -52,12 +103,47 @@ public sealed class AgentClientTests : IDisposable
         using var agent = await StartAsync();
         var gate = Gate("build", "copied 1/2 (50%)");
         List<int?> seen = [];
-        var work = _client.ActAsync(agent.Address, new() { OperationId = "b", Action = Action.Build, Epoch = 1 }, Generous, new Seen(operation => seen.Add(operation.HasPercent ? operation.Percent : null)), Token);
-        await Eventually.BecomesAsync("the build is half done", async () => (await _client.FindAsync(agent.Address, "b", Generous, Token))?.Percent == 50);
-        var busy = await Assert.ThrowsAsync<InstanceOperationException>(() => ActAsync(agent, new() { OperationId = "s", Action = Action.Stop, Epoch = 1 }));
+        var work = _client.ActAsync(
+            agent.Address,
+            new()
+            {
+                OperationId = "b",
+                Action = Action.Build,
+                Epoch = 1,
+            },
+            Generous,
+            new Seen(operation => seen.Add(operation.HasPercent ? operation.Percent : null)),
+            Token
+        );
+        await Eventually.BecomesAsync("the build is half done", async () =>
+            (await _client.FindAsync(agent.Address, "b", Generous, Token))?.Percent == 50
+        );
+        var busy = await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            ActAsync(
+                agent,
+                new()
+                {
+                    OperationId = "s",
+                    Action = Action.Stop,
+                    Epoch = 1,
+                }
+            )
+        );
         Assert.Contains("b (Build)", busy.Message, StringComparison.Ordinal);
-        var late = await Assert.ThrowsAsync<InstanceOperationException>(
-            () => _client.ActAsync(agent.Address, new() { OperationId = "b", Action = Action.Build, Epoch = 1 }, TimeSpan.FromSeconds(3), null, Token));
+        var late = await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            _client.ActAsync(
+                agent.Address,
+                new()
+                {
+                    OperationId = "b",
+                    Action = Action.Build,
+                    Epoch = 1,
+                },
+                TimeSpan.FromSeconds(3),
+                null,
+                Token
+            )
+        );
         Assert.Contains("Build (b) after 3 s", late.Message, StringComparison.Ordinal);
         await File.WriteAllTextAsync(gate, "", Token);
         Assert.Equal(OperationStatus.OperationSucceeded, (await work).Status);
@@ -70,17 +156,33 @@ public sealed class AgentClientTests : IDisposable
     {
         using var agent = await StartAsync();
         var gate = Gate("build", "copying");
-        var work = _client.ActAsync(agent.Address, new() { OperationId = "b", Action = Action.Build, Epoch = 1 }, TimeSpan.FromSeconds(180), null, Token);
+        var work = _client.ActAsync(
+            agent.Address,
+            new()
+            {
+                OperationId = "b",
+                Action = Action.Build,
+                Epoch = 1,
+            },
+            TimeSpan.FromSeconds(180),
+            null,
+            Token
+        );
         await Eventually.BecomesAsync("the build runs", () => Task.FromResult(_programs.Changes.Count == 1));
         agent.Kill();
         // Until the client has seen its connection end, a question still goes there.
         InstanceUnreachableException refused = null!;
         await Eventually.BecomesAsync("the old connection is given up", async () =>
         {
-            refused = await Assert.ThrowsAsync<InstanceUnreachableException>(() => _client.DescribeAsync(agent.Address, members: false, Generous, Token));
+            refused = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+                _client.DescribeAsync(agent.Address, members: false, Generous, Token)
+            );
             return refused.Failure.Kind != ProbeFailureKind.Disconnected;
         });
-        Assert.Equal((ProbeFailureKind.Refused, $"The agent at {agent.Address} refused the connection: nothing listens there"), (refused.Failure.Kind, refused.Message));
+        Assert.Equal(
+            (ProbeFailureKind.Refused, $"The agent at {agent.Address} refused the connection: nothing listens there"),
+            (refused.Failure.Kind, refused.Message)
+        );
         await File.WriteAllTextAsync(gate, "", Token);
         await agent.StartAsync();
         Assert.Equal(OperationStatus.OperationSucceeded, (await work).Status);
@@ -93,26 +195,46 @@ public sealed class AgentClientTests : IDisposable
     {
         using var agent = await StartAsync();
         _programs.Write("pg_controldata", "exec sleep 10");
-        var late = await Assert.ThrowsAsync<InstanceUnreachableException>(() => _client.DescribeAsync(agent.Address, members: false, TimeSpan.FromSeconds(2), Token));
-        Assert.Equal((ProbeFailureKind.Timeout, $"The agent at {agent.Address} did not answer within 2000 ms"), (late.Failure.Kind, late.Message));
-        var unknown = await Assert.ThrowsAsync<InstanceUnreachableException>(() => _client.DescribeAsync(new("no-such-host.invalid", 1, UsesTls: false), members: false, Generous, Token));
+        var late = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+            _client.DescribeAsync(agent.Address, members: false, TimeSpan.FromSeconds(2), Token)
+        );
+        Assert.Equal(
+            (ProbeFailureKind.Timeout, $"The agent at {agent.Address} did not answer within 2000 ms"),
+            (late.Failure.Kind, late.Message)
+        );
+        var unknown = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+            _client.DescribeAsync(new("no-such-host.invalid", 1, UsesTls: false), members: false, Generous, Token)
+        );
         Assert.NotEqual(ProbeFailureKind.Refused, unknown.Failure.Kind);
         using var wrong = new AgentClient(new() { Token = "a-token-of-somebody-else" });
-        var denied = await Assert.ThrowsAsync<InstanceUnreachableException>(() => wrong.DescribeAsync(agent.Address, members: false, Generous, Token));
+        var denied = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+            wrong.DescribeAsync(agent.Address, members: false, Generous, Token)
+        );
         Assert.Equal(ProbeFailureKind.AccessDenied, denied.Failure.Kind);
     }
 
     [Fact]
     public async Task A_token_goes_nowhere_that_is_not_allowed()
     {
-        var plain = await Assert.ThrowsAsync<InstanceUnreachableException>(() => _client.DescribeAsync(new("192.0.2.1", 15000, UsesTls: false), members: false, Generous, Token));
+        var plain = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+            _client.DescribeAsync(new("192.0.2.1", 15000, UsesTls: false), members: false, Generous, Token)
+        );
         Assert.Equal(ProbeFailureKind.NotAllowed, plain.Failure.Kind);
-        using var careful = new AgentClient(new() { Token = AgentProgram.Token, RefusalFor = agent => $"{agent.Host} is not in the list." });
-        var refused = await Assert.ThrowsAsync<InstanceUnreachableException>(() => careful.DescribeAsync(new("127.0.0.1", 15000, UsesTls: true), members: false, Generous, Token));
-        Assert.Equal((ProbeFailureKind.NotAllowed, "127.0.0.1 is not in the list."), (refused.Failure.Kind, refused.Message));
+        using var careful = new AgentClient(
+            new() { Token = AgentProgram.Token, RefusalFor = agent => $"{agent.Host} is not in the list." }
+        );
+        var refused = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+            careful.DescribeAsync(new("127.0.0.1", 15000, UsesTls: true), members: false, Generous, Token)
+        );
+        Assert.Equal(
+            (ProbeFailureKind.NotAllowed, "127.0.0.1 is not in the list."),
+            (refused.Failure.Kind, refused.Message)
+        );
         foreach (var host in new[] { "127.0.0.1@192.0.2.1", "a/b", "a b", "", "a?b" })
         {
-            var hostile = await Assert.ThrowsAsync<InstanceUnreachableException>(() => _client.DescribeAsync(new(host, 15000, UsesTls: true), members: false, Generous, Token));
+            var hostile = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+                _client.DescribeAsync(new(host, 15000, UsesTls: true), members: false, Generous, Token)
+            );
             Assert.Contains("is not the address of an agent", hostile.Message, StringComparison.Ordinal);
         }
     }
@@ -122,16 +244,23 @@ public sealed class AgentClientTests : IDisposable
     {
         using var certificates = new TestCertificates();
         using var agent = await StartAsync(certificates);
-        AgentClientOptions With(string authority, string? name) => new()
-        {
-            AuthorityFile = certificates.PathOf(authority),
-            CertificateFile = name is null ? "" : certificates.PathOf(name),
-            KeyFile = name is null ? "" : certificates.KeyOf(name),
-        };
+        AgentClientOptions With(string authority, string? name) =>
+            new()
+            {
+                AuthorityFile = certificates.PathOf(authority),
+                CertificateFile = name is null ? "" : certificates.PathOf(name),
+                KeyFile = name is null ? "" : certificates.KeyOf(name),
+            };
         async Task<ProbeFailureKind> FailureAsync(AgentClientOptions options)
         {
             using var client = new AgentClient(options);
-            return (await Assert.ThrowsAsync<InstanceUnreachableException>(() => client.DescribeAsync(agent.Address, members: false, Generous, Token))).Failure.Kind;
+            return (
+                await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+                    client.DescribeAsync(agent.Address, members: false, Generous, Token)
+                )
+            )
+                .Failure
+                .Kind;
         }
 
         using var manager = new AgentClient(With("ca", "manager"));
@@ -141,16 +270,28 @@ public sealed class AgentClientTests : IDisposable
         Assert.Equal(ProbeFailureKind.Error, await FailureAsync(With("other-ca", "manager")));
     }
 
-    private Task<AgentProgram> StartAsync(TestCertificates? certificates = null) => AgentProgram.StartAsync(
-        "n1", _programs.StateFolder, _programs.DataFolder, _programs.BinFolder, 5432,
-        authority: certificates?.Authority ?? "", certificate: certificates?.PathOf("agent") ?? "", key: certificates?.KeyOf("agent") ?? "");
+    private Task<AgentProgram> StartAsync(TestCertificates? certificates = null) =>
+        AgentProgram.StartAsync(
+            "n1",
+            _programs.StateFolder,
+            _programs.DataFolder,
+            _programs.BinFolder,
+            5432,
+            authority: certificates?.Authority ?? "",
+            certificate: certificates?.PathOf("agent") ?? "",
+            key: certificates?.KeyOf("agent") ?? ""
+        );
 
-    private Task<Operation> ActAsync(AgentProgram agent, ActRequest request) => _client.ActAsync(agent.Address, request, Generous, null, Token);
+    private Task<Operation> ActAsync(AgentProgram agent, ActRequest request) =>
+        _client.ActAsync(agent.Address, request, Generous, null, Token);
 
     private string Gate(string verb, string says)
     {
         var gate = Path.Combine(_programs.BinFolder, "go");
-        _programs.Write("gs_ctl", $"[ \"$1\" = {verb} ] || exit 0\necho '{says}'\nwhile [ ! -e {gate} ]; do sleep 0.05; done");
+        _programs.Write(
+            "gs_ctl",
+            $"[ \"$1\" = {verb} ] || exit 0\necho '{says}'\nwhile [ ! -e {gate} ]; do sleep 0.05; done"
+        );
         return gate;
     }
 

@@ -10,7 +10,10 @@ namespace Ham4Db.Engines.OpenGauss.Tests.EndToEnd;
 /// <summary>What becomes of a cluster when its primary, or only the agent beside it, goes away; with the agent's real program.</summary>
 public sealed class FailoverTests
 {
-    private static readonly PostgreSqlTopologyOptions Synchronous = new() { SynchronousStandbyNames = "ANY 1 (n2, n3)" };
+    private static readonly PostgreSqlTopologyOptions Synchronous = new()
+    {
+        SynchronousStandbyNames = "ANY 1 (n2, n3)",
+    };
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -20,7 +23,10 @@ public sealed class FailoverTests
         // Only the cascade standby is told: the others are found from it.
         await using var fleet = await OpenGaussFleet.StartAsync(Synchronous, seed: 3);
         var cascade = await fleet.MemberAsync(3);
-        Assert.Equal((true, ServerState.Normal), (cascade.Snapshot.Condition?.IsCascade, cascade.Snapshot.Condition?.State));
+        Assert.Equal(
+            (true, ServerState.Normal),
+            (cascade.Snapshot.Condition?.IsCascade, cascade.Snapshot.Condition?.State)
+        );
         Assert.InRange(fleet.Node(cascade.Snapshot.Replication!.Source), 1, 2);
         var cluster = Assert.Single(await fleet.Store.Clusters.ListAsync(Cancelled));
         Assert.Equal((DurabilityClass.Synchronous, "orders"), (cluster.Durability, cluster.Alias));
@@ -32,7 +38,10 @@ public sealed class FailoverTests
         fleet.Topology.Primary.Kill();
         var successor = fleet.Node(await fleet.WaitForSuccessorAsync());
         Assert.Contains(successor, new[] { 1, 2 });
-        await writer.WaitForAsync(w => w.AcknowledgedAt > failedAt && w.Host == fleet.Key(successor).Host && !w.Late, Cancelled);
+        await writer.WaitForAsync(
+            w => w.AcknowledgedAt > failedAt && w.Host == fleet.Key(successor).Host && !w.Late,
+            Cancelled
+        );
         await fleet.WaitForSourceAsync(successor == 1 ? 2 : 1, successor);
         await fleet.WaitForSourceAsync(3, 1, 2);
         await writer.StopAsync();
@@ -40,24 +49,43 @@ public sealed class FailoverTests
 
         // Somebody starts it as the primary that it was, and its agent comes back after that.
         await fleet.Topology.Primary.StartAsync(Cancelled);
-        await fleet.Topology.Primary.ExecuteAsync("SET synchronous_commit = local; INSERT INTO writes VALUES (-1, 'of nobody')", Cancelled);
+        await fleet.Topology.Primary.ExecuteAsync(
+            "SET synchronous_commit = local; INSERT INTO writes VALUES (-1, 'of nobody')",
+            Cancelled
+        );
         await fleet.Agents[0].StartAsync();
-        await fleet.WaitForAsync("it waits for a decision", async () => (await fleet.StateAsync()).Demoted is [{ AwaitsDecision: true }]);
-        Assert.Contains("cannot be counted", (await fleet.StateAsync()).Demoted.Single().Problem, StringComparison.Ordinal);
+        await fleet.WaitForAsync("it waits for a decision", async () =>
+            (await fleet.StateAsync()).Demoted is [{ AwaitsDecision: true }]
+        );
+        Assert.Contains(
+            "cannot be counted",
+            (await fleet.StateAsync()).Demoted.Single().Problem,
+            StringComparison.Ordinal
+        );
         Assert.False(fleet.Topology.Primary.IsRunning);
         var shown = await fleet.PostAsync($"instances/{fleet.Key(0)}/rejoin?dryRun=true");
         Assert.False(shown.GetProperty("isAccepted").GetBoolean());
         Assert.True((await fleet.StateAsync()).Demoted.Single().AwaitsDecision);
         Assert.True((await fleet.PostAsync($"instances/{fleet.Key(0)}/rejoin")).GetProperty("isAccepted").GetBoolean());
         await fleet.WaitForRejoinAsync(0, successor);
-        Assert.Equal(0, await fleet.Topology.Primary.QueryAsync<long>("SELECT count(*) FROM writes WHERE id = -1", Cancelled));
-        await fleet.WaitForAsync("it has all acknowledged rows", async () => (await writer.VerifyNoneLostAsync(fleet.Topology.Primary, Cancelled)).Count == 0);
+        Assert.Equal(
+            0,
+            await fleet.Topology.Primary.QueryAsync<long>("SELECT count(*) FROM writes WHERE id = -1", Cancelled)
+        );
+        await fleet.WaitForAsync("it has all acknowledged rows", async () =>
+            (await writer.VerifyNoneLostAsync(fleet.Topology.Primary, Cancelled)).Count == 0
+        );
     }
 
     [Fact]
     public async Task A_database_that_hangs_beside_a_living_agent_is_killed_replaced_and_built_anew_where_that_was_decided()
     {
-        await using var fleet = await OpenGaussFleet.StartAsync(Synchronous, configure: options => options with { OpenGaussRebuildOldPrimary = true });
+        await using var fleet = await OpenGaussFleet.StartAsync(Synchronous, configure: options =>
+            options with
+            {
+                OpenGaussRebuildOldPrimary = true,
+            }
+        );
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
         fleet.Topology.Primary.Hang();
@@ -66,7 +94,9 @@ public sealed class FailoverTests
         await fleet.WaitForRejoinAsync(0, successor);
         await writer.StopAsync();
         Assert.Empty(await writer.VerifyNoneLostAsync(fleet.Topology.Nodes[successor], Cancelled));
-        await fleet.WaitForAsync("it has all acknowledged rows", async () => (await writer.VerifyNoneLostAsync(fleet.Topology.Primary, Cancelled)).Count == 0);
+        await fleet.WaitForAsync("it has all acknowledged rows", async () =>
+            (await writer.VerifyNoneLostAsync(fleet.Topology.Primary, Cancelled)).Count == 0
+        );
     }
 
     [Fact]
@@ -74,18 +104,30 @@ public sealed class FailoverTests
     {
         await using var fleet = await OpenGaussFleet.StartAsync(new() { Layout = new TopologyLayout([-1, 0, 0]) });
         fleet.Agents[0].Kill();
-        await fleet.WaitForAsync("it is unreachable, and its standbys still stream", async () => (await fleet.Store.Clusters.ListAsync(Cancelled))[0].Findings
-            .Any(f => f.Instance == fleet.Key(0) && f.Code is AnalysisCode.UnreachablePrimary or AnalysisCode.UnreachablePrimaryWithLaggingReplicas));
+        await fleet.WaitForAsync("it is unreachable, and its standbys still stream", async () =>
+            (await fleet.Store.Clusters.ListAsync(Cancelled))[0]
+                .Findings.Any(f =>
+                    f.Instance == fleet.Key(0)
+                    && f.Code is AnalysisCode.UnreachablePrimary or AnalysisCode.UnreachablePrimaryWithLaggingReplicas
+                )
+        );
         await fleet.Topology.Primary.ExecuteAsync("INSERT INTO writes VALUES (1, 'x')", Cancelled);
         await fleet.Agents[0].StartAsync();
-        await fleet.WaitForAsync("all is well again", async () => (await fleet.MemberAsync(0)).IsLastCheckValid && (await fleet.Store.Clusters.ListAsync(Cancelled))[0].Findings.All(f => f.Instance != fleet.Key(0)));
+        await fleet.WaitForAsync("all is well again", async () =>
+            (await fleet.MemberAsync(0)).IsLastCheckValid
+            && (await fleet.Store.Clusters.ListAsync(Cancelled))[0].Findings.All(f => f.Instance != fleet.Key(0))
+        );
         Assert.Null((await fleet.StateAsync()).LastRecovery);
         Assert.False(await fleet.Topology.Primary.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
 
         // An orderly stop passes everything on before it ends: what it has is a part of its successor's log, and nothing needs to be built.
         await fleet.Topology.Primary.StopAsync(Cancelled);
         await fleet.WaitForRejoinAsync(0, fleet.Node(await fleet.WaitForSuccessorAsync()));
-        Assert.DoesNotContain("build", await File.ReadAllTextAsync(fleet.Topology.Calls(0), Cancelled), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "build",
+            await File.ReadAllTextAsync(fleet.Topology.Calls(0), Cancelled),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -97,7 +139,10 @@ public sealed class FailoverTests
         foreach (var (to, from) in new[] { (1, 0), (0, 1) })
         {
             var outcome = await fleet.HandOverAsync(to);
-            Assert.True(outcome.Successor == fleet.Key(to) && outcome.Errors.Count == 0, $"{string.Join(' ', outcome.Errors)}\n{await fleet.DescribeAsync()}");
+            Assert.True(
+                outcome.Successor == fleet.Key(to) && outcome.Errors.Count == 0,
+                $"{string.Join(' ', outcome.Errors)}\n{await fleet.DescribeAsync()}"
+            );
             await writer.WaitForAsync(w => w.Host == fleet.Key(to).Host, Cancelled);
             await fleet.WaitForRejoinAsync(from, to);
             await fleet.WaitForSourceAsync(2, to);
@@ -106,19 +151,35 @@ public sealed class FailoverTests
 
         await writer.StopAsync();
         Assert.Empty(await writer.VerifyNoneLostAsync(fleet.Topology.Primary, Cancelled));
-        Assert.DoesNotContain(fleet.Log.All, line => line.Contains(nameof(AnalysisCode.DeadPrimary), StringComparison.Ordinal));
+        Assert.DoesNotContain(fleet.Log.All, line =>
+            line.Contains(nameof(AnalysisCode.DeadPrimary), StringComparison.Ordinal)
+        );
     }
 
     [Fact]
     public async Task A_cluster_that_openGauss_s_own_manager_looks_after_is_observed_only()
     {
-        await using var fleet = await OpenGaussFleet.StartAsync(new() { Layout = new TopologyLayout([-1, 0, 0]) }, hasManager: true);
+        await using var fleet = await OpenGaussFleet.StartAsync(
+            new() { Layout = new TopologyLayout([-1, 0, 0]) },
+            hasManager: true
+        );
         var outcome = await fleet.HandOverAsync(1);
         Assert.Null(outcome.Successor);
-        Assert.Contains(outcome.Errors, e => e.Contains("(CM) decides over the roles of this cluster", StringComparison.Ordinal));
+        Assert.Contains(outcome.Errors, e =>
+            e.Contains("(CM) decides over the roles of this cluster", StringComparison.Ordinal)
+        );
         fleet.Topology.Primary.Kill();
-        await fleet.WaitForAsync("it is dead, and left to the manager", async () => (await fleet.Store.Clusters.ListAsync(Cancelled))[0].Findings.Any(f =>
-            f.Code == AnalysisCode.DeadPrimary && f.Action == FindingAction.Detect && f.Description.EndsWith("(CM) decides over this cluster's roles: it is observed only.", StringComparison.Ordinal)));
+        await fleet.WaitForAsync("it is dead, and left to the manager", async () =>
+            (await fleet.Store.Clusters.ListAsync(Cancelled))[0]
+                .Findings.Any(f =>
+                    f.Code == AnalysisCode.DeadPrimary
+                    && f.Action == FindingAction.Detect
+                    && f.Description.EndsWith(
+                        "(CM) decides over this cluster's roles: it is observed only.",
+                        StringComparison.Ordinal
+                    )
+                )
+        );
         Assert.Equal(RecoveryStatus.Failed, (await fleet.StateAsync()).LastRecovery?.Status);
         Assert.All(await fleet.MembersAsync(), m => Assert.True(m.Key == fleet.Key(0) || m.Snapshot.IsReadOnly));
         Assert.False(fleet.Topology.Primary.IsRunning);

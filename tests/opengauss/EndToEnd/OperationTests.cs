@@ -27,19 +27,42 @@ public sealed class OperationTests
         await fleet.RestartHostAsync(options => options with { RecoverIntermediateMasterClusterFilters = ["*"] });
         await PutAsync(fleet, 3, "restart");
         await fleet.WaitForSourceAsync(3, 1, 2);
-        Assert.Equal(["stop", "start standby", "build standby"], (await File.ReadAllLinesAsync(fleet.Topology.Calls(2), Cancelled)).Select(line => string.Join(' ', line.Split(' ')[..2]).Trim()));
+        Assert.Equal(
+            ["stop", "start standby", "build standby"],
+            (await File.ReadAllLinesAsync(fleet.Topology.Calls(2), Cancelled)).Select(line =>
+                string.Join(' ', line.Split(' ')[..2]).Trim()
+            )
+        );
 
         await PutAsync(fleet, 3, "switchover");
         await fleet.WaitForSourceAsync(3, 0);
         await fleet.WaitForAsync("both have each other's role", async () =>
-            (await fleet.MemberAsync(3)).Snapshot.Condition is { IsCascade: false } && new[] { await fleet.MemberAsync(1), await fleet.MemberAsync(2) }.Count(m => m.Snapshot.Condition is { IsCascade: true }) == 1);
+            (await fleet.MemberAsync(3)).Snapshot.Condition is { IsCascade: false }
+            && new[] { await fleet.MemberAsync(1), await fleet.MemberAsync(2) }.Count(m =>
+                m.Snapshot.Condition is { IsCascade: true }
+            ) == 1
+        );
         Assert.True((await fleet.StateAsync()).LastRecovery is null, await fleet.DescribeAsync());
     }
 
-    private static async Task<string> PutAsync(OpenGaussFleet fleet, int node, string what, string rest = "", string code = "OK")
+    private static async Task<string> PutAsync(
+        OpenGaussFleet fleet,
+        int node,
+        string what,
+        string rest = "",
+        string code = "OK"
+    )
     {
-        using var http = new HttpClient { BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}"), Timeout = OpenGaussFleet.Generous };
-        using var answer = await http.PutAsync($"/api/opengauss/{what}/{fleet.ClusterId}/{fleet.Key(node).Host}/{fleet.Key(node).Port}{rest}", content: null, Cancelled);
+        using var http = new HttpClient
+        {
+            BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}"),
+            Timeout = OpenGaussFleet.Generous,
+        };
+        using var answer = await http.PutAsync(
+            $"/api/opengauss/{what}/{fleet.ClusterId}/{fleet.Key(node).Host}/{fleet.Key(node).Port}{rest}",
+            content: null,
+            Cancelled
+        );
         var text = await answer.Content.ReadAsStringAsync(Cancelled);
         Assert.True(JsonDocument.Parse(text).RootElement.GetProperty("Code").GetString() == code, text);
         return text;

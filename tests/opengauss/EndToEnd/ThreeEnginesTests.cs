@@ -17,19 +17,29 @@ public sealed class ThreeEnginesTests
     [Fact]
     public async Task One_service_finds_watches_and_recovers_MariaDB_PostgreSQL_and_openGauss_at_the_same_time()
     {
-        await using var mariaDb = await Topology.StartAsync(new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = Three }, Cancelled);
+        await using var mariaDb = await Topology.StartAsync(
+            new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = Three },
+            Cancelled
+        );
         await using var postgreSql = await PostgreSqlTopology.StartAsync(new() { Layout = Three }, Cancelled);
-        await using var fleet = await OpenGaussFleet.StartAsync(new() { Layout = Three }, configure: o => o with
-        {
-            MySQLTopologyUser = mariaDb.ManagerUser,
-            MySQLTopologyPassword = mariaDb.ManagerPassword,
-            MySQLReplicationUser = mariaDb.ReplicationUser,
-            MySQLReplicationPassword = mariaDb.ReplicationPassword,
-            PostgreSQLTopologyUser = PostgreSqlAccounts.ManagerUser,
-            PostgreSQLTopologyPassword = PostgreSqlAccounts.ManagerPassword,
-            PostgreSQLTopologySSLMode = "disable",
-            DiscoverySeeds = [.. o.DiscoverySeeds, $"{mariaDb.Servers[^1].Host}:{mariaDb.Servers[^1].Port}", .. postgreSql.Nodes.Select(n => $"postgresql:{n.Host}:{n.Port}")],
-        });
+        await using var fleet = await OpenGaussFleet.StartAsync(new() { Layout = Three }, configure: o =>
+            o with
+            {
+                MySQLTopologyUser = mariaDb.ManagerUser,
+                MySQLTopologyPassword = mariaDb.ManagerPassword,
+                MySQLReplicationUser = mariaDb.ReplicationUser,
+                MySQLReplicationPassword = mariaDb.ReplicationPassword,
+                PostgreSQLTopologyUser = PostgreSqlAccounts.ManagerUser,
+                PostgreSQLTopologyPassword = PostgreSqlAccounts.ManagerPassword,
+                PostgreSQLTopologySSLMode = "disable",
+                DiscoverySeeds =
+                [
+                    .. o.DiscoverySeeds,
+                    $"{mariaDb.Servers[^1].Host}:{mariaDb.Servers[^1].Port}",
+                    .. postgreSql.Nodes.Select(n => $"postgresql:{n.Host}:{n.Port}"),
+                ],
+            }
+        );
         InstanceKey[] primaries =
         [
             new(DatabaseEngine.MySql, mariaDb.Primary.Host, mariaDb.Primary.Port),
@@ -42,9 +52,18 @@ public sealed class ThreeEnginesTests
             var known = await fleet.Store.Clusters.ListAsync(Cancelled);
             foreach (var primary in primaries)
             {
-                if (known.FirstOrDefault(c => c.Primary == primary) is not { } cluster) return false;
+                if (known.FirstOrDefault(c => c.Primary == primary) is not { } cluster)
+                {
+                    return false;
+                }
                 var members = await fleet.Store.Members.ListAsync(cluster.ClusterId, Cancelled);
-                if (members.Count != 3 || !members.All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true })) return false;
+                if (
+                    members.Count != 3
+                    || !members.All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true })
+                )
+                {
+                    return false;
+                }
                 clusters[primary] = cluster.ClusterId;
             }
 
@@ -59,13 +78,23 @@ public sealed class ThreeEnginesTests
         foreach (var (old, cluster) in clusters)
         {
             RecoveryRecord? recovery = null;
-            await fleet.WaitForAsync($"the recovery of {old} ended", async () => (recovery = (await fleet.Store.States.GetAsync(cluster, Cancelled)).LastRecovery) is not null);
-            Assert.True(recovery!.Status == RecoveryStatus.Succeeded && recovery.Failed == old, await fleet.DescribeAsync());
+            await fleet.WaitForAsync($"the recovery of {old} ended", async () =>
+                (recovery = (await fleet.Store.States.GetAsync(cluster, Cancelled)).LastRecovery) is not null
+            );
+            Assert.True(
+                recovery!.Status == RecoveryStatus.Succeeded && recovery.Failed == old,
+                await fleet.DescribeAsync()
+            );
             await fleet.WaitForAsync($"the successor of {old} is a primary that a replica follows", async () =>
             {
                 var members = await fleet.Store.Members.ListAsync(cluster, Cancelled);
-                return members.Single(m => m.Key == recovery.Successor) is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, IsReplica: false } }
-                    && members.Any(m => m.IsLastCheckValid && m.Snapshot.Replication is { IsRunning: true } r && r.Source == recovery.Successor);
+                return members.Single(m => m.Key == recovery.Successor)
+                        is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, IsReplica: false } }
+                    && members.Any(m =>
+                        m.IsLastCheckValid
+                        && m.Snapshot.Replication is { IsRunning: true } r
+                        && r.Source == recovery.Successor
+                    );
             });
         }
     }

@@ -14,14 +14,37 @@ public sealed class SnapshotTests
     [InlineData(State.Catchup, Detail.Normal, true, ServerState.Normal, ReplicationThreadState.Running)]
     [InlineData(State.NeedRepair, Detail.Disconnected, false, ServerState.Disconnected, ReplicationThreadState.Other)]
     [InlineData(State.NeedRepair, Detail.Connecting, false, ServerState.Disconnected, ReplicationThreadState.Other)]
-    [InlineData(State.NeedRepair, Detail.WalSegmentRemoved, false, ServerState.NeedsRepair, ReplicationThreadState.Stopped)]
+    [InlineData(
+        State.NeedRepair,
+        Detail.WalSegmentRemoved,
+        false,
+        ServerState.NeedsRepair,
+        ReplicationThreadState.Stopped
+    )]
     [InlineData(State.NeedRepair, Detail.Unknown, false, ServerState.NeedsRepair, ReplicationThreadState.Stopped)]
     [InlineData(State.Building, Detail.Normal, false, ServerState.Changing, ReplicationThreadState.Stopped)]
     [InlineData(State.Unknown, Detail.Normal, false, ServerState.Unknown, ReplicationThreadState.Stopped)]
-    public void A_standby_is_a_witness_of_its_source_s_death_only_when_it_misses_it(State state, Detail detail, bool receives, ServerState wanted, ReplicationThreadState receiver)
+    public void A_standby_is_a_witness_of_its_source_s_death_only_when_it_misses_it(
+        State state,
+        Detail detail,
+        bool receives,
+        ServerState wanted,
+        ReplicationThreadState receiver
+    )
     {
-        var snapshot = Build(Standby(instance => (instance.State, instance.Detail, instance.Receiver) = (state, detail, receives ? instance.Receiver : null)));
-        Assert.Equal((wanted, receiver, Primary), (snapshot.Condition?.State, snapshot.Replication?.Receiver, snapshot.Replication?.Source));
+        var snapshot = Build(
+            Standby(instance =>
+                (instance.State, instance.Detail, instance.Receiver) = (
+                    state,
+                    detail,
+                    receives ? instance.Receiver : null
+                )
+            )
+        );
+        Assert.Equal(
+            (wanted, receiver, Primary),
+            (snapshot.Condition?.State, snapshot.Replication?.Receiver, snapshot.Replication?.Source)
+        );
         Assert.Equal(wanted == ServerState.Disconnected, snapshot.Replication?.IsFailingToConnect);
         Assert.True(snapshot.IsReadOnly);
     }
@@ -30,7 +53,10 @@ public sealed class SnapshotTests
     public void Ports_come_from_the_members_and_positions_are_bytes()
     {
         var snapshot = Build(Standby(_ => { }));
-        Assert.Equal(("1:0/0-0/100", "1:0/0-0/180", (long?)7), (snapshot.ExecutedGtidSet, snapshot.Replication?.RetrievedGtidSet, snapshot.LagSeconds));
+        Assert.Equal(
+            ("1:0/0-0/100", "1:0/0-0/180", (long?)7),
+            (snapshot.ExecutedGtidSet, snapshot.Replication?.RetrievedGtidSet, snapshot.LagSeconds)
+        );
         Assert.Equal([new InstanceKey(DatabaseEngine.OpenGauss, "10.0.0.14", 29000)], snapshot.Replicas);
         Assert.Equal(3, snapshot.OtherMembers.Count);
         // Nobody lists that address: the port is expected to be the same.
@@ -41,7 +67,9 @@ public sealed class SnapshotTests
     [Fact]
     public void One_that_is_cut_off_belongs_to_whom_it_last_followed_else_to_the_primary_that_the_members_tell()
     {
-        var cutOff = Standby(instance => (instance.State, instance.Detail, instance.Receiver) = (State.NeedRepair, Detail.Disconnected, null));
+        var cutOff = Standby(instance =>
+            (instance.State, instance.Detail, instance.Receiver) = (State.NeedRepair, Detail.Disconnected, null)
+        );
         var last = new InstanceKey(DatabaseEngine.OpenGauss, "10.0.0.13", 28000);
         Assert.Equal(Primary, Build(cutOff).Replication?.Source);
         Assert.Equal(last, Build(cutOff, source: last).Replication?.Source);
@@ -51,8 +79,20 @@ public sealed class SnapshotTests
     [Fact]
     public void What_was_fenced_is_seen_down_read_only_and_part_of_nothing()
     {
-        var snapshot = Build(new Instance { Engine = Engine.Opengauss, Role = Role.Primary, Fenced = true, FenceReason = "another was promoted", Process = new() });
-        Assert.Equal((ServerState.Fenced, true, ""), (snapshot.Condition?.State, snapshot.IsReadOnly, snapshot.ExecutedGtidSet));
+        var snapshot = Build(
+            new Instance
+            {
+                Engine = Engine.Opengauss,
+                Role = Role.Primary,
+                Fenced = true,
+                FenceReason = "another was promoted",
+                Process = new(),
+            }
+        );
+        Assert.Equal(
+            (ServerState.Fenced, true, ""),
+            (snapshot.Condition?.State, snapshot.IsReadOnly, snapshot.ExecutedGtidSet)
+        );
         Assert.Null(snapshot.Replication);
         Assert.Equal("fenced (another was promoted)", snapshot.Condition?.Words);
     }
@@ -64,14 +104,34 @@ public sealed class SnapshotTests
     public void Another_manager_is_named_also_when_it_does_not_answer(ClusterManager manager, string name) =>
         Assert.Equal(name, Build(Standby(instance => instance.Manager = manager)).Condition?.ManagedBy);
 
-    private static InstanceSnapshot Build(Instance instance, InstanceKey? source = null, IReadOnlyList<Member>? members = null)
+    private static InstanceSnapshot Build(
+        Instance instance,
+        InstanceKey? source = null,
+        IReadOnlyList<Member>? members = null
+    )
     {
         var memory = new InstanceMemory { Source = source };
-        memory.Cluster.Members = members ?? [Member("10.0.0.11", 27000, "P"), Member("10.0.0.12", 26000, "S"), Member("10.0.0.13", 28000, "S"), Member("10.0.0.14", 29000, "C")];
-        return new SnapshotBuilder(new OpenGaussEngineOptions(), Self, instance, memory).Build(DateTimeOffset.UnixEpoch, TimeSpan.Zero);
+        memory.Cluster.Members = members
+            ??
+            [
+                Member("10.0.0.11", 27000, "P"),
+                Member("10.0.0.12", 26000, "S"),
+                Member("10.0.0.13", 28000, "S"),
+                Member("10.0.0.14", 29000, "C"),
+            ];
+        return new SnapshotBuilder(new OpenGaussEngineOptions(), Self, instance, memory).Build(
+            DateTimeOffset.UnixEpoch,
+            TimeSpan.Zero
+        );
     }
 
-    private static Member Member(string address, int port, string role) => new() { Address = address, Port = port, ConfiguredRole = role };
+    private static Member Member(string address, int port, string role) =>
+        new()
+        {
+            Address = address,
+            Port = port,
+            ConfiguredRole = role,
+        };
 
     private static Instance Standby(Action<Instance> change)
     {
@@ -85,9 +145,17 @@ public sealed class SnapshotTests
             Process = new() { Alive = true },
             ReplayDelaySeconds = 7.5,
             Positions = new() { Received = 0x180, Replayed = 0x100 },
-            Receiver = new() { Channel = new() { RemoteAddress = "10.0.0.11", RemotePort = 27001 } },
+            Receiver = new()
+            {
+                Channel = new() { RemoteAddress = "10.0.0.11", RemotePort = 27001 },
+            },
         };
-        instance.Senders.Add(new Sender { Channel = new() { RemoteAddress = "10.0.0.14", RemotePort = 50123 } });
+        instance.Senders.Add(
+            new Sender
+            {
+                Channel = new() { RemoteAddress = "10.0.0.14", RemotePort = 50123 },
+            }
+        );
         change(instance);
         return instance;
     }

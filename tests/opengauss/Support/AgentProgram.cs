@@ -25,13 +25,32 @@ internal sealed class AgentProgram : IDisposable
 
     /// <summary>Starts one that asks for the token, or for certificates where these are given, and returns when it listens.</summary>
     public static async Task<AgentProgram> StartAsync(
-        string name, string stateFolder, string dataFolder, string binFolder, int databasePort, string host = "127.0.0.1", int port = 0, string authority = "", string certificate = "", string key = "",
-        string user = OpenGaussTopology.ManagerUser)
+        string name,
+        string stateFolder,
+        string dataFolder,
+        string binFolder,
+        int databasePort,
+        string host = "127.0.0.1",
+        int port = 0,
+        string authority = "",
+        string certificate = "",
+        string key = "",
+        string user = OpenGaussTopology.ManagerUser
+    )
     {
         var access = new JsonObject();
-        if (authority.Length > 0) access["ClientAuthorityFile"] = authority;
-        else access["Token"] = Token;
-        if (certificate.Length > 0) (access["CertificateFile"], access["KeyFile"]) = (certificate, key);
+        if (authority.Length > 0)
+        {
+            access["ClientAuthorityFile"] = authority;
+        }
+        else
+        {
+            access["Token"] = Token;
+        }
+        if (certificate.Length > 0)
+        {
+            (access["CertificateFile"], access["KeyFile"]) = (certificate, key);
+        }
         port = port > 0 ? port : FreePorts.Choose(inARow: 2);
         var configuration = new JsonObject
         {
@@ -40,7 +59,14 @@ internal sealed class AgentProgram : IDisposable
             ["ListenAddress"] = host,
             ["Port"] = port,
             ["StateFolder"] = stateFolder,
-            ["Database"] = new JsonObject { ["DataFolder"] = dataFolder, ["BinFolder"] = binFolder, ["Port"] = databasePort, ["ManagerUser"] = user, ["QueryTimeoutSeconds"] = 20 },
+            ["Database"] = new JsonObject
+            {
+                ["DataFolder"] = dataFolder,
+                ["BinFolder"] = binFolder,
+                ["Port"] = databasePort,
+                ["ManagerUser"] = user,
+                ["QueryTimeoutSeconds"] = 20,
+            },
             ["Access"] = access,
         };
         Directory.CreateDirectory(Path.GetDirectoryName(stateFolder)!);
@@ -58,16 +84,31 @@ internal sealed class AgentProgram : IDisposable
         using var client = new AgentClient(new());
         await Eventually.BecomesAsync($"the agent at {Address} listens", async () =>
         {
-            if (_process.HasExited) throw new InvalidOperationException("The agent has ended.");
+            if (_process.HasExited)
+            {
+                throw new InvalidOperationException("The agent has ended.");
+            }
             try
             {
-                await client.DescribeAsync(Address with { UsesTls = false }, members: false, TimeSpan.FromSeconds(5), CancellationToken.None);
+                await client.DescribeAsync(
+                    Address with
+                    {
+                        UsesTls = false,
+                    },
+                    members: false,
+                    TimeSpan.FromSeconds(5),
+                    CancellationToken.None
+                );
                 return true;
             }
             catch (InstanceUnreachableException exception)
             {
                 // It is there when it asks who we are, or closes what is no TLS.
-                return exception.Failure.Kind is ProbeFailureKind.AccessDenied || (Address.UsesTls && exception.Failure.Kind is ProbeFailureKind.Disconnected or ProbeFailureKind.Error);
+                return exception.Failure.Kind is ProbeFailureKind.AccessDenied
+                    || (
+                        Address.UsesTls
+                        && exception.Failure.Kind is ProbeFailureKind.Disconnected or ProbeFailureKind.Error
+                    );
             }
         });
     }
@@ -75,7 +116,10 @@ internal sealed class AgentProgram : IDisposable
     /// <summary>SIGKILL.</summary>
     public void Kill()
     {
-        if (_process is null) return;
+        if (_process is null)
+        {
+            return;
+        }
         _process.Kill();
         _process.WaitForExit();
         _process.Dispose();

@@ -10,7 +10,10 @@ internal static class Eventually
         var started = Stopwatch.GetTimestamp();
         while (!await condition())
         {
-            if (Stopwatch.GetElapsedTime(started).TotalSeconds > seconds) throw new TimeoutException($"Waited {seconds} s in vain: {what}");
+            if (Stopwatch.GetElapsedTime(started).TotalSeconds > seconds)
+            {
+                throw new TimeoutException($"Waited {seconds} s in vain: {what}");
+            }
             await Task.Delay(50, CancellationToken.None);
         }
     }

@@ -16,7 +16,12 @@ internal sealed class OpenGaussFleet : WatchedApp
 {
     public static readonly TimeSpan Generous = TimeSpan.FromMinutes(2);
 
-    private OpenGaussFleet(OpenGaussTopology topology, IReadOnlyList<AgentProgram> agents, int seed, Func<Ham4DbOptions, Ham4DbOptions>? configure)
+    private OpenGaussFleet(
+        OpenGaussTopology topology,
+        IReadOnlyList<AgentProgram> agents,
+        int seed,
+        Func<Ham4DbOptions, Ham4DbOptions>? configure
+    )
         : base(defaults =>
         {
             var options = defaults with
@@ -42,46 +47,89 @@ internal sealed class OpenGaussFleet : WatchedApp
     /// <param name="configure">Changes the configuration.</param>
     /// <param name="needsStandIn">The test makes its fault by PostgreSQL's means.</param>
     public static async Task<OpenGaussFleet> StartAsync(
-        PostgreSqlTopologyOptions topology, int seed = 0, bool hasManager = false, Func<Ham4DbOptions, Ham4DbOptions>? configure = null, bool needsStandIn = false)
+        PostgreSqlTopologyOptions topology,
+        int seed = 0,
+        bool hasManager = false,
+        Func<Ham4DbOptions, Ham4DbOptions>? configure = null,
+        bool needsStandIn = false
+    )
     {
-        var servers = OpenGaussTopology.Installation is { } home && !hasManager && !needsStandIn
-            ? await OpenGaussTopology.StartRealAsync(home, topology)
-            : await OpenGaussTopology.StartAsync(topology, hasManager);
+        var servers =
+            OpenGaussTopology.Installation is { } home && !hasManager && !needsStandIn
+                ? await OpenGaussTopology.StartRealAsync(home, topology)
+                : await OpenGaussTopology.StartAsync(topology, hasManager);
         List<AgentProgram> agents = [];
         OpenGaussFleet? fleet = null;
         try
         {
             var port = FreePorts.Choose(inARow: 2);
-            List<Task<AgentProgram>> starts = [.. servers.Nodes.Select(node => AgentProgram.StartAsync(
-                node.Name, Path.Combine(node.Folder, "agent"), node.DataFolder, servers.ProgramFolder, node.Port, node.Host, port, user: servers.AgentUser))];
+            List<Task<AgentProgram>> starts =
+            [
+                .. servers.Nodes.Select(node =>
+                    AgentProgram.StartAsync(
+                        node.Name,
+                        Path.Combine(node.Folder, "agent"),
+                        node.DataFolder,
+                        servers.ProgramFolder,
+                        node.Port,
+                        node.Host,
+                        port,
+                        user: servers.AgentUser
+                    )
+                ),
+            ];
             // Those that started are to be ended, also where one did not.
             var all = await Task.WhenAny(Task.WhenAll(starts));
             agents.AddRange(await Task.WhenAll(starts.Where(start => start.IsCompletedSuccessfully)));
             await all;
             fleet = new OpenGaussFleet(servers, agents, seed, configure);
             await fleet.StartHostAsync();
-            await fleet.WaitForAsync("all instances are discovered and well", async () =>
-            {
-                if ((await fleet.Store.Clusters.ListAsync(CancellationToken.None)).FirstOrDefault(c => c.Primary == fleet.Key(0)) is not { } cluster) return false;
-                fleet.ClusterId = cluster.ClusterId;
-                var members = await fleet.MembersAsync();
-                return members.Count == servers.Nodes.Count && members.All(m => m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true });
-            }, Generous);
+            await fleet.WaitForAsync(
+                "all instances are discovered and well",
+                async () =>
+                {
+                    if (
+                        (await fleet.Store.Clusters.ListAsync(CancellationToken.None)).FirstOrDefault(c =>
+                            c.Primary == fleet.Key(0)
+                        )
+                        is not { } cluster
+                    )
+                    {
+                        return false;
+                    }
+                    fleet.ClusterId = cluster.ClusterId;
+                    var members = await fleet.MembersAsync();
+                    return members.Count == servers.Nodes.Count
+                        && members.All(m =>
+                            m.IsLastCheckValid && m.Snapshot.Replication is null or { IsRunning: true }
+                        );
+                },
+                Generous
+            );
             return fleet;
         }
         catch
         {
-            if (fleet is not null) await fleet.DisposeAsync();
-            else await StopAsync(agents, servers);
+            if (fleet is not null)
+            {
+                await fleet.DisposeAsync();
+            }
+            else
+            {
+                await StopAsync(agents, servers);
+            }
             throw;
         }
     }
 
-    public InstanceKey Key(int node) => new(DatabaseEngine.OpenGauss, Topology.Nodes[node].Host, Topology.Nodes[node].Port);
+    public InstanceKey Key(int node) =>
+        new(DatabaseEngine.OpenGauss, Topology.Nodes[node].Host, Topology.Nodes[node].Port);
 
-    public int Node(InstanceKey key) => Topology.Nodes.ToList().FindIndex(n => n.Host == key.Host && n.Port == key.Port);
+    public int Node(InstanceKey key) =>
+        Topology.Nodes.ToList().FindIndex(n => n.Host == key.Host && n.Port == key.Port);
 
-    public async Task<IReadOnlyList<ClusterMember>> MembersAsync() => await Store.Members.ListAsync(ClusterId, CancellationToken.None);
+    public async Task<IReadOnlyList<ClusterMember>> MembersAsync() =>
+        await Store.Members.ListAsync(ClusterId, CancellationToken.None);
 
     public async Task<ClusterMember> MemberAsync(int node) => (await MembersAsync()).Single(m => m.Key == Key(node));
 
@@ -92,17 +140,25 @@ internal sealed class OpenGaussFleet : WatchedApp
     public async Task<RecoveryOutcome> HandOverAsync(int node)
     {
         var request = await TakeoverRequestAsync(Key(node));
-        var id = await Client.ScheduleNewOrchestrationInstanceAsync(DurableNames.RecoverCluster, request, new StartOrchestrationOptions(RecoverCluster.InstanceId(ClusterId)));
+        var id = await Client.ScheduleNewOrchestrationInstanceAsync(
+            DurableNames.RecoverCluster,
+            request,
+            new StartOrchestrationOptions(RecoverCluster.InstanceId(ClusterId))
+        );
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         var ended = await Client.WaitForInstanceCompletionAsync(id, getInputsAndOutputs: true, limit.Token);
-        return ended.FailureDetails is { } failure ? throw new InvalidOperationException(failure.ErrorMessage) : ended.ReadOutputAs<RecoveryOutcome>()!;
+        return ended.FailureDetails is { } failure
+            ? throw new InvalidOperationException(failure.ErrorMessage)
+            : ended.ReadOutputAs<RecoveryOutcome>()!;
     }
 
     /// <summary>Waits for the recovery that follows a fault and has an end that is good.</summary>
     public async Task<InstanceKey> WaitForSuccessorAsync()
     {
         var recovery = await WaitForRecoveryAsync(Generous);
-        return recovery is { Status: RecoveryStatus.Succeeded, Successor: { } successor } ? successor : throw new InvalidOperationException(await DescribeAsync());
+        return recovery is { Status: RecoveryStatus.Succeeded, Successor: { } successor }
+            ? successor
+            : throw new InvalidOperationException(await DescribeAsync());
     }
 
     /// <summary>Waits until a former primary is a standby like any other.</summary>
@@ -110,7 +166,10 @@ internal sealed class OpenGaussFleet : WatchedApp
     {
         await WaitForAsync($"node {node} has rejoined", async () => (await StateAsync()).Demoted.Count == 0);
         await WaitForSourceAsync(node, primary);
-        if (!await Topology.Nodes[node].QueryAsync<bool>("SELECT pg_is_in_recovery()")) throw new InvalidOperationException($"Node {node} is no standby.");
+        if (!await Topology.Nodes[node].QueryAsync<bool>("SELECT pg_is_in_recovery()"))
+        {
+            throw new InvalidOperationException($"Node {node} is no standby.");
+        }
     }
 
     /// <summary>Asks the app's API for something.</summary>
@@ -119,21 +178,35 @@ internal sealed class OpenGaussFleet : WatchedApp
         using var http = new HttpClient { BaseAddress = new Uri($"http://{Options.ListenAddress}") };
         using var answer = await http.PostAsync($"/api/opengauss/v2/{path}", content: null);
         var text = await answer.Content.ReadAsStringAsync();
-        if (!answer.IsSuccessStatusCode) throw new InvalidOperationException(text);
+        if (!answer.IsSuccessStatusCode)
+        {
+            throw new InvalidOperationException(text);
+        }
         return JsonDocument.Parse(text).RootElement;
     }
 
     /// <summary>Waits until a node streams from another one.</summary>
-    public Task WaitForSourceAsync(int node, params int[] sources) => WaitForAsync($"node {node} streams from {string.Join(" or ", sources)}", async () =>
-        await MemberAsync(node) is { IsLastCheckValid: true, Snapshot.Replication: { IsRunning: true, Source: var source } } && sources.Any(s => Key(s) == source), Generous);
+    public Task WaitForSourceAsync(int node, params int[] sources) =>
+        WaitForAsync(
+            $"node {node} streams from {string.Join(" or ", sources)}",
+            async () =>
+                await MemberAsync(node)
+                    is { IsLastCheckValid: true, Snapshot.Replication: { IsRunning: true, Source: var source } }
+                && sources.Any(s => Key(s) == source),
+            Generous
+        );
 
-    public new Task WaitForAsync(string what, Func<Task<bool>> condition, TimeSpan? limit = null) => base.WaitForAsync(what, condition, limit ?? Generous);
+    public new Task WaitForAsync(string what, Func<Task<bool>> condition, TimeSpan? limit = null) =>
+        base.WaitForAsync(what, condition, limit ?? Generous);
 
     protected override async ValueTask StopServersAsync() => await StopAsync(Agents, Topology);
 
     private static async Task StopAsync(IEnumerable<AgentProgram> agents, OpenGaussTopology topology)
     {
-        foreach (var agent in agents) agent.Dispose();
+        foreach (var agent in agents)
+        {
+            agent.Dispose();
+        }
         await topology.DisposeAsync();
     }
 }

@@ -14,9 +14,20 @@ public sealed class GrantTests
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(
             new PostgreSqlTopologyOptions { SynchronousStandbyNames = "ANY 1 (n2, n3)", UseSlots = true },
-            options => options with { PostgreSQLTopologyUser = DocumentedRights.User, PostgreSQLTopologyPassword = DocumentedRights.Password },
-            DocumentedRights.Statements);
-        Assert.False(await fleet.Topology.Primary.QueryAsync<bool>("SELECT rolsuper FROM pg_roles WHERE rolname = 'manager'", Cancelled));
+            options =>
+                options with
+                {
+                    PostgreSQLTopologyUser = DocumentedRights.User,
+                    PostgreSQLTopologyPassword = DocumentedRights.Password,
+                },
+            DocumentedRights.Statements
+        );
+        Assert.False(
+            await fleet.Topology.Primary.QueryAsync<bool>(
+                "SELECT rolsuper FROM pg_roles WHERE rolname = 'manager'",
+                Cancelled
+            )
+        );
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 20, Cancelled);
 
@@ -27,12 +38,17 @@ public sealed class GrantTests
         var others = Enumerable.Range(1, 3).Where(n => fleet.Key(n) != recovery.Successor).ToArray();
         await fleet.WaitForFollowersAsync(recovery.Successor!.Value, others);
         await fleet.Topology.Primary.StartAsync(Cancelled);
-        await fleet.WaitForAsync("the old primary is fenced", async () => await fleet.Topology.Primary.QueryAsync<string>("SHOW default_transaction_read_only", Cancelled) == "on");
+        await fleet.WaitForAsync("the old primary is fenced", async () =>
+            await fleet.Topology.Primary.QueryAsync<string>("SHOW default_transaction_read_only", Cancelled) == "on"
+        );
         // They were for standbys that follow another now.
         await fleet.WaitForAsync(
             "the old primary keeps no log for those that have left it",
-            async () => await fleet.Topology.Primary.QueryAsync<long>("SELECT count(*) FROM pg_replication_slots", Cancelled) == 0,
-            TimeSpan.FromMinutes(1));
+            async () =>
+                await fleet.Topology.Primary.QueryAsync<long>("SELECT count(*) FROM pg_replication_slots", Cancelled)
+                == 0,
+            TimeSpan.FromMinutes(1)
+        );
 
         var direct = (await fleet.MembersAsync()).First(m => m.Snapshot.Replication?.Source == recovery.Successor).Key;
         // Only a superuser could end this session, and the manager is none: it keeps nothing from happening.

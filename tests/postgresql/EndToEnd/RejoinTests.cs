@@ -21,7 +21,13 @@ public sealed class RejoinTests
     [Theory, InlineData(null), InlineData(13), InlineData(18)]
     public async Task One_that_died_under_writes_is_set_back_and_no_acknowledged_row_is_lost(int? version)
     {
-        await using var fleet = await StartAsync(Two with { Version = version, SynchronousStandbyNames = "ANY 2 (n2, n3)" });
+        await using var fleet = await StartAsync(
+            Two with
+            {
+                Version = version,
+                SynchronousStandbyNames = "ANY 2 (n2, n3)",
+            }
+        );
         using var agent = await BesideAsync(fleet, 0);
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
@@ -38,7 +44,11 @@ public sealed class RejoinTests
         await AssertStopsBeforeItIsSetBackAsync(fleet, recovery);
         Assert.True(await fleet.Topology.Primary.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
         Assert.Empty(await writer.VerifyNoneLostAsync(fleet.Node(recovery.Successor!.Value), Cancelled));
-        await fleet.WaitForAsync("it has all rows too", async () => (await writer.VerifyNoneLostAsync(fleet.Topology.Primary, Cancelled)).Count == 0, Patience);
+        await fleet.WaitForAsync(
+            "it has all rows too",
+            async () => (await writer.VerifyNoneLostAsync(fleet.Topology.Primary, Cancelled)).Count == 0,
+            Patience
+        );
     }
 
     [Fact]
@@ -49,17 +59,36 @@ public sealed class RejoinTests
         var recovery = await fleet.WaitForRecoveryAsync(Patience);
         Assert.True(recovery.Status == RecoveryStatus.Succeeded, await fleet.DescribeAsync());
         await ReturnAsync(fleet.Topology.Primary);
-        await fleet.WaitForAsync("it is read-only", async () => await fleet.Topology.Primary.QueryAsync<string>("SHOW default_transaction_read_only", Cancelled) == "on", Patience);
-        await fleet.WaitForAsync("it is told that this takes an agent", async () => (await fleet.StateAsync()).Demoted is [{ Problem: var problem }] && problem.Contains("no agent is registered", StringComparison.Ordinal), Patience);
+        await fleet.WaitForAsync(
+            "it is read-only",
+            async () =>
+                await fleet.Topology.Primary.QueryAsync<string>("SHOW default_transaction_read_only", Cancelled)
+                == "on",
+            Patience
+        );
+        await fleet.WaitForAsync(
+            "it is told that this takes an agent",
+            async () =>
+                (await fleet.StateAsync()).Demoted is [{ Problem: var problem }]
+                && problem.Contains("no agent is registered", StringComparison.Ordinal),
+            Patience
+        );
         // Whoever insists can write there all the same, and gets an answer.
         await fleet.WaitForAsync("somebody insists", async () =>
         {
-            await fleet.Topology.Primary.ExecuteAsync("BEGIN READ WRITE; INSERT INTO writes VALUES (-2, 'alone') ON CONFLICT DO NOTHING; COMMIT", Cancelled);
+            await fleet.Topology.Primary.ExecuteAsync(
+                "BEGIN READ WRITE; INSERT INTO writes VALUES (-2, 'alone') ON CONFLICT DO NOTHING; COMMIT",
+                Cancelled
+            );
             return true;
         });
 
         using var agent = await BesideAsync(fleet, 0);
-        await fleet.WaitForAsync("it waits for a decision", async () => (await fleet.StateAsync()).Demoted is [{ AwaitsDecision: true }], Patience);
+        await fleet.WaitForAsync(
+            "it waits for a decision",
+            async () => (await fleet.StateAsync()).Demoted is [{ AwaitsDecision: true }],
+            Patience
+        );
         var demoted = (await fleet.StateAsync()).Demoted.Single();
         Assert.Matches(@"it has \d+ transactions beyond .* since it was started again", demoted.Problem);
         Assert.StartsWith("1:", demoted.ErrantGtidSet, StringComparison.Ordinal);
@@ -68,13 +97,30 @@ public sealed class RejoinTests
         using var http = new HttpClient { BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}") };
         var path = $"/api/postgresql/v2/instances/{fleet.Key(0)}/rejoin";
         using var shown = await http.PostAsync(path + "?dryRun=true", content: null, Cancelled);
-        Assert.Contains(demoted.ErrantGtidSet!, await shown.Content.ReadAsStringAsync(Cancelled), StringComparison.Ordinal);
+        Assert.Contains(
+            demoted.ErrantGtidSet!,
+            await shown.Content.ReadAsStringAsync(Cancelled),
+            StringComparison.Ordinal
+        );
         Assert.True((await fleet.StateAsync()).Demoted.Single().AwaitsDecision);
         using var asked = await http.PostAsync(path, content: null, Cancelled);
         Assert.Equal(HttpStatusCode.Accepted, asked.StatusCode);
-        Assert.True(JsonDocument.Parse(await asked.Content.ReadAsStringAsync(Cancelled)).RootElement.GetProperty("isAccepted").GetBoolean());
+        Assert.True(
+            JsonDocument
+                .Parse(await asked.Content.ReadAsStringAsync(Cancelled))
+                .RootElement.GetProperty("isAccepted")
+                .GetBoolean()
+        );
         await WaitForRejoinAsync(fleet);
-        await fleet.WaitForAsync("it has what the others have", async () => await fleet.Topology.Primary.QueryAsync<long>("SELECT count(*) FROM writes WHERE token = 'alone'", Cancelled) == 0, Patience);
+        await fleet.WaitForAsync(
+            "it has what the others have",
+            async () =>
+                await fleet.Topology.Primary.QueryAsync<long>(
+                    "SELECT count(*) FROM writes WHERE token = 'alone'",
+                    Cancelled
+                ) == 0,
+            Patience
+        );
         using var again = await http.PostAsync(path, content: null, Cancelled);
         Assert.Equal(HttpStatusCode.UnprocessableEntity, again.StatusCode);
     }
@@ -88,7 +134,11 @@ public sealed class RejoinTests
         var recovery = await fleet.WaitForRecoveryAsync(Patience);
         Assert.True(recovery.Status == RecoveryStatus.Succeeded, await fleet.DescribeAsync());
         await ReturnAsync(fleet.Topology.Primary);
-        await fleet.WaitForAsync("it is being set back", async () => (await StepsAsync(fleet, recovery)).Exists(step => step.Step == "rejoin-old-primary"), Patience);
+        await fleet.WaitForAsync(
+            "it is being set back",
+            async () => (await StepsAsync(fleet, recovery)).Exists(step => step.Step == "rejoin-old-primary"),
+            Patience
+        );
 
         agent.Kill();
         await fleet.RestartHostAsync();
@@ -110,34 +160,59 @@ public sealed class RejoinTests
 
     private static Task<PostgreSqlFleet> StartAsync(PostgreSqlTopologyOptions topology)
     {
-        if (topology.WhyUnavailable is { } why) Assert.Skip(why);
+        if (topology.WhyUnavailable is { } why)
+        {
+            Assert.Skip(why);
+        }
         return PostgreSqlFleet.StartAsync(topology, options => options with { AgentToken = NodeAgent.Token });
     }
 
     private static async Task<AgentBeside> BesideAsync(PostgreSqlFleet fleet, int node)
     {
         var agent = await AgentBeside.StartAsync(fleet, node);
-        await fleet.WaitForAsync("the agent registered", () => Task.FromResult(fleet.Services.GetRequiredService<AgentDirectory>().Find(fleet.Key(node)) is { IsLive: true }), Patience);
+        await fleet.WaitForAsync(
+            "the agent registered",
+            () =>
+                Task.FromResult(
+                    fleet.Services.GetRequiredService<AgentDirectory>().Find(fleet.Key(node)) is { IsLive: true }
+                ),
+            Patience
+        );
         return agent;
     }
 
     // It may be stopped again before it has answered anybody.
-    private static Task<string> ReturnAsync(PostgreSqlNode node) => node.RunAsync("pg_ctl", ["-D", node.DataFolder, "-l", node.LogPath, "-W", "start"], Cancelled);
+    private static Task<string> ReturnAsync(PostgreSqlNode node) =>
+        node.RunAsync("pg_ctl", ["-D", node.DataFolder, "-l", node.LogPath, "-W", "start"], Cancelled);
 
-    private static Task<List<RecoveryStepRecord>> StepsAsync(PostgreSqlFleet fleet, RecoveryRecord recovery) => fleet.Store.Steps.ListAsync(recovery.Uid, Cancelled);
+    private static Task<List<RecoveryStepRecord>> StepsAsync(PostgreSqlFleet fleet, RecoveryRecord recovery) =>
+        fleet.Store.Steps.ListAsync(recovery.Uid, Cancelled);
 
     private static async Task WaitForRejoinAsync(PostgreSqlFleet fleet)
     {
-        await fleet.WaitForAsync("it has rejoined", async () => (await fleet.StateAsync()).Demoted.Count == 0, Patience);
+        await fleet.WaitForAsync(
+            "it has rejoined",
+            async () => (await fleet.StateAsync()).Demoted.Count == 0,
+            Patience
+        );
         var primary = (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, Cancelled))!.Primary!.Value;
-        await fleet.WaitForAsync("it streams from the new primary", async () =>
-            (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(0)) is { IsLastCheckValid: true, Snapshot.Replication: { IsRunning: true } status } && status.Source == primary, Patience);
+        await fleet.WaitForAsync(
+            "it streams from the new primary",
+            async () =>
+                (await fleet.MembersAsync()).Single(m => m.Key == fleet.Key(0))
+                    is { IsLastCheckValid: true, Snapshot.Replication: { IsRunning: true } status }
+                && status.Source == primary,
+            Patience
+        );
     }
 
     private static async Task AssertStopsBeforeItIsSetBackAsync(PostgreSqlFleet fleet, RecoveryRecord recovery)
     {
         var steps = await StepsAsync(fleet, recovery);
-        var (stop, back) = (steps.First(step => step.Step == RejoinByRebuild.Stop), steps.First(step => step.Step == "rejoin-old-primary"));
+        var (stop, back) = (
+            steps.First(step => step.Step == RejoinByRebuild.Stop),
+            steps.First(step => step.Step == "rejoin-old-primary")
+        );
         Assert.True(stop.Error.Length == 0 && stop.EndedAt <= back.StartedAt);
         var audit = await fleet.Store.Audit.ListAsync(instance: null, Cancelled).ToListAsync(Cancelled);
         Assert.Contains(audit, record => record.Type == "register-agent");

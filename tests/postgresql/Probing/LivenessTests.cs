@@ -20,7 +20,10 @@ public sealed class LivenessTests
         }
 
         Assert.DoesNotContain(told, task => task.IsCompleted);
-        await lab.Topology.Primary.ExecuteAsync("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'ham4db'", Token);
+        await lab.Topology.Primary.ExecuteAsync(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'ham4db'",
+            Token
+        );
         await told[^1].WaitAsync(Patience, Token);
         Assert.True((await lab.Engine.PingAsync(lab.Key(0), Patience, Token)).IsAlive);
     }

@@ -14,7 +14,13 @@ public sealed class ConnInfoTests
     [InlineData("host=db1,db2 port=5433,5434 user=repl", "db1", 5433, "repl", "")]
     [InlineData("host=db1 hostaddr=10.0.0.1", "10.0.0.1", 5432, "", "")]
     [InlineData("host=::1 port=1", "::1", 1, "", "")]
-    [InlineData("postgresql://repl:s%40c@db1:5433/postgres?sslmode=require&application_name=n2", "db1", 5433, "repl", "s@c")]
+    [InlineData(
+        "postgresql://repl:s%40c@db1:5433/postgres?sslmode=require&application_name=n2",
+        "db1",
+        5433,
+        "repl",
+        "s@c"
+    )]
     [InlineData("postgres://[fe80::1]:5433", "fe80::1", 5433, "", "")]
     [InlineData("postgres://db1,db2:5/x", "db1", 5432, "", "")]
     [InlineData("host=db1 port=x", "db1", 5432, "", "")]
@@ -23,12 +29,17 @@ public sealed class ConnInfoTests
     public void What_libpq_reads_is_read(string text, string host, int port, string user, string password)
     {
         var settings = ConnInfo.Parse(text);
-        Assert.Equal((host, port, user, password), (settings.Source.Host, settings.Source.Port, settings.User, settings.Password));
+        Assert.Equal(
+            (host, port, user, password),
+            (settings.Source.Host, settings.Source.Port, settings.User, settings.Password)
+        );
         Assert.Equal(host.Length > 0, settings.HasSource);
     }
 
     [Theory]
-    [InlineData("host=db1 port=5433 user=repl password='it\\'s' application_name=n2 sslmode=verify-full sslcert=/x/y keepalives=1")]
+    [InlineData(
+        "host=db1 port=5433 user=repl password='it\\'s' application_name=n2 sslmode=verify-full sslcert=/x/y keepalives=1"
+    )]
     [InlineData("postgresql://repl:secret@db1:5433/postgres?sslmode=require")]
     [InlineData("hostaddr=10.0.0.1 user=repl")]
     public void A_stop_and_a_new_source_keep_everything_else(string text)
@@ -36,7 +47,10 @@ public sealed class ConnInfoTests
         var before = ConnInfo.Parse(text);
         var moved = before.Stopped().To(new InstanceKey(DatabaseEngine.PostgreSql, "db9", 6000));
         Assert.Equal("db9:6000", moved.Source.ToString());
-        Assert.Equal((before.User, before.Password, before.SslMode, before.ApplicationName), (moved.User, moved.Password, moved.SslMode, moved.ApplicationName));
+        Assert.Equal(
+            (before.User, before.Password, before.SslMode, before.ApplicationName),
+            (moved.User, moved.Password, moved.SslMode, moved.ApplicationName)
+        );
         Assert.Equal(moved.ToString(), ConnInfo.Parse(moved.ToString()).ToString());
         Assert.DoesNotContain("hostaddr", moved.ToString(), StringComparison.Ordinal);
 
@@ -54,7 +68,10 @@ public sealed class ConnInfoTests
         var before = ConnInfo.Parse("host=db1 port=5433 user=repl application_name=n2");
         Assert.NotEqual(before.ToString(), before.Touched().ToString());
         Assert.Equal(before.ToString(), before.Touched().Touched().ToString());
-        Assert.Equal((before.Source, before.ApplicationName), (before.Touched().Source, before.Touched().ApplicationName));
+        Assert.Equal(
+            (before.Source, before.ApplicationName),
+            (before.Touched().Source, before.Touched().ApplicationName)
+        );
     }
 
     [Fact]
@@ -71,7 +88,11 @@ public sealed class ConnInfoTests
     [Fact]
     public void Sources_that_were_left_are_noted_where_nothing_else_changes()
     {
-        LeftSource[] left = [new(new InstanceKey(DatabaseEngine.PostgreSql, "db1", 5433), 0x3000060), new(new InstanceKey(DatabaseEngine.PostgreSql, "fd00::1", 5432), 0x1600000001)];
+        LeftSource[] left =
+        [
+            new(new InstanceKey(DatabaseEngine.PostgreSql, "db1", 5433), 0x3000060),
+            new(new InstanceKey(DatabaseEngine.PostgreSql, "fd00::1", 5432), 0x1600000001),
+        ];
         var noted = ConnInfo.Parse(ConnInfo.Parse("host=db2 user=repl").Leaving(left).ToString());
         Assert.Equal(left, noted.Left);
         Assert.Equal(left, noted.Touched().Left);

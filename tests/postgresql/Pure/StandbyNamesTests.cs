@@ -26,5 +26,6 @@ public sealed class StandbyNamesTests
     [InlineData("FIRST 1 (n2)", "n3", false)]
     [InlineData("ANY 1 (*)", "n3", true)]
     [InlineData("", "n3", false)]
-    public void Names_are_found(string text, string name, bool expected) => Assert.Equal(expected, StandbyNames.Parse(text).Includes(name));
+    public void Names_are_found(string text, string name, bool expected) =>
+        Assert.Equal(expected, StandbyNames.Parse(text).Includes(name));
 }

@@ -43,31 +43,50 @@ public sealed class ArchiveTests : IDisposable
     private async Task<EngineLab> StartBehindAsync(double secondsPerFile)
     {
         var pace = Path.Combine(_archive.FullName, "pace");
-        var lab = await EngineLab.StartAsync(new PostgreSqlTopologyOptions
-        {
-            Layout = new TopologyLayout([-1, 0]),
-            ExtraSettings =
-            [
-                "archive_mode = on", $"archive_command = 'cp %p {_archive.FullName}/%f'",
-                $"restore_command = 'test -f {pace} && test -f {_archive.FullName}/%f && sleep $(cat {pace}) && cp {_archive.FullName}/%f %p'",
-            ],
-        });
+        var lab = await EngineLab.StartAsync(
+            new PostgreSqlTopologyOptions
+            {
+                Layout = new TopologyLayout([-1, 0]),
+                ExtraSettings =
+                [
+                    "archive_mode = on",
+                    $"archive_command = 'cp %p {_archive.FullName}/%f'",
+                    $"restore_command = 'test -f {pace} && test -f {_archive.FullName}/%f && sleep $(cat {pace}) && cp {_archive.FullName}/%f %p'",
+                ],
+            }
+        );
         try
         {
-            await using (var session = await lab.OpenAsync(1)) await session.StopReceiverAsync(Cancelled);
+            await using (var session = await lab.OpenAsync(1))
+            {
+                await session.StopReceiverAsync(Cancelled);
+            }
             var last = "";
             for (var i = 1; i <= 8; i++)
             {
                 await lab.Topology.Primary.ExecuteAsync($"INSERT INTO writes VALUES ({i}, 'archived')", Cancelled);
                 // More than is read ahead, or all would be fetched before the first of it is replayed.
-                await lab.Topology.Primary.ExecuteAsync("SELECT pg_logical_emit_message(false, 'filler', repeat('x', 900000))", Cancelled);
-                last = await lab.Topology.Primary.QueryAsync<string>("SELECT pg_walfile_name(pg_switch_wal())", Cancelled);
+                await lab.Topology.Primary.ExecuteAsync(
+                    "SELECT pg_logical_emit_message(false, 'filler', repeat('x', 900000))",
+                    Cancelled
+                );
+                last = await lab.Topology.Primary.QueryAsync<string>(
+                    "SELECT pg_walfile_name(pg_switch_wal())",
+                    Cancelled
+                );
             }
 
-            await EngineLab.EventuallyAsync("all is archived", async () => await lab.Topology.Primary.QueryAsync<bool>($"SELECT last_archived_wal >= '{last}' FROM pg_stat_archiver", Cancelled));
+            await EngineLab.EventuallyAsync("all is archived", async () =>
+                await lab.Topology.Primary.QueryAsync<bool>(
+                    $"SELECT last_archived_wal >= '{last}' FROM pg_stat_archiver",
+                    Cancelled
+                )
+            );
             lab.Topology.Primary.Kill();
             await File.WriteAllTextAsync(pace, secondsPerFile.ToString(CultureInfo.InvariantCulture), Cancelled);
-            await EngineLab.EventuallyAsync("it fetches", async () => await lab.Topology.Nodes[1].QueryAsync<long>("SELECT count(*) FROM writes", Cancelled) > 0);
+            await EngineLab.EventuallyAsync("it fetches", async () =>
+                await lab.Topology.Nodes[1].QueryAsync<long>("SELECT count(*) FROM writes", Cancelled) > 0
+            );
             return lab;
         }
         catch

@@ -16,7 +16,8 @@ public sealed class LockTests
     [Fact]
     public async Task The_next_session_gets_the_connection_of_one_that_has_ended_and_nothing_else_of_it()
     {
-        const string Processes = "SELECT string_agg(pid::text, ',') FROM pg_stat_activity WHERE application_name = 'ham4db'";
+        const string Processes =
+            "SELECT string_agg(pid::text, ',') FROM pg_stat_activity WHERE application_name = 'ham4db'";
         await using var lab = await EngineLab.StartAsync(new() { Layout = new([-1]) });
         var server = lab.Topology.Nodes[0];
         var ended = await lab.OpenAsync(0);
@@ -29,7 +30,13 @@ public sealed class LockTests
         var next = await lab.OpenAsync(0);
         await Assert.ThrowsAsync<InstanceUnreachableException>(() => ended.TryLockAsync(Name, TimeSpan.Zero, Token));
         await Task.Delay(Second * 3, Token);
-        Assert.Equal((process, 0), (await server.QueryAsync<string>(Processes, Token), await server.QueryAsync<long>("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'", Token)));
+        Assert.Equal(
+            (process, 0),
+            (
+                await server.QueryAsync<string>(Processes, Token),
+                await server.QueryAsync<long>("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'", Token)
+            )
+        );
 
         // One that the server has ended meanwhile is not handed on.
         await next.DisposeAsync();
@@ -50,8 +57,13 @@ public sealed class LockTests
         await using var earlier = await lab.OpenAsync(1);
         earlier.ActFor("earlier", 1);
         Assert.True(await earlier.TryLockAsync(Name, TimeSpan.Zero, Token));
-        Assert.Equal($"{DocumentedRights.User} from 127.0.0.1 (ham4db)", await next.DescribeLockHolderAsync(Name, Token));
-        Assert.False(await next.EndLockHoldersAsync([LockMark.Of(Name, "earlier", 2), LockMark.Of(Name, "another", 1)], Token));
+        Assert.Equal(
+            $"{DocumentedRights.User} from 127.0.0.1 (ham4db)",
+            await next.DescribeLockHolderAsync(Name, Token)
+        );
+        Assert.False(
+            await next.EndLockHoldersAsync([LockMark.Of(Name, "earlier", 2), LockMark.Of(Name, "another", 1)], Token)
+        );
         Assert.False(await next.TryLockAsync(Name, TimeSpan.Zero, Token));
 
         Assert.True(await next.EndLockHoldersAsync(Earlier, Token));

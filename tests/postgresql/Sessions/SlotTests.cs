@@ -8,7 +8,11 @@ namespace Ham4Db.Engines.PostgreSql.Tests.Sessions;
 /// <summary>Slots at sources that a standby has left: each keeps the log there until the disk is full.</summary>
 public sealed class SlotTests
 {
-    private static readonly PostgreSqlTopologyOptions Siblings = new() { Layout = new TopologyLayout([-1, 0, 0]), UseSlots = true };
+    private static readonly PostgreSqlTopologyOptions Siblings = new()
+    {
+        Layout = new TopologyLayout([-1, 0, 0]),
+        UseSlots = true,
+    };
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -16,7 +20,10 @@ public sealed class SlotTests
     public async Task A_standby_that_moves_leaves_no_slot_and_takes_nobody_elses()
     {
         await using var lab = await EngineLab.StartAsync(Siblings);
-        await lab.Topology.Primary.ExecuteAsync("SELECT pg_create_physical_replication_slot('backup', true)", Cancelled);
+        await lab.Topology.Primary.ExecuteAsync(
+            "SELECT pg_create_physical_replication_slot('backup', true)",
+            Cancelled
+        );
         await MoveAsync(lab, 2, 1);
         await SlotsAsync(lab, 0, "backup idle, n2");
         await SlotsAsync(lab, 1, "n3");
@@ -91,10 +98,18 @@ public sealed class SlotTests
     [Fact]
     public async Task A_slot_that_nobody_uses_and_that_fills_the_disk_is_told()
     {
-        await using var lab = await EngineLab.StartAsync(new PostgreSqlTopologyOptions { Layout = new TopologyLayout([-1]), ExtraSettings = ["max_wal_size = 32MB"] });
+        await using var lab = await EngineLab.StartAsync(
+            new PostgreSqlTopologyOptions { Layout = new TopologyLayout([-1]), ExtraSettings = ["max_wal_size = 32MB"] }
+        );
         await lab.Topology.Primary.ExecuteAsync("SELECT pg_create_physical_replication_slot('gone', true)", Cancelled);
         Assert.DoesNotContain((await lab.ProbeAsync(0)).Risks, risk => risk.Setting == "max_slot_wal_keep_size");
-        for (var i = 0; i < 4; i++) await lab.Topology.Primary.ExecuteAsync("SELECT pg_logical_emit_message(false, 'x', repeat('x', 9000000)); SELECT pg_switch_wal()", Cancelled);
+        for (var i = 0; i < 4; i++)
+        {
+            await lab.Topology.Primary.ExecuteAsync(
+                "SELECT pg_logical_emit_message(false, 'x', repeat('x', 9000000)); SELECT pg_switch_wal()",
+                Cancelled
+            );
+        }
         var risk = Assert.Single((await lab.ProbeAsync(0)).Risks, risk => risk.Setting == "max_slot_wal_keep_size");
         Assert.Matches(@"Nobody uses the slot 'gone', which keeps \d+ MB", risk.Risk);
     }
@@ -111,8 +126,17 @@ public sealed class SlotTests
         var found = "";
         try
         {
-            await EngineLab.EventuallyAsync(expected, async () => expected == (found = await lab.Topology.Nodes[node].QueryAsync<string>(
-                "SELECT coalesce(string_agg(slot_name || CASE WHEN active THEN '' ELSE ' idle' END, ', ' ORDER BY slot_name), '') FROM pg_replication_slots", Cancelled) ?? ""));
+            await EngineLab.EventuallyAsync(expected, async () =>
+                expected
+                == (
+                    found = await lab
+                        .Topology.Nodes[node]
+                        .QueryAsync<string>(
+                            "SELECT coalesce(string_agg(slot_name || CASE WHEN active THEN '' ELSE ' idle' END, ', ' ORDER BY slot_name), '') FROM pg_replication_slots",
+                            Cancelled
+                        ) ?? ""
+                )
+            );
         }
         catch (TimeoutException)
         {

@@ -15,24 +15,45 @@ public sealed class VersionTests
     public async Task A_standby_takes_over(int version)
     {
         var hasSynchronizedSlots = version >= 17;
-        await using var lab = await EngineLab.StartAsync(new PostgreSqlTopologyOptions
+        await using var lab = await EngineLab.StartAsync(
+            new PostgreSqlTopologyOptions
+            {
+                Version = version,
+                Layout = new TopologyLayout([-1, 0, 0]),
+                UseSlots = true,
+                SynchronousStandbyNames = "ANY 1 (n2, n3)",
+                // One list for all servers: that of the next primary names its own slot.
+                ExtraSettings = hasSynchronizedSlots ? ["synchronized_standby_slots = 'n2, n3'"] : [],
+            }
+        );
+        if (hasSynchronizedSlots)
         {
-            Version = version,
-            Layout = new TopologyLayout([-1, 0, 0]),
-            UseSlots = true,
-            SynchronousStandbyNames = "ANY 1 (n2, n3)",
-            // One list for all servers: that of the next primary names its own slot.
-            ExtraSettings = hasSynchronizedSlots ? ["synchronized_standby_slots = 'n2, n3'"] : [],
-        });
-        if (hasSynchronizedSlots) await lab.Topology.Primary.ExecuteAsync($"GRANT SET, ALTER SYSTEM ON PARAMETER synchronized_standby_slots TO {DocumentedRights.User}", Cancelled);
+            await lab.Topology.Primary.ExecuteAsync(
+                $"GRANT SET, ALTER SYSTEM ON PARAMETER synchronized_standby_slots TO {DocumentedRights.User}",
+                Cancelled
+            );
+        }
         await lab.Topology.Primary.ExecuteAsync("INSERT INTO writes VALUES (1, 'before')", Cancelled);
         await EngineLab.EventuallyAsync("all have it", async () =>
-            (await lab.ProbeAsync(1)).ExecutedGtidSet == (await lab.ProbeAsync(0)).ExecutedGtidSet && (await lab.ProbeAsync(2)).ExecutedGtidSet == (await lab.ProbeAsync(0)).ExecutedGtidSet);
+            (await lab.ProbeAsync(1)).ExecutedGtidSet == (await lab.ProbeAsync(0)).ExecutedGtidSet
+            && (await lab.ProbeAsync(2)).ExecutedGtidSet == (await lab.ProbeAsync(0)).ExecutedGtidSet
+        );
         var primary = await lab.ProbeAsync(0);
-        Assert.Equal((version, 2, 1), (int.Parse(primary.Version.Split('.')[0]), primary.SemiSync.ConnectedReplicas, primary.SemiSync.WaitForReplicaCount));
+        Assert.Equal(
+            (version, 2, 1),
+            (
+                int.Parse(primary.Version.Split('.')[0]),
+                primary.SemiSync.ConnectedReplicas,
+                primary.SemiSync.WaitForReplicaCount
+            )
+        );
         await using (var old = await lab.OpenAsync(0))
         {
-            await using var client = await lab.ConnectAsync(0, PostgreSqlAccounts.AppUser, PostgreSqlAccounts.AppPassword);
+            await using var client = await lab.ConnectAsync(
+                0,
+                PostgreSqlAccounts.AppUser,
+                PostgreSqlAccounts.AppPassword
+            );
             await old.SetReadOnlyAsync(readOnly: true, Cancelled);
             Assert.Equal(1, (await old.KillClientConnectionsAsync(Cancelled)).Ended);
         }
@@ -49,11 +70,22 @@ public sealed class VersionTests
         await sibling.RepointAsync(lab.Key(1), new RepointOptions(), Cancelled);
         await sibling.StartReplicationAsync(Cancelled);
         await lab.Topology.Nodes[1].ExecuteAsync("INSERT INTO writes VALUES (2, 'after')", Cancelled);
-        await EngineLab.EventuallyAsync("the sibling has it", async () => await lab.Topology.Nodes[2].QueryAsync<long>("SELECT count(*) FROM writes", Cancelled) == 2);
+        await EngineLab.EventuallyAsync("the sibling has it", async () =>
+            await lab.Topology.Nodes[2].QueryAsync<long>("SELECT count(*) FROM writes", Cancelled) == 2
+        );
 
         var successor = await lab.ProbeAsync(1);
         Assert.Equal((false, 2u), (successor.IsReadOnly, WalSet.Parse(successor.ExecutedGtidSet).Timeline));
-        Assert.Equal("ANY 1 (\"n3\", \"n1\")", await lab.Topology.Nodes[1].QueryAsync<string>("SHOW synchronous_standby_names", Cancelled));
-        if (hasSynchronizedSlots) Assert.Equal("n3", await lab.Topology.Nodes[1].QueryAsync<string>("SHOW synchronized_standby_slots", Cancelled));
+        Assert.Equal(
+            "ANY 1 (\"n3\", \"n1\")",
+            await lab.Topology.Nodes[1].QueryAsync<string>("SHOW synchronous_standby_names", Cancelled)
+        );
+        if (hasSynchronizedSlots)
+        {
+            Assert.Equal(
+                "n3",
+                await lab.Topology.Nodes[1].QueryAsync<string>("SHOW synchronized_standby_slots", Cancelled)
+            );
+        }
     }
 }

@@ -15,14 +15,21 @@ public sealed class AgentBeside : IDisposable
     /// <summary>Starts one and returns before it answers.</summary>
     public static async Task<AgentBeside> StartAsync(PostgreSqlFleet fleet, int node)
     {
-        var file = await NodeAgent.ConfigureAsync(fleet.Topology, fleet.Topology.Nodes[node], new Uri($"http://{fleet.Options.ListenAddress}"));
+        var file = await NodeAgent.ConfigureAsync(
+            fleet.Topology,
+            fleet.Topology.Nodes[node],
+            new Uri($"http://{fleet.Options.ListenAddress}")
+        );
         return new AgentBeside(file, AgentExecutable.Start(file));
     }
 
     /// <summary>SIGKILL.</summary>
     public void Kill()
     {
-        if (_process.HasExited) return;
+        if (_process.HasExited)
+        {
+            return;
+        }
         _process.Kill();
         _process.WaitForExit();
     }

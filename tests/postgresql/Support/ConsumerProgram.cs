@@ -13,7 +13,16 @@ public sealed class ConsumerProgram : IDisposable
     {
         var start = new ProcessStartInfo(
             Path.Combine(topology.BinFolder, program),
-            ["-h", node.SocketFolder, "-p", node.Port.ToString(CultureInfo.InvariantCulture), "-U", PostgreSqlAccounts.ManagerUser, .. arguments])
+            [
+                "-h",
+                node.SocketFolder,
+                "-p",
+                node.Port.ToString(CultureInfo.InvariantCulture),
+                "-U",
+                PostgreSqlAccounts.ManagerUser,
+                .. arguments,
+            ]
+        )
         {
             UseShellExecute = false,
             RedirectStandardError = true,

@@ -11,9 +11,14 @@ public static class DocumentedRights
     private static string Read()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "Ham4Db.Functions.sln"))) folder = folder.Parent;
+        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "Ham4Db.Functions.sln")))
+        {
+            folder = folder.Parent;
+        }
         var lines = File.ReadAllLines(Path.Combine(folder!.FullName, "docs", "postgresql.md"));
-        var statements = lines.SkipWhile(l => !l.Contains("CREATE ROLE", StringComparison.Ordinal)).TakeWhile(l => l.StartsWith("    ", StringComparison.Ordinal));
+        var statements = lines
+            .SkipWhile(l => !l.Contains("CREATE ROLE", StringComparison.Ordinal))
+            .TakeWhile(l => l.StartsWith("    ", StringComparison.Ordinal));
         return string.Join('\n', statements).Replace("ham4db", User, StringComparison.Ordinal);
     }
 }

@@ -22,7 +22,9 @@ public sealed class CrashTests
             {
                 // One in five while it starts, the others while it works.
                 if (random.Next(5) > 0)
+                {
                     Assert.Equal("ready", await victim.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
+                }
                 await Task.Delay(random.Next(250), TestContext.Current.CancellationToken);
                 Assert.False(victim.HasExited, $"it ended by itself (seed {seed})");
             }
@@ -58,15 +60,20 @@ public sealed class CrashTests
         finally
         {
             if (!last.HasExited)
+            {
                 last.Kill();
+            }
         }
     }
 
-    private static Process Start(string folder, string mode) => Process.Start(new ProcessStartInfo
-    {
-        FileName = Path.Combine(AppContext.BaseDirectory, "Ham4Db.Runtime.CrashHost"),
-        ArgumentList = { folder, mode },
-        RedirectStandardOutput = true,
-        UseShellExecute = false,
-    })!;
+    private static Process Start(string folder, string mode) =>
+        Process.Start(
+            new ProcessStartInfo
+            {
+                FileName = Path.Combine(AppContext.BaseDirectory, "Ham4Db.Runtime.CrashHost"),
+                ArgumentList = { folder, mode },
+                RedirectStandardOutput = true,
+                UseShellExecute = false,
+            }
+        )!;
 }

@@ -1,9 +1,9 @@
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
 using DurableTask.Core.Exceptions;
-using Microsoft.DurableTask.Entities;
 using Ham4Db.Runtime.Tests.Fixtures;
 using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
+using Microsoft.DurableTask.Entities;
 
 namespace Ham4Db.Runtime.Tests.Determinism;
 
@@ -55,7 +55,9 @@ public sealed class DeterminismTests
         await using var host = await EmbeddedHost.StartAsync(typeof(Counter), typeof(Code));
         await host.OutputAsync<object>(nameof(Code.LogThrice));
         foreach (var word in new[] { "first", "second", "third" })
+        {
             Assert.Single(host.Logs.Lines, line => line.Contains($"Code: {word} word", StringComparison.Ordinal));
+        }
     }
 
     public sealed class Counter : TaskEntity<int>
@@ -63,7 +65,8 @@ public sealed class DeterminismTests
         public int Add(int amount) => State += amount;
 
         [Function(nameof(Counter))]
-        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) => dispatcher.DispatchAsync<Counter>();
+        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) =>
+            dispatcher.DispatchAsync<Counter>();
     }
 
     public static class Code
@@ -81,23 +84,30 @@ public sealed class DeterminismTests
         {
             // Two steps and a wait, unless changed. The second step is parallel to the first, so that it is in the same turn.
             if (Change == "timer instead")
+            {
                 await context.CreateTimer(TimeSpan.FromHours(1), CancellationToken.None);
+            }
             var first = context.CallActivityAsync<int>(Change == "other activity" ? nameof(Other) : nameof(Same), 1);
             if (Change == "ends early")
+            {
                 return;
+            }
             var second = Change == "step less" ? Task.FromResult(0) : context.CallActivityAsync<int>(nameof(Same), 2);
             await Task.WhenAll(first, second);
-            await using var section = await context.Entities.LockEntitiesAsync(new EntityInstanceId("Counter", "locked"));
+            await using var section = await context.Entities.LockEntitiesAsync(
+                new EntityInstanceId("Counter", "locked")
+            );
             context.SetCustomStatus("waiting");
             await context.WaitForExternalEvent<object?>("go");
         }
 
         [Function(nameof(CallLocked))]
-        public static Task<int> CallLocked([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.Entities.CallEntityAsync<int>(new("Counter", "locked"), "Add", 1);
+        public static Task<int> CallLocked([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.Entities.CallEntityAsync<int>(new("Counter", "locked"), "Add", 1);
 
         [Function(nameof(WaitForever))]
-        public static Task WaitForever([OrchestrationTrigger] TaskOrchestrationContext context) => context.WaitForExternalEvent<object?>("never");
+        public static Task WaitForever([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.WaitForExternalEvent<object?>("never");
 
         [Function(nameof(LogThrice))]
         public static async Task LogThrice([OrchestrationTrigger] TaskOrchestrationContext context)

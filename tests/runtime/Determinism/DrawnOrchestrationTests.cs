@@ -12,8 +12,16 @@ public sealed class DrawnOrchestrationTests
         select new Step(kind, number, []);
 
     // Steps inside of parallel ones share one critical section at most, so those are left out there.
-    private static readonly Gen<Step> Simple = Leaf.Where(step => step.Kind is not (StepKind.Locked or StepKind.Entity or StepKind.FailingEntity
-        or StepKind.Signal or StepKind.SendAndReceive));
+    private static readonly Gen<Step> Simple = Leaf.Where(step =>
+        step.Kind
+            is not (
+                StepKind.Locked
+                or StepKind.Entity
+                or StepKind.FailingEntity
+                or StepKind.Signal
+                or StepKind.SendAndReceive
+            )
+    );
 
     private static readonly Gen<Step> Nested =
         from kind in Gen.Enum<StepKind>().Where(k => k >= StepKind.Child)
@@ -31,13 +39,20 @@ public sealed class DrawnOrchestrationTests
             async program =>
             {
                 var ended = await host.RunAsync(nameof(Interpreter.Run), program);
-                Assert.True(ended.RuntimeStatus == OrchestrationRuntimeStatus.Completed, $"{string.Join<Step>(", ", program)}: {ended.FailureDetails}");
+                Assert.True(
+                    ended.RuntimeStatus == OrchestrationRuntimeStatus.Completed,
+                    $"{string.Join<Step>(", ", program)}: {ended.FailureDetails}"
+                );
                 var (least, most) = Result(program);
-                Assert.True(ended.ReadOutputAs<int>() is var r && r >= least && r <= most, $"{string.Join<Step>(", ", program)}: {r}");
+                Assert.True(
+                    ended.ReadOutputAs<int>() is var r && r >= least && r <= most,
+                    $"{string.Join<Step>(", ", program)}: {r}"
+                );
             },
             iter: 60,
             threads: 1,
-            seed: "0N0XIzNsQ0O2");
+            seed: "0N0XIzNsQ0O2"
+        );
     }
 
     /// <summary>What the steps add up to, at least and at most: which of two is first is open.</summary>
@@ -47,12 +62,16 @@ public sealed class DrawnOrchestrationTests
         return (results.Sum(r => r.Least), results.Sum(r => r.Most));
     }
 
-    private static (int Least, int Most) Result(Step step) => step.Kind switch
-    {
-        StepKind.FailingActivity or StepKind.RetriedActivity or StepKind.FailingEntity or StepKind.EventTimeout => (-1, -1),
-        StepKind.CancelledTimer => (1, 2),
-        StepKind.Child or StepKind.Parallel => Result(step.Steps),
-        StepKind.FirstOf => (step.Steps.Min(s => Result(s).Least), step.Steps.Max(s => Result(s).Most)),
-        _ => (step.Number, step.Number),
-    };
+    private static (int Least, int Most) Result(Step step) =>
+        step.Kind switch
+        {
+            StepKind.FailingActivity or StepKind.RetriedActivity or StepKind.FailingEntity or StepKind.EventTimeout => (
+                -1,
+                -1
+            ),
+            StepKind.CancelledTimer => (1, 2),
+            StepKind.Child or StepKind.Parallel => Result(step.Steps),
+            StepKind.FirstOf => (step.Steps.Min(s => Result(s).Least), step.Steps.Max(s => Result(s).Most)),
+            _ => (step.Number, step.Number),
+        };
 }

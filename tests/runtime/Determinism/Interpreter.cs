@@ -1,6 +1,6 @@
+using Microsoft.Azure.Functions.Worker;
 using Microsoft.DurableTask;
 using Microsoft.DurableTask.Entities;
-using Microsoft.Azure.Functions.Worker;
 
 namespace Ham4Db.Runtime.Tests.Determinism;
 
@@ -62,8 +62,12 @@ public static class Interpreter
             case StepKind.Locked:
                 // A rule of critical sections: nothing but calls of the locked entities and activities inside.
                 if (context.Entities.InCriticalSection())
+                {
                     return 0;
-                await using (await context.Entities.LockEntitiesAsync(Shared, new EntityInstanceId("Sum", $"{step.Number % 2}")))
+                }
+                await using (
+                    await context.Entities.LockEntitiesAsync(Shared, new EntityInstanceId("Sum", $"{step.Number % 2}"))
+                )
                 {
                     await context.Entities.CallEntityAsync<int>(Shared, "Add", step.Number);
                     return await context.CallActivityAsync<int>(nameof(Echo), step.Number);
@@ -73,7 +77,9 @@ public static class Interpreter
                 context.SendEvent(context.InstanceId, $"self-{step.Number}", step.Number);
                 return await context.WaitForExternalEvent<int>($"self-{step.Number}");
             case StepKind.EventTimeout:
-                return await CaughtAsync(context.WaitForExternalEvent<int>("never", TimeSpan.FromMilliseconds(step.Number % 5)));
+                return await CaughtAsync(
+                    context.WaitForExternalEvent<int>("never", TimeSpan.FromMilliseconds(step.Number % 5))
+                );
             case StepKind.Child:
                 return await context.CallSubOrchestratorAsync<int>(nameof(Run), step.Steps);
             case StepKind.Parallel:
@@ -103,6 +109,7 @@ public static class Interpreter
         public int Fail(int amount) => throw new InvalidOperationException($"{amount}");
 
         [Function("Sum")]
-        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) => dispatcher.DispatchAsync<SumEntity>();
+        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) =>
+            dispatcher.DispatchAsync<SumEntity>();
     }
 }

@@ -1,7 +1,7 @@
-using Microsoft.DurableTask.Client;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Queues;
 using Ham4Db.Runtime.Worker.Builder;
+using Microsoft.DurableTask.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -33,11 +33,15 @@ public sealed class EmbeddedHost : IAsyncDisposable
 
     public Uri Url => new(host.ListeningUrls()[0]);
 
-    public static Task<EmbeddedHost> StartAsync(params Type[] functions) => StartAsync(builder => builder.AddFunctions(functions));
+    public static Task<EmbeddedHost> StartAsync(params Type[] functions) =>
+        StartAsync(builder => builder.AddFunctions(functions));
 
     public static async Task<EmbeddedHost> StartAsync(Action<FunctionsApplicationBuilder> configure)
     {
-        var started = new EmbeddedHost(Path.Combine(Path.GetTempPath(), $"ham4db-runtime-{Guid.NewGuid():N}"), configure);
+        var started = new EmbeddedHost(
+            Path.Combine(Path.GetTempPath(), $"ham4db-runtime-{Guid.NewGuid():N}"),
+            configure
+        );
         await started.StartAsync();
         return started;
     }
@@ -70,6 +74,9 @@ public sealed class EmbeddedHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
-        if (Directory.Exists(Folder)) Directory.Delete(Folder, recursive: true);
+        if (Directory.Exists(Folder))
+        {
+            Directory.Delete(Folder, recursive: true);
+        }
     }
 }

@@ -12,7 +12,9 @@ public sealed class WatchedClock(DateTimeOffset start) : FakeTimeProvider(start)
     {
         var timer = base.CreateTimer(callback, state, dueTime, period);
         if (dueTime != Timeout.InfiniteTimeSpan)
+        {
             Interlocked.Increment(ref waits);
+        }
         return timer;
     }
 

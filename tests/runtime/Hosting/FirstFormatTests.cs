@@ -10,8 +10,7 @@ namespace Ham4Db.Runtime.Tests.Hosting;
 public sealed class FirstFormatTests
 {
     // The rest is as the first release would have written it for the counter.
-    private const string Counters =
-        """
+    private const string Counters = """
         INSERT INTO entities VALUES ('@counter@old', '3', NULL, NULL, 1);
         INSERT INTO entities VALUES ('@counter@locked', '4', 'l', 'recover:gone', 1);
         INSERT INTO entity_inbox VALUES (900, '@counter@old', NULL, '{"$type":"operation","Name":"Add","Input":"5","Caller":null,"LockId":null}');
@@ -26,8 +25,14 @@ public sealed class FirstFormatTests
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Counter));
         await host.StopAsync();
-        foreach (var file in Directory.GetFiles(host.Folder, "runtime.db*")) File.Delete(file);
-        File.Copy(Path.Combine(AppContext.BaseDirectory, "Stored", "runtime-1.db"), Path.Combine(host.Folder, "runtime.db"));
+        foreach (var file in Directory.GetFiles(host.Folder, "runtime.db*"))
+        {
+            File.Delete(file);
+        }
+        File.Copy(
+            Path.Combine(AppContext.BaseDirectory, "Stored", "runtime-1.db"),
+            Path.Combine(host.Folder, "runtime.db")
+        );
         await using (var connection = new SqliteConnection($"Data Source={host.Folder}/runtime.db;Pooling=False"))
         {
             await connection.OpenAsync(Cancelled);
@@ -40,18 +45,41 @@ public sealed class FirstFormatTests
         for (var i = 0; i < 2; i++)
         {
             await host.StartAsync();
-            var ended = (await host.Client.GetInstanceAsync("recover:rehearsal", getInputsAndOutputs: true, Cancelled))!;
+            var ended = (
+                await host.Client.GetInstanceAsync("recover:rehearsal", getInputsAndOutputs: true, Cancelled)
+            )!;
             Assert.Equal(OrchestrationRuntimeStatus.Completed, ended.RuntimeStatus);
             Assert.Contains("9df57a9c201c8ae9933fee0ee54169b3", ended.SerializedOutput, StringComparison.Ordinal);
-            var closed = (await host.Client.GetInstanceAsync("recover:mysql-377afdc548", getInputsAndOutputs: true, Cancelled))!;
-            Assert.Equal((OrchestrationRuntimeStatus.Terminated, true), (closed.RuntimeStatus, closed.ReadOutputAs<string>()!.Contains("upgraded", StringComparison.Ordinal)));
+            var closed = (
+                await host.Client.GetInstanceAsync("recover:mysql-377afdc548", getInputsAndOutputs: true, Cancelled)
+            )!;
+            Assert.Equal(
+                (OrchestrationRuntimeStatus.Terminated, true),
+                (closed.RuntimeStatus, closed.ReadOutputAs<string>()!.Contains("upgraded", StringComparison.Ordinal))
+            );
 
-            await Wait.UntilAsync(async () => await host.Client.Entities.GetEntityAsync<int>(new(nameof(Counter), "old"), cancellation: Cancelled) is { State: 8 }, "the signal that it had not got");
-            Assert.Equal((4, null), await host.Client.Entities.GetEntityAsync<int>(new(nameof(Counter), "locked"), cancellation: Cancelled) is { } free ? (free.State, free.LockedBy) : default);
-            if (i == 0) await host.StopAsync();
+            await Wait.UntilAsync(
+                async () =>
+                    await host.Client.Entities.GetEntityAsync<int>(new(nameof(Counter), "old"), cancellation: Cancelled)
+                        is { State: 8 },
+                "the signal that it had not got"
+            );
+            Assert.Equal(
+                (4, null),
+                await host.Client.Entities.GetEntityAsync<int>(new(nameof(Counter), "locked"), cancellation: Cancelled)
+                    is { } free
+                    ? (free.State, free.LockedBy)
+                    : default
+            );
+            if (i == 0)
+            {
+                await host.StopAsync();
+            }
         }
 
-        Assert.Single(host.Logs.Lines, line => line.Contains("(recover:mysql-377afdc548) had not ended when Ham4Db was upgraded", StringComparison.Ordinal));
+        Assert.Single(host.Logs.Lines, line =>
+            line.Contains("(recover:mysql-377afdc548) had not ended when Ham4Db was upgraded", StringComparison.Ordinal)
+        );
     }
 
     public sealed class Counter : TaskEntity<int>
@@ -59,6 +87,7 @@ public sealed class FirstFormatTests
         public int Add(int amount) => State += amount;
 
         [Function(nameof(Counter))]
-        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) => dispatcher.DispatchAsync<Counter>();
+        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) =>
+            dispatcher.DispatchAsync<Counter>();
     }
 }

@@ -1,7 +1,7 @@
-using Microsoft.DurableTask;
 using Ham4Db.Runtime.Tests.Fixtures;
-using Microsoft.Azure.Functions.Worker;
 using Ham4Db.Topologies;
+using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
 
 namespace Ham4Db.Runtime.Tests.Hosting;
 
@@ -50,7 +50,8 @@ public sealed class FullDiskTests
     }
 
     [Function(nameof(Echo))]
-    public static Task<string> Echo([OrchestrationTrigger] TaskOrchestrationContext context) => Task.FromResult(context.GetInput<string>()!);
+    public static Task<string> Echo([OrchestrationTrigger] TaskOrchestrationContext context) =>
+        Task.FromResult(context.GetInput<string>()!);
 
     [Function(nameof(AfterEvent))]
     public static async Task<string> AfterEvent([OrchestrationTrigger] TaskOrchestrationContext context)
@@ -60,9 +61,10 @@ public sealed class FullDiskTests
         return context.GetInput<string>()!;
     }
 
-    private static Task<EmbeddedHost> StartAsync(SmallDisk disk) => EmbeddedHost.StartAsync(builder =>
-    {
-        builder.AddFunctions(typeof(FullDiskTests));
-        builder.DataFolder = disk.Folder;
-    });
+    private static Task<EmbeddedHost> StartAsync(SmallDisk disk) =>
+        EmbeddedHost.StartAsync(builder =>
+        {
+            builder.AddFunctions(typeof(FullDiskTests));
+            builder.DataFolder = disk.Folder;
+        });
 }

@@ -1,9 +1,9 @@
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
 using Ham4Db.Runtime.Hosting;
-using Microsoft.Azure.Functions.Worker;
 using Ham4Db.Runtime.Worker.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Runtime.Tests.Hosting;
 
@@ -14,8 +14,14 @@ public sealed class SignatureTests
     [InlineData(nameof(Wrong.NoTrigger), "0 parameters with a trigger attribute")]
     [InlineData(nameof(Wrong.TimerOfString), "parameter 'timer' is String, but its trigger gives TimerInfo")]
     [InlineData(nameof(Wrong.HttpOfString), "parameter 'request' is String, but its trigger gives HttpRequest")]
-    [InlineData(nameof(Wrong.OrchestrationOfString), "parameter 'context' is String, but its trigger gives TaskOrchestrationContext")]
-    [InlineData(nameof(Wrong.EntityOfString), "parameter 'entity' is String, but its trigger gives TaskEntityDispatcher")]
+    [InlineData(
+        nameof(Wrong.OrchestrationOfString),
+        "parameter 'context' is String, but its trigger gives TaskOrchestrationContext"
+    )]
+    [InlineData(
+        nameof(Wrong.EntityOfString),
+        "parameter 'entity' is String, but its trigger gives TaskEntityDispatcher"
+    )]
     [InlineData(nameof(Wrong.UnknownParameter), "nothing gives parameter 'extra' (Int32)")]
     [InlineData(nameof(Wrong.UnmarkedClient), "parameter 'client' must be a DurableTaskClient marked [DurableClient]")]
     [InlineData(nameof(Wrong.MarkedString), "parameter 'client' must be a DurableTaskClient marked [DurableClient]")]
@@ -24,7 +30,10 @@ public sealed class SignatureTests
     [InlineData(nameof(Wrong.HttpReturnsText), "it returns String; an HTTP function returns IActionResult or IResult")]
     [InlineData(nameof(Wrong.TimerReturns), "it returns Int32; such a function returns nothing or Task")]
     [InlineData(nameof(Wrong.EntityReturnsNothing), "an entity function returns the Task of DispatchAsync")]
-    [InlineData(nameof(Wrong.NeedsKey), "parameter 'request' asks for a Function key, and the embedded host has no keys")]
+    [InlineData(
+        nameof(Wrong.NeedsKey),
+        "parameter 'request' asks for a Function key, and the embedded host has no keys"
+    )]
     [InlineData("NotPublic", "the method and its class must be public")]
     [InlineData("bad name!", "a name has letters, digits, '_' and '-' only")]
     [InlineData(nameof(Wrong.AsyncVoid), "it is async void")]
@@ -34,7 +43,9 @@ public sealed class SignatureTests
         var builder = FunctionsApplication.CreateBuilder([]).AddFunctions(typeof(Wrong));
         var message = Assert.Throws<RuntimeStartupException>(builder.Build).Message;
         Assert.Contains(message.Split(Environment.NewLine), line =>
-            line.StartsWith($"Function '{function}' (", StringComparison.Ordinal) && line.Contains(problem, StringComparison.Ordinal));
+            line.StartsWith($"Function '{function}' (", StringComparison.Ordinal)
+            && line.Contains(problem, StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -83,19 +94,28 @@ public sealed class SignatureTests
         public static void UnknownParameter([ActivityTrigger] string input, int extra) => Use(input, extra);
 
         [Function(nameof(UnmarkedClient))]
-        public static void UnmarkedClient([ActivityTrigger] string input, DurableTaskClient client) => Use(input, client);
+        public static void UnmarkedClient([ActivityTrigger] string input, DurableTaskClient client) =>
+            Use(input, client);
 
         [Function(nameof(MarkedString))]
-        public static void MarkedString([ActivityTrigger] string input, [DurableClient] string client) => Use(input, client);
+        public static void MarkedString([ActivityTrigger] string input, [DurableClient] string client) =>
+            Use(input, client);
 
         [Function(nameof(ClientInOrchestrator))]
-        public static void ClientInOrchestrator([OrchestrationTrigger] TaskOrchestrationContext context, [DurableClient] DurableTaskClient client) => Use(context, client);
+        public static void ClientInOrchestrator(
+            [OrchestrationTrigger] TaskOrchestrationContext context,
+            [DurableClient] DurableTaskClient client
+        ) => Use(context, client);
 
         [Function(nameof(TokenInOrchestrator))]
-        public static void TokenInOrchestrator([OrchestrationTrigger] TaskOrchestrationContext context, CancellationToken token) => Use(context, token);
+        public static void TokenInOrchestrator(
+            [OrchestrationTrigger] TaskOrchestrationContext context,
+            CancellationToken token
+        ) => Use(context, token);
 
         [Function(nameof(HttpReturnsText))]
-        public static Task<string> HttpReturnsText([HttpTrigger(AuthorizationLevel.Anonymous)] HttpRequest request) => Task.FromResult(request.Path.ToString());
+        public static Task<string> HttpReturnsText([HttpTrigger(AuthorizationLevel.Anonymous)] HttpRequest request) =>
+            Task.FromResult(request.Path.ToString());
 
         [Function(nameof(TimerReturns))]
         public static int TimerReturns([TimerTrigger("* * * * * *")] TimerInfo timer) => timer.IsPastDue ? 1 : 0;

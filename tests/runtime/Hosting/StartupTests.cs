@@ -15,7 +15,11 @@ public sealed class StartupTests
     {
         var first = await EmbeddedHost.StartAsync(_ => { });
         var refused = await StartFailureAsync(builder => builder.DataFolder = first.Folder);
-        Assert.Contains($"The data folder '{first.Folder}' is in use by another process", refused.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"The data folder '{first.Folder}' is in use by another process",
+            refused.Message,
+            StringComparison.Ordinal
+        );
         await first.RestartAsync();
         await first.DisposeAsync();
     }
@@ -45,7 +49,11 @@ public sealed class StartupTests
     {
         var host = await EmbeddedHost.StartAsync(_ => { });
         await host.StopAsync();
-        using (var connection = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={host.Folder}/runtime.db;Pooling=False"))
+        using (
+            var connection = new Microsoft.Data.Sqlite.SqliteConnection(
+                $"Data Source={host.Folder}/runtime.db;Pooling=False"
+            )
+        )
         {
             connection.Open();
             using var command = connection.CreateCommand();
@@ -71,7 +79,10 @@ public sealed class StartupTests
             builder.Urls.Clear();
             builder.Urls.Add(url);
         });
-        Assert.Equal($"Cannot listen on {url}: another process uses this port. Stop that process or choose another port.", refused.Message);
+        Assert.Equal(
+            $"Cannot listen on {url}: another process uses this port. Stop that process or choose another port.",
+            refused.Message
+        );
 
         using var second = Build(builder => builder.DataFolder = folder.FullName);
         await second.StartAsync();
@@ -114,7 +125,10 @@ public sealed class StartupTests
 
     private static IHost Build(Action<FunctionsApplicationBuilder> configure)
     {
-        var builder = FunctionsApplication.CreateBuilder([]).ConfigureFunctionsWebApplication().AddFunctions(typeof(HttpTests.Functions));
+        var builder = FunctionsApplication
+            .CreateBuilder([])
+            .ConfigureFunctionsWebApplication()
+            .AddFunctions(typeof(HttpTests.Functions));
         builder.DataFolder = Path.Combine(Path.GetTempPath(), $"ham4db-runtime-{Guid.NewGuid():N}");
         builder.Urls.Clear();
         builder.Urls.Add("http://127.0.0.1:0");

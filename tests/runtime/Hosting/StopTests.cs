@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Entities;
 using Ham4Db.Runtime.Tests.Fixtures;
 using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Entities;
 
 namespace Ham4Db.Runtime.Tests.Hosting;
 
@@ -51,7 +51,10 @@ public sealed class StopTests
         await host.Client.Entities.SignalEntityAsync(id, "Add", 15_000);
         await Wait.UntilAsync(() => Hits.Of(id.Key) == 1, "operation runs");
         await host.RestartAsync();
-        await Wait.UntilAsync(async () => await host.Client.Entities.GetEntityAsync<int>(id) is { IncludesState: true, State: 15_000 }, "state");
+        await Wait.UntilAsync(
+            async () => await host.Client.Entities.GetEntityAsync<int>(id) is { IncludesState: true, State: 15_000 },
+            "state"
+        );
         Assert.Equal(2, Hits.Of(id.Key));
     }
 
@@ -61,8 +64,9 @@ public sealed class StopTests
         var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var client = host.Client;
         await host.StopAsync();
-        var refused = await Assert.ThrowsAsync<InvalidOperationException>(
-            () => client.ScheduleNewOrchestrationInstanceAsync(nameof(Functions.RunWork), new Work("k", 0)));
+        var refused = await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            client.ScheduleNewOrchestrationInstanceAsync(nameof(Functions.RunWork), new Work("k", 0))
+        );
         Assert.Contains("stopped", refused.Message, StringComparison.Ordinal);
         Directory.Delete(host.Folder, recursive: true);
     }
@@ -71,7 +75,11 @@ public sealed class StopTests
     public async Task A_store_that_cannot_be_written_any_more_stops_the_host()
     {
         var host = await EmbeddedHost.StartAsync(typeof(Functions));
-        using (var connection = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={host.Folder}/runtime.db;Pooling=False"))
+        using (
+            var connection = new Microsoft.Data.Sqlite.SqliteConnection(
+                $"Data Source={host.Folder}/runtime.db;Pooling=False"
+            )
+        )
         {
             connection.Open();
             using var command = connection.CreateCommand();
@@ -80,9 +88,12 @@ public sealed class StopTests
         }
 
         var stopping = new TaskCompletionSource();
-        var lifetime = (Microsoft.Extensions.Hosting.IHostApplicationLifetime)host.Services.GetService(typeof(Microsoft.Extensions.Hosting.IHostApplicationLifetime))!;
+        var lifetime = (Microsoft.Extensions.Hosting.IHostApplicationLifetime)
+            host.Services.GetService(typeof(Microsoft.Extensions.Hosting.IHostApplicationLifetime))!;
         lifetime.ApplicationStopping.Register(stopping.SetResult);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(nameof(Functions.RunWork), new Work("k", 0)));
+        await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            host.StartAsync(nameof(Functions.RunWork), new Work("k", 0))
+        );
         await stopping.Task.WaitAsync(Wait.Limit);
         await host.DisposeAsync();
     }
@@ -95,11 +106,14 @@ public sealed class StopTests
         {
             State += milliseconds;
             if (Hits.Add(Context.Id.Key) == 1)
+            {
                 await Task.Delay(milliseconds);
+            }
         }
 
         [Function(nameof(SlowEntity))]
-        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) => dispatcher.DispatchAsync<SlowEntity>();
+        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) =>
+            dispatcher.DispatchAsync<SlowEntity>();
     }
 
     public static class Functions
@@ -113,7 +127,7 @@ public sealed class StopTests
         }
 
         [Function(nameof(RunWork))]
-        public static Task<string> RunWork([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.CallActivityAsync<string>(nameof(DoWork), context.GetInput<Work>());
+        public static Task<string> RunWork([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.CallActivityAsync<string>(nameof(DoWork), context.GetInput<Work>());
     }
 }

@@ -1,7 +1,7 @@
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
 using Ham4Db.Runtime.Tests.Fixtures;
 using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Runtime.Tests.Semantics;
 
@@ -18,7 +18,10 @@ public sealed class ActivitySemantics
     public async Task Activities_fan_out_and_in()
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
-        Assert.Equal(Enumerable.Range(0, 50).Select(i => i * i), await host.OutputAsync<int[]>(nameof(Functions.Squares), 50));
+        Assert.Equal(
+            Enumerable.Range(0, 50).Select(i => i * i),
+            await host.OutputAsync<int[]>(nameof(Functions.Squares), 50)
+        );
     }
 
     [Fact]
@@ -85,7 +88,8 @@ public sealed class ActivitySemantics
             pauses,
             first => Assert.True(first >= 100),
             second => Assert.InRange(second, 300, 9000),
-            third => Assert.InRange(third, 300, 9000));
+            third => Assert.InRange(third, 300, 9000)
+        );
     }
 
     [Fact]
@@ -93,7 +97,10 @@ public sealed class ActivitySemantics
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var key = Hits.NewKey();
-        var ended = await host.RunAsync(nameof(Functions.RetryWithTimeout), new Attempts(key, SucceedAt: 1000, Max: 1000));
+        var ended = await host.RunAsync(
+            nameof(Functions.RetryWithTimeout),
+            new Attempts(key, SucceedAt: 1000, Max: 1000)
+        );
         Assert.Equal(OrchestrationRuntimeStatus.Failed, ended.RuntimeStatus);
         Assert.InRange(Hits.Of(key), 2, 22);
     }
@@ -118,7 +125,15 @@ public sealed class ActivitySemantics
     public async Task Inputs_and_outputs_keep_fields_names_and_nulls()
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
-        var ended = await host.RunAsync(nameof(Functions.Echo), new Payload { Field = 7, Text = null, When = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero) });
+        var ended = await host.RunAsync(
+            nameof(Functions.Echo),
+            new Payload
+            {
+                Field = 7,
+                Text = null,
+                When = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero),
+            }
+        );
         var output = ended.ReadOutputAs<Payload>()!;
         Assert.Equal(7, output.Field);
         Assert.Null(output.Text);
@@ -154,7 +169,9 @@ public sealed class ActivitySemantics
         {
             var total = 0;
             foreach (var number in context.GetInput<int[]>()!)
+            {
                 total = await context.CallActivityAsync<int>(nameof(Add), new[] { total, number });
+            }
             return total;
         }
 
@@ -166,8 +183,12 @@ public sealed class ActivitySemantics
         }
 
         [Function(nameof(Squares))]
-        public static async Task<int[]> Squares([OrchestrationTrigger] TaskOrchestrationContext context)
-            => await Task.WhenAll(Enumerable.Range(0, context.GetInput<int>()).Select(i => context.CallActivityAsync<int>(nameof(Square), i)));
+        public static async Task<int[]> Squares([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            await Task.WhenAll(
+                Enumerable
+                    .Range(0, context.GetInput<int>())
+                    .Select(i => context.CallActivityAsync<int>(nameof(Square), i))
+            );
 
         [Function(nameof(Slow))]
         public static async Task<string> Slow([ActivityTrigger] int milliseconds)
@@ -185,8 +206,8 @@ public sealed class ActivitySemantics
         }
 
         [Function(nameof(Fail))]
-        public static void Fail([ActivityTrigger] string? input)
-            => throw new InvalidOperationException("no luck", new TimeoutException("too slow"));
+        public static void Fail([ActivityTrigger] string? input) =>
+            throw new InvalidOperationException("no luck", new TimeoutException("too slow"));
 
         [Function(nameof(CatchFailure))]
         public static async Task<string[]> CatchFailure([OrchestrationTrigger] TaskOrchestrationContext context)
@@ -201,7 +222,11 @@ public sealed class ActivitySemantics
                 var d = e.FailureDetails;
                 return
                 [
-                    e.TaskName, $"{e.TaskId}", d.ErrorType, d.ErrorMessage, $"{d.InnerFailure}",
+                    e.TaskName,
+                    $"{e.TaskId}",
+                    d.ErrorType,
+                    d.ErrorMessage,
+                    $"{d.InnerFailure}",
                     $"{d.IsCausedBy<InvalidOperationException>()} {d.IsCausedBy<TimeoutException>()} {d.IsCausedBy<SystemException>()}",
                     e.Message,
                 ];
@@ -209,7 +234,8 @@ public sealed class ActivitySemantics
         }
 
         [Function(nameof(LetFail))]
-        public static Task LetFail([OrchestrationTrigger] TaskOrchestrationContext context) => context.CallActivityAsync(nameof(Fail));
+        public static Task LetFail([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.CallActivityAsync(nameof(Fail));
 
         [Function(nameof(SucceedLater))]
         public static int SucceedLater([ActivityTrigger] Attempts attempts)
@@ -223,7 +249,11 @@ public sealed class ActivitySemantics
         {
             var attempts = context.GetInput<Attempts>()!;
             var policy = new RetryPolicy(attempts.Max, TimeSpan.FromMilliseconds(10));
-            return await context.CallActivityAsync<int>(nameof(SucceedLater), attempts, TaskOptions.FromRetryPolicy(policy));
+            return await context.CallActivityAsync<int>(
+                nameof(SucceedLater),
+                attempts,
+                TaskOptions.FromRetryPolicy(policy)
+            );
         }
 
         [Function(nameof(MeasurePauses))]
@@ -232,7 +262,11 @@ public sealed class ActivitySemantics
             var policy = new RetryPolicy(4, TimeSpan.FromMilliseconds(100), 100, TimeSpan.FromMilliseconds(300));
             try
             {
-                await context.CallActivityAsync(nameof(NoteTimeAndFail), context.GetInput<string>(), TaskOptions.FromRetryPolicy(policy));
+                await context.CallActivityAsync(
+                    nameof(NoteTimeAndFail),
+                    context.GetInput<string>(),
+                    TaskOptions.FromRetryPolicy(policy)
+                );
             }
             catch (TaskFailedException)
             {
@@ -260,18 +294,23 @@ public sealed class ActivitySemantics
         public static async Task RetryWithTimeout([OrchestrationTrigger] TaskOrchestrationContext context)
         {
             var policy = new RetryPolicy(1000, TimeSpan.FromMilliseconds(50), retryTimeout: TimeSpan.FromSeconds(1));
-            await context.CallActivityAsync<int>(nameof(SucceedLater), context.GetInput<Attempts>(), TaskOptions.FromRetryPolicy(policy));
+            await context.CallActivityAsync<int>(
+                nameof(SucceedLater),
+                context.GetInput<Attempts>(),
+                TaskOptions.FromRetryPolicy(policy)
+            );
         }
 
         [Function(nameof(CallMissing))]
-        public static Task CallMissing([OrchestrationTrigger] TaskOrchestrationContext context) => context.CallActivityAsync("Missing");
+        public static Task CallMissing([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.CallActivityAsync("Missing");
 
         [Function(nameof(Same))]
         public static Payload Same([ActivityTrigger] Payload payload) => payload;
 
         [Function(nameof(Echo))]
-        public static Task<Payload> Echo([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.CallActivityAsync<Payload>(nameof(Same), context.GetInput<Payload>());
+        public static Task<Payload> Echo([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.CallActivityAsync<Payload>(nameof(Same), context.GetInput<Payload>());
 
         [Function(nameof(Value))]
         public static string Value([ActivityTrigger] string? input) => "value";
@@ -300,11 +339,25 @@ public sealed class ActivitySemantics
         public static async Task<string> ResultKinds([OrchestrationTrigger] TaskOrchestrationContext context)
         {
             var results = new List<string?>();
-            foreach (var name in new[] { nameof(Value), nameof(TaskOf), nameof(ValueTaskOf), nameof(Nothing), nameof(NullOf) })
+            foreach (
+                var name in new[]
+                {
+                    nameof(Value),
+                    nameof(TaskOf),
+                    nameof(ValueTaskOf),
+                    nameof(Nothing),
+                    nameof(NullOf),
+                }
+            )
+            {
                 results.Add(await context.CallActivityAsync<string?>(name) ?? "null");
+            }
             return string.Join(',', results);
         }
 
-        private static readonly System.Collections.Concurrent.ConcurrentDictionary<string, System.Collections.Concurrent.ConcurrentQueue<DateTime>> Times = new();
+        private static readonly System.Collections.Concurrent.ConcurrentDictionary<
+            string,
+            System.Collections.Concurrent.ConcurrentQueue<DateTime>
+        > Times = new();
     }
 }

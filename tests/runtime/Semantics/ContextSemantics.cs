@@ -1,7 +1,7 @@
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
 using Ham4Db.Runtime.Tests.Fixtures;
 using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
 using Microsoft.Extensions.Logging;
 
 namespace Ham4Db.Runtime.Tests.Semantics;
@@ -94,14 +94,18 @@ public sealed class ContextSemantics
         {
             var parts = new List<string>();
             await foreach (var part in PartsAsync(context))
+            {
                 parts.Add(part);
+            }
             return string.Join('-', parts);
         }
 
         private static async IAsyncEnumerable<string> PartsAsync(TaskOrchestrationContext context)
         {
             for (var i = 1; i <= 3; i++)
+            {
                 yield return (await context.CallActivityAsync<string[]>(nameof(Same), new[] { $"{i}" }))[0];
+            }
         }
     }
 }

@@ -1,6 +1,6 @@
-using Microsoft.DurableTask;
 using Ham4Db.Runtime.Tests.Fixtures;
 using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
 
 namespace Ham4Db.Runtime.Tests.Semantics;
 
@@ -46,7 +46,9 @@ public sealed class ContinueAsNewSemantics
         var id = await host.StartAsync(orchestrator, string.Empty);
         await host.CustomStatusAsync(id, "waiting");
         foreach (var letter in new[] { "a", "b", "c" })
+        {
             await host.Client.RaiseEventAsync(id, "letter", letter);
+        }
         await host.Client.RaiseEventAsync(id, "go");
         return (await host.EndAsync(id)).ReadOutputAs<string>();
     }
@@ -61,13 +63,15 @@ public sealed class ContinueAsNewSemantics
         {
             var number = await context.CallActivityAsync<int>(nameof(Increment), context.GetInput<int>());
             if (number < 30)
+            {
                 context.ContinueAsNew(number);
+            }
             return number;
         }
 
         [Function(nameof(ParentOfCounter))]
-        public static Task<int> ParentOfCounter([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.CallSubOrchestratorAsync<int>(nameof(CountTo30), 0);
+        public static Task<int> ParentOfCounter([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.CallSubOrchestratorAsync<int>(nameof(CountTo30), 0);
 
         [Function(nameof(OneLetterARun))]
         public static async Task<string> OneLetterARun([OrchestrationTrigger] TaskOrchestrationContext context)
@@ -75,10 +79,14 @@ public sealed class ContinueAsNewSemantics
             var letters = context.GetInput<string>()!;
             context.SetCustomStatus("waiting");
             if (letters.Length == 0)
+            {
                 await context.WaitForExternalEvent<object?>("go");
+            }
             letters += await context.WaitForExternalEvent<string>("letter");
             if (letters.Length < 3)
+            {
                 context.ContinueAsNew(letters);
+            }
             return letters;
         }
 

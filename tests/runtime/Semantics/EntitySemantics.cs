@@ -1,8 +1,8 @@
+using Ham4Db.Runtime.Tests.Fixtures;
+using Microsoft.Azure.Functions.Worker;
 using Microsoft.DurableTask;
 using Microsoft.DurableTask.Client;
 using Microsoft.DurableTask.Entities;
-using Ham4Db.Runtime.Tests.Fixtures;
-using Microsoft.Azure.Functions.Worker;
 
 namespace Ham4Db.Runtime.Tests.Semantics;
 
@@ -26,7 +26,9 @@ public sealed class EntitySemantics
         await using var host = await EmbeddedHost.StartAsync(typeof(Counter), typeof(Functions));
         var id = new EntityInstanceId(nameof(Counter), "signals");
         foreach (var i in Enumerable.Range(1, 10))
+        {
             await host.Client.Entities.SignalEntityAsync(id, "ADD", i);
+        }
         await StateAsync(host, id, 55);
         var metadata = (await host.Client.Entities.GetEntityAsync<int>(id))!;
         Assert.Equal(id, metadata.Id);
@@ -51,7 +53,9 @@ public sealed class EntitySemantics
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Counter), typeof(Functions));
         var key = Hits.NewKey();
-        var orchestrations = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => host.RunAsync(nameof(Functions.AddSlowly), key)));
+        var orchestrations = await Task.WhenAll(
+            Enumerable.Range(0, 10).Select(_ => host.RunAsync(nameof(Functions.AddSlowly), key))
+        );
         Assert.All(orchestrations, o => Assert.Equal(OrchestrationRuntimeStatus.Completed, o.RuntimeStatus));
         await StateAsync(host, new(nameof(Counter), key), 50);
     }
@@ -91,7 +95,10 @@ public sealed class EntitySemantics
         var id = new EntityInstanceId(nameof(Counter), "source");
         await host.Client.Entities.SignalEntityAsync(id, "Spread", 5);
         await StateAsync(host, new(nameof(Counter), "source-other"), 5);
-        await Wait.UntilAsync(async () => await host.Client.GetInstanceAsync("started by source") is not null, "orchestration started");
+        await Wait.UntilAsync(
+            async () => await host.Client.GetInstanceAsync("started by source") is not null,
+            "orchestration started"
+        );
         Assert.Equal(5, (await host.EndAsync("started by source")).ReadOutputAs<int>());
     }
 
@@ -144,13 +151,18 @@ public sealed class EntitySemantics
         Assert.Equal("named:new", await host.OutputAsync<string>(nameof(Functions.ReadNamed)));
     }
 
-    private static Task StateAsync(EmbeddedHost host, EntityInstanceId id, int value) => Wait.UntilAsync(
-        async () => await host.Client.Entities.GetEntityAsync<int>(id) is { IncludesState: true } entity && entity.State == value,
-        $"{id} is {value}");
+    private static Task StateAsync(EmbeddedHost host, EntityInstanceId id, int value) =>
+        Wait.UntilAsync(
+            async () =>
+                await host.Client.Entities.GetEntityAsync<int>(id) is { IncludesState: true } entity
+                && entity.State == value,
+            $"{id} is {value}"
+        );
 
     public sealed class Counter : TaskEntity<int>
     {
-        private static readonly System.Collections.Concurrent.ConcurrentDictionary<EntityInstanceId, bool> Running = new();
+        private static readonly System.Collections.Concurrent.ConcurrentDictionary<EntityInstanceId, bool> Running =
+            new();
 
         public void Add(int amount) => State += amount;
 
@@ -159,7 +171,9 @@ public sealed class EntitySemantics
         public async Task<int> AddSlowly(int amount)
         {
             if (!Running.TryAdd(Context.Id, true))
+            {
                 throw new InvalidOperationException("two operations at a time");
+            }
             await Task.Delay(2);
             Running.TryRemove(Context.Id, out _);
             return State += amount;
@@ -175,12 +189,17 @@ public sealed class EntitySemantics
         public ValueTask Spread(int amount, TaskEntityContext context)
         {
             context.SignalEntity(Other, "Add", amount);
-            context.ScheduleNewOrchestration(nameof(Functions.ReturnInput), amount, new StartOrchestrationOptions($"started by {context.Id.Key}"));
+            context.ScheduleNewOrchestration(
+                nameof(Functions.ReturnInput),
+                amount,
+                new StartOrchestrationOptions($"started by {context.Id.Key}")
+            );
             return ValueTask.CompletedTask;
         }
 
         [Function(nameof(Counter))]
-        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) => dispatcher.DispatchAsync<Counter>();
+        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) =>
+            dispatcher.DispatchAsync<Counter>();
 
         private EntityInstanceId Other => new(nameof(Counter), Context.Id.Key + "-other");
     }
@@ -190,9 +209,11 @@ public sealed class EntitySemantics
         public string Read() => State + (probe is null ? string.Empty : "!");
 
         [Function("DispatchNamed")]
-        public static Task Dispatch([EntityTrigger(EntityName = "Named")] TaskEntityDispatcher dispatcher) => dispatcher.DispatchAsync(new Named());
+        public static Task Dispatch([EntityTrigger(EntityName = "Named")] TaskEntityDispatcher dispatcher) =>
+            dispatcher.DispatchAsync(new Named());
 
-        protected override string InitializeState(TaskEntityOperation entityOperation) => $"{entityOperation.Context.Id.Name}:new";
+        protected override string InitializeState(TaskEntityOperation entityOperation) =>
+            $"{entityOperation.Context.Id.Name}:new";
     }
 
     public interface ILoggerFactoryProbe;
@@ -213,7 +234,9 @@ public sealed class EntitySemantics
         public static async Task AddSlowly([OrchestrationTrigger] TaskOrchestrationContext context)
         {
             var id = new EntityInstanceId(nameof(Counter), context.GetInput<string>()!);
-            await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => context.Entities.CallEntityAsync<int>(id, "AddSlowly", 1)));
+            await Task.WhenAll(
+                Enumerable.Range(0, 5).Select(_ => context.Entities.CallEntityAsync<int>(id, "AddSlowly", 1))
+            );
         }
 
         [Function(nameof(CallFailing))]
@@ -228,23 +251,30 @@ public sealed class EntitySemantics
             }
             catch (EntityOperationFailedException e)
             {
-                return [$"{e.EntityId}", e.OperationName, $"{e.FailureDetails}", $"{await context.Entities.CallEntityAsync<int>(id, "Get")}"];
+                return
+                [
+                    $"{e.EntityId}",
+                    e.OperationName,
+                    $"{e.FailureDetails}",
+                    $"{await context.Entities.CallEntityAsync<int>(id, "Get")}",
+                ];
             }
         }
 
         [Function(nameof(Signal))]
-        public static Task Signal([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.Entities.SignalEntityAsync(new(nameof(Counter), context.GetInput<string>()!), "Add", 7);
+        public static Task Signal([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.Entities.SignalEntityAsync(new(nameof(Counter), context.GetInput<string>()!), "Add", 7);
 
         [Function(nameof(ReturnInput))]
-        public static int ReturnInput([OrchestrationTrigger] TaskOrchestrationContext context) => context.GetInput<int>();
+        public static int ReturnInput([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.GetInput<int>();
 
         [Function(nameof(CallUnknownEntity))]
-        public static Task CallUnknownEntity([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.Entities.CallEntityAsync(new("NoSuchEntity", "k"), "Add");
+        public static Task CallUnknownEntity([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.Entities.CallEntityAsync(new("NoSuchEntity", "k"), "Add");
 
         [Function(nameof(ReadNamed))]
-        public static Task<string> ReadNamed([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.Entities.CallEntityAsync<string>(new("Named", "k"), "Read");
+        public static Task<string> ReadNamed([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.Entities.CallEntityAsync<string>(new("Named", "k"), "Read");
     }
 }

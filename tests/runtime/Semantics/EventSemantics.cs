@@ -1,7 +1,7 @@
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
 using Ham4Db.Runtime.Tests.Fixtures;
 using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Runtime.Tests.Semantics;
 
@@ -25,7 +25,9 @@ public sealed class EventSemantics
         var id = await host.StartAsync(nameof(Functions.CollectAfterGo));
         await host.CustomStatusAsync(id, "waiting");
         foreach (var i in Enumerable.Range(1, 5))
+        {
             await host.Client.RaiseEventAsync(id, "item", i);
+        }
         await host.Client.RaiseEventAsync(id, "go");
         var items = (await host.EndAsync(id)).ReadOutputAs<int[]>();
         Assert.Equal([1, 2, 3, 4, 5], items!);
@@ -36,7 +38,10 @@ public sealed class EventSemantics
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var id = await host.Client.ScheduleNewOrchestrationInstanceAsync(
-            nameof(Functions.WaitForTwo), null, new StartOrchestrationOptions(null, DateTimeOffset.UtcNow.AddMilliseconds(500)));
+            nameof(Functions.WaitForTwo),
+            null,
+            new StartOrchestrationOptions(null, DateTimeOffset.UtcNow.AddMilliseconds(500))
+        );
         await host.Client.RaiseEventAsync(id, "first", "a");
         Assert.Equal(OrchestrationRuntimeStatus.Pending, (await host.Client.GetInstanceAsync(id))!.RuntimeStatus);
         await host.RestartAsync();
@@ -105,7 +110,8 @@ public sealed class EventSemantics
         public static async Task<string> WaitForTwo([OrchestrationTrigger] TaskOrchestrationContext context)
         {
             context.SetCustomStatus("waiting");
-            return await context.WaitForExternalEvent<string>("first") + await context.WaitForExternalEvent<string>("second");
+            return await context.WaitForExternalEvent<string>("first")
+                + await context.WaitForExternalEvent<string>("second");
         }
 
         [Function(nameof(CollectAfterGo))]
@@ -115,7 +121,9 @@ public sealed class EventSemantics
             await context.WaitForExternalEvent<object?>("go");
             var items = new List<int>();
             while (items.Count < 5)
+            {
                 items.Add(await context.WaitForExternalEvent<int>("item"));
+            }
             return [.. items];
         }
 
@@ -125,7 +133,10 @@ public sealed class EventSemantics
             context.SetCustomStatus("waiting");
             try
             {
-                return await context.WaitForExternalEvent<string>("answer", TimeSpan.FromMilliseconds(context.GetInput<int>()));
+                return await context.WaitForExternalEvent<string>(
+                    "answer",
+                    TimeSpan.FromMilliseconds(context.GetInput<int>())
+                );
             }
             catch (TaskCanceledException)
             {

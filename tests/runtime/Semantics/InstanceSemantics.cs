@@ -1,8 +1,8 @@
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
 using DurableTask.Core.Exceptions;
 using Ham4Db.Runtime.Tests.Fixtures;
 using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Runtime.Tests.Semantics;
 
@@ -13,7 +13,9 @@ public sealed class InstanceSemantics
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var id = await host.StartAsync(nameof(Functions.WaitForGo), 1);
-        var refused = await Assert.ThrowsAsync<OrchestrationAlreadyExistsException>(() => host.StartAsync(nameof(Functions.WaitForGo), 2, id));
+        var refused = await Assert.ThrowsAsync<OrchestrationAlreadyExistsException>(() =>
+            host.StartAsync(nameof(Functions.WaitForGo), 2, id)
+        );
         Assert.IsAssignableFrom<InvalidOperationException>(refused);
         Assert.Contains(id, refused.Message, StringComparison.Ordinal);
         await host.Client.RaiseEventAsync(id, "go");
@@ -28,18 +30,22 @@ public sealed class InstanceSemantics
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var id = Guid.NewGuid().ToString();
-        var starts = await Task.WhenAll(Enumerable.Range(0, 20).Select(async i =>
-        {
-            try
-            {
-                await host.StartAsync(nameof(Functions.WaitForGo), i, id);
-                return true;
-            }
-            catch (OrchestrationAlreadyExistsException)
-            {
-                return false;
-            }
-        }));
+        var starts = await Task.WhenAll(
+            Enumerable
+                .Range(0, 20)
+                .Select(async i =>
+                {
+                    try
+                    {
+                        await host.StartAsync(nameof(Functions.WaitForGo), i, id);
+                        return true;
+                    }
+                    catch (OrchestrationAlreadyExistsException)
+                    {
+                        return false;
+                    }
+                })
+        );
         Assert.Single(starts, won => won);
     }
 
@@ -76,9 +82,15 @@ public sealed class InstanceSemantics
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var at = DateTimeOffset.UtcNow.AddMilliseconds(300);
-        var id = await host.Client.ScheduleNewOrchestrationInstanceAsync(nameof(Functions.StartTime), null, new StartOrchestrationOptions(null, at));
+        var id = await host.Client.ScheduleNewOrchestrationInstanceAsync(
+            nameof(Functions.StartTime),
+            null,
+            new StartOrchestrationOptions(null, at)
+        );
         Assert.Equal(OrchestrationRuntimeStatus.Pending, (await host.Client.GetInstanceAsync(id))!.RuntimeStatus);
-        await Assert.ThrowsAsync<OrchestrationAlreadyExistsException>(() => host.StartAsync(nameof(Functions.StartTime), null, id));
+        await Assert.ThrowsAsync<OrchestrationAlreadyExistsException>(() =>
+            host.StartAsync(nameof(Functions.StartTime), null, id)
+        );
         Assert.True((await host.EndAsync(id)).ReadOutputAs<DateTime>() >= at.UtcDateTime);
     }
 
@@ -101,7 +113,10 @@ public sealed class InstanceSemantics
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var id = await host.Client.ScheduleNewOrchestrationInstanceAsync(
-            nameof(Functions.StartTime), null, new StartOrchestrationOptions(null, DateTimeOffset.UtcNow.AddMilliseconds(200)));
+            nameof(Functions.StartTime),
+            null,
+            new StartOrchestrationOptions(null, DateTimeOffset.UtcNow.AddMilliseconds(200))
+        );
         await host.Client.TerminateInstanceAsync(id, null);
         Assert.Equal(OrchestrationRuntimeStatus.Terminated, (await host.EndAsync(id)).RuntimeStatus);
         await Task.Delay(400, TestContext.Current.CancellationToken);
@@ -111,16 +126,28 @@ public sealed class InstanceSemantics
     [Theory]
     [InlineData(true, OrchestrationRuntimeStatus.Terminated)]
     [InlineData(false, OrchestrationRuntimeStatus.Running)]
-    public async Task Children_are_terminated_with_their_parent_when_asked_for(bool recursive, OrchestrationRuntimeStatus childStatus)
+    public async Task Children_are_terminated_with_their_parent_when_asked_for(
+        bool recursive,
+        OrchestrationRuntimeStatus childStatus
+    )
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var parent = await host.StartAsync(nameof(Functions.Grandparent));
         var (child, grandchild) = (parent + ":child", parent + ":child:child");
-        await Wait.UntilAsync(async () => (await host.Client.GetInstanceAsync(grandchild))?.IsRunning ?? false, "grandchild runs");
+        await Wait.UntilAsync(
+            async () => (await host.Client.GetInstanceAsync(grandchild))?.IsRunning ?? false,
+            "grandchild runs"
+        );
         await host.Client.TerminateInstanceAsync(parent, new TerminateInstanceOptions("stop", recursive));
         Assert.Equal(OrchestrationRuntimeStatus.Terminated, (await host.EndAsync(parent)).RuntimeStatus);
-        await Wait.UntilAsync(async () => (await host.Client.GetInstanceAsync(child))!.RuntimeStatus == childStatus, "child");
-        await Wait.UntilAsync(async () => (await host.Client.GetInstanceAsync(grandchild))!.RuntimeStatus == childStatus, "grandchild");
+        await Wait.UntilAsync(
+            async () => (await host.Client.GetInstanceAsync(child))!.RuntimeStatus == childStatus,
+            "child"
+        );
+        await Wait.UntilAsync(
+            async () => (await host.Client.GetInstanceAsync(grandchild))!.RuntimeStatus == childStatus,
+            "grandchild"
+        );
     }
 
     [Fact]
@@ -128,7 +155,10 @@ public sealed class InstanceSemantics
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var parent = await host.StartAsync(nameof(Functions.Grandparent));
-        await Wait.UntilAsync(async () => (await host.Client.GetInstanceAsync(parent + ":child"))?.IsRunning ?? false, "child runs");
+        await Wait.UntilAsync(
+            async () => (await host.Client.GetInstanceAsync(parent + ":child"))?.IsRunning ?? false,
+            "child runs"
+        );
         await host.Client.TerminateInstanceAsync(parent + ":child", "stopped");
         var ended = await host.EndAsync(parent);
         Assert.Equal(OrchestrationRuntimeStatus.Failed, ended.RuntimeStatus);
@@ -154,12 +184,23 @@ public sealed class InstanceSemantics
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var prefix = Guid.NewGuid().ToString("N");
         foreach (var i in Enumerable.Range(0, 3))
+        {
             await host.RunAsync(nameof(Functions.StartTime), null, $"{prefix}-{i}");
+        }
         var failed = await host.RunAsync(nameof(Functions.Throw));
         var running = await host.StartAsync(nameof(Functions.WaitForGo), 1);
 
-        Assert.Equal(0, (await host.Client.PurgeAllInstancesAsync(new(CreatedTo: DateTimeOffset.UtcNow.AddDays(-1)))).PurgedInstanceCount);
-        var completed = new PurgeInstancesFilter(DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow, [OrchestrationRuntimeStatus.Completed]);
+        Assert.Equal(
+            0,
+            (
+                await host.Client.PurgeAllInstancesAsync(new(CreatedTo: DateTimeOffset.UtcNow.AddDays(-1)))
+            ).PurgedInstanceCount
+        );
+        var completed = new PurgeInstancesFilter(
+            DateTimeOffset.UtcNow.AddMinutes(-5),
+            DateTimeOffset.UtcNow,
+            [OrchestrationRuntimeStatus.Completed]
+        );
         Assert.Equal(3, (await host.Client.PurgeAllInstancesAsync(completed)).PurgedInstanceCount);
         Assert.NotNull(await host.Client.GetInstanceAsync(failed.InstanceId));
         Assert.Equal(1, (await host.Client.PurgeAllInstancesAsync(new())).PurgedInstanceCount);
@@ -172,17 +213,29 @@ public sealed class InstanceSemantics
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var prefix = Guid.NewGuid().ToString("N");
         foreach (var i in Enumerable.Range(0, 7))
+        {
             await host.RunAsync(nameof(Functions.StartTime), null, $"{prefix}-{i}");
+        }
         await host.StartAsync(nameof(Functions.WaitForGo), 1, $"{prefix}-r");
         await host.RunAsync(nameof(Functions.StartTime), null, "other");
 
         Assert.Equal(8, await CountAsync(host, new(InstanceIdPrefix: prefix)));
-        Assert.Equal(7, await CountAsync(host, new(InstanceIdPrefix: prefix, Statuses: [OrchestrationRuntimeStatus.Completed])));
-        Assert.Equal(0, await CountAsync(host, new(InstanceIdPrefix: prefix, CreatedFrom: DateTimeOffset.UtcNow.AddMinutes(1))));
+        Assert.Equal(
+            7,
+            await CountAsync(host, new(InstanceIdPrefix: prefix, Statuses: [OrchestrationRuntimeStatus.Completed]))
+        );
+        Assert.Equal(
+            0,
+            await CountAsync(host, new(InstanceIdPrefix: prefix, CreatedFrom: DateTimeOffset.UtcNow.AddMinutes(1)))
+        );
         Assert.Equal(9, await CountAsync(host, null));
 
         var sizes = new List<int>();
-        await foreach (var page in host.Client.GetAllInstancesAsync(new(InstanceIdPrefix: prefix, PageSize: 3, FetchInputsAndOutputs: true)).AsPages())
+        await foreach (
+            var page in host
+                .Client.GetAllInstancesAsync(new(InstanceIdPrefix: prefix, PageSize: 3, FetchInputsAndOutputs: true))
+                .AsPages()
+        )
         {
             sizes.Add(page.Values.Count);
             Assert.All(page.Values, value => Assert.Equal(value.IsCompleted, value.SerializedOutput is not null));
@@ -197,7 +250,9 @@ public sealed class InstanceSemantics
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var id = await host.StartAsync(nameof(Functions.WaitForGo), 1);
         using var limit = new CancellationTokenSource(50);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => host.Client.WaitForInstanceCompletionAsync(id, limit.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            host.Client.WaitForInstanceCompletionAsync(id, limit.Token)
+        );
         await Assert.ThrowsAsync<ArgumentException>(() => host.Client.WaitForInstanceCompletionAsync("nobody"));
     }
 
@@ -221,7 +276,9 @@ public sealed class InstanceSemantics
     {
         var count = 0;
         await foreach (var _ in host.Client.GetAllInstancesAsync(query))
+        {
             count++;
+        }
         return count;
     }
 
@@ -236,10 +293,12 @@ public sealed class InstanceSemantics
         }
 
         [Function(nameof(StartTime))]
-        public static DateTime StartTime([OrchestrationTrigger] TaskOrchestrationContext context) => context.CurrentUtcDateTime;
+        public static DateTime StartTime([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.CurrentUtcDateTime;
 
         [Function(nameof(Throw))]
-        public static Task Throw([OrchestrationTrigger] TaskOrchestrationContext context) => throw new InvalidOperationException("thrown");
+        public static Task Throw([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            throw new InvalidOperationException("thrown");
 
         [Function(nameof(Grandparent))]
         public static Task Grandparent([OrchestrationTrigger] TaskOrchestrationContext context)
@@ -247,7 +306,11 @@ public sealed class InstanceSemantics
             var child = context.InstanceId + ":child";
             return child.EndsWith(":child:child:child", StringComparison.Ordinal)
                 ? context.WaitForExternalEvent<object?>("never")
-                : context.CallSubOrchestratorAsync(nameof(Grandparent), null, new SubOrchestrationOptions(instanceId: child));
+                : context.CallSubOrchestratorAsync(
+                    nameof(Grandparent),
+                    null,
+                    new SubOrchestrationOptions(instanceId: child)
+                );
         }
     }
 }

@@ -1,8 +1,8 @@
+using Ham4Db.Runtime.Tests.Fixtures;
+using Microsoft.Azure.Functions.Worker;
 using Microsoft.DurableTask;
 using Microsoft.DurableTask.Client;
 using Microsoft.DurableTask.Entities;
-using Ham4Db.Runtime.Tests.Fixtures;
-using Microsoft.Azure.Functions.Worker;
 
 namespace Ham4Db.Runtime.Tests.Semantics;
 
@@ -12,8 +12,13 @@ public sealed class LockSemantics
     public async Task Transfers_under_locks_lose_nothing_whatever_order_is_asked_for()
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Account), typeof(Functions));
-        await Task.WhenAll(Enumerable.Range(0, 20).Select(i => host.OutputAsync<string>(
-            nameof(Functions.Transfer), i % 2 == 0 ? new[] { "a", "b" } : ["b", "a"])));
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, 20)
+                .Select(i =>
+                    host.OutputAsync<string>(nameof(Functions.Transfer), i % 2 == 0 ? new[] { "a", "b" } : ["b", "a"])
+                )
+        );
         Assert.Equal(0, await BalanceAsync(host, "a") + await BalanceAsync(host, "b"));
     }
 
@@ -40,7 +45,12 @@ public sealed class LockSemantics
         await Wait.UntilAsync(async () => await BalanceAsync(host, "x") == 105, "the signal came after the lock");
 
         Task UntilWaitingAsync(int count) =>
-            Wait.UntilAsync(async () => (await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), "y")))!.BacklogQueueSize == count, $"a backlog of {count}");
+            Wait.UntilAsync(
+                async () =>
+                    (await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), "y")))!.BacklogQueueSize
+                    == count,
+                $"a backlog of {count}"
+            );
     }
 
     [Theory]
@@ -71,14 +81,21 @@ public sealed class LockSemantics
         await host.CustomStatusAsync(holder, "locked");
         var waiting = await host.StartAsync(nameof(Functions.HoldUntilGo), new[] { "l", "m", "n" });
         await Wait.UntilAsync(
-            async () => (await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), "l")))?.LockedBy == waiting, "first lock taken");
+            async () =>
+                (await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), "l")))?.LockedBy == waiting,
+            "first lock taken"
+        );
         await host.Client.TerminateInstanceAsync(waiting, null);
         await host.EndAsync(waiting);
         await host.Client.RaiseEventAsync(holder, "go");
         foreach (var key in new[] { "l", "m", "n" })
+        {
             await host.OutputAsync<int>(nameof(Functions.AddOne), key);
+        }
         await Wait.UntilAsync(
-            async () => (await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), "n")))!.LockedBy is null, "last lock free");
+            async () => (await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), "n")))!.LockedBy is null,
+            "last lock free"
+        );
     }
 
     [Fact]
@@ -90,8 +107,11 @@ public sealed class LockSemantics
         var caller = await host.StartAsync(nameof(Functions.AddOne), "s");
         await host.RestartAsync();
         Assert.Equal(holder, (await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), "s")))!.LockedBy);
-        Assert.True((await host.Client.GetInstanceAsync(caller))!.RuntimeStatus
-            is OrchestrationRuntimeStatus.Running or OrchestrationRuntimeStatus.Pending);
+        Assert.True(
+            (await host.Client.GetInstanceAsync(caller))!.RuntimeStatus
+                is OrchestrationRuntimeStatus.Running
+                    or OrchestrationRuntimeStatus.Pending
+        );
         await host.Client.RaiseEventAsync(holder, "go");
         Assert.Equal(101, (await host.EndAsync(caller)).ReadOutputAs<int>());
     }
@@ -119,8 +139,10 @@ public sealed class LockSemantics
         Assert.Equal("False True False", await host.OutputAsync<string>(nameof(Functions.InAndOut)));
     }
 
-    private static async Task<int> BalanceAsync(EmbeddedHost host, string key)
-        => await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), key)) is { IncludesState: true } account ? account.State : 0;
+    private static async Task<int> BalanceAsync(EmbeddedHost host, string key) =>
+        await host.Client.Entities.GetEntityAsync<int>(new(nameof(Account), key)) is { IncludesState: true } account
+            ? account.State
+            : 0;
 
     public sealed class Account : TaskEntity<int>
     {
@@ -131,7 +153,8 @@ public sealed class LockSemantics
         public void Set(int amount) => State = amount;
 
         [Function(nameof(Account))]
-        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) => dispatcher.DispatchAsync<Account>();
+        public static Task Dispatch([EntityTrigger] TaskEntityDispatcher dispatcher) =>
+            dispatcher.DispatchAsync<Account>();
     }
 
     public static class Functions
@@ -140,12 +163,17 @@ public sealed class LockSemantics
         public static async Task<string> Transfer([OrchestrationTrigger] TaskOrchestrationContext context)
         {
             var keys = context.GetInput<string[]>()!;
-            var (from, to) = (new EntityInstanceId(nameof(Account), keys[0]), new EntityInstanceId(nameof(Account), keys[1]));
+            var (from, to) = (
+                new EntityInstanceId(nameof(Account), keys[0]),
+                new EntityInstanceId(nameof(Account), keys[1])
+            );
             await using var section = await context.Entities.LockEntitiesAsync(from, to);
 
             // Read, then write: without the locks the others would come between.
             var balances = await Task.WhenAll(
-                context.Entities.CallEntityAsync<int>(from, "Get"), context.Entities.CallEntityAsync<int>(to, "Get"));
+                context.Entities.CallEntityAsync<int>(from, "Get"),
+                context.Entities.CallEntityAsync<int>(to, "Get")
+            );
             await context.Entities.CallEntityAsync(from, "Set", balances[0] - 1);
             await context.Entities.CallEntityAsync(to, "Set", balances[1] + 1);
             return "done";
@@ -158,22 +186,29 @@ public sealed class LockSemantics
             await using (await context.Entities.LockEntitiesAsync(ids))
             {
                 foreach (var id in ids)
+                {
                     await context.Entities.CallEntityAsync(id, "Add", 100);
+                }
                 context.SetCustomStatus("locked");
                 await context.WaitForExternalEvent<object?>("go");
             }
         }
 
         [Function(nameof(AddOne))]
-        public static Task<int> AddOne([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.Entities.CallEntityAsync<int>(new(nameof(Account), context.GetInput<string>()!), "Add", 1);
+        public static Task<int> AddOne([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.Entities.CallEntityAsync<int>(new(nameof(Account), context.GetInput<string>()!), "Add", 1);
 
         [Function(nameof(LockAndEnd))]
         public static async Task LockAndEnd([OrchestrationTrigger] TaskOrchestrationContext context)
         {
             if (context.GetInput<string>() == "continued")
+            {
                 return;
-            await context.Entities.LockEntitiesAsync(new(nameof(Account), "p"), new EntityInstanceId(nameof(Account), "q"));
+            }
+            await context.Entities.LockEntitiesAsync(
+                new(nameof(Account), "p"),
+                new EntityInstanceId(nameof(Account), "q")
+            );
             context.SetCustomStatus("locked");
             switch (context.GetInput<string>())
             {
@@ -189,14 +224,15 @@ public sealed class LockSemantics
         }
 
         [Function(nameof(Nothing))]
-        public static void Nothing([OrchestrationTrigger] TaskOrchestrationContext context)
-        {
-        }
+        public static void Nothing([OrchestrationTrigger] TaskOrchestrationContext context) { }
 
         [Function(nameof(BreakRule))]
         public static async Task BreakRule([OrchestrationTrigger] TaskOrchestrationContext context)
         {
-            var (locked, other) = (new EntityInstanceId(nameof(Account), "rule"), new EntityInstanceId(nameof(Account), "rule-other"));
+            var (locked, other) = (
+                new EntityInstanceId(nameof(Account), "rule"),
+                new EntityInstanceId(nameof(Account), "rule-other")
+            );
             var entities = context.Entities;
             switch (context.GetInput<string>())
             {
@@ -222,7 +258,10 @@ public sealed class LockSemantics
                     await entities.SignalEntityAsync(locked, "Add", 1);
                     break;
                 case "call twice":
-                    await Task.WhenAll(entities.CallEntityAsync(locked, "Get"), entities.CallEntityAsync(locked, "Get"));
+                    await Task.WhenAll(
+                        entities.CallEntityAsync(locked, "Get"),
+                        entities.CallEntityAsync(locked, "Get")
+                    );
                     break;
                 case "sub-orchestration":
                     await context.CallSubOrchestratorAsync(nameof(Nothing));

@@ -1,7 +1,7 @@
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
 using Ham4Db.Runtime.Tests.Fixtures;
 using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Runtime.Tests.Semantics;
 
@@ -18,7 +18,10 @@ public sealed class SubOrchestrationSemantics
     public async Task A_failed_child_throws_in_its_parent()
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
-        Assert.Equal("FailingChild: System.NotSupportedException: bad child", await host.OutputAsync<string>(nameof(Functions.CatchChild)));
+        Assert.Equal(
+            "FailingChild: System.NotSupportedException: bad child",
+            await host.OutputAsync<string>(nameof(Functions.CatchChild))
+        );
     }
 
     [Fact]
@@ -46,7 +49,10 @@ public sealed class SubOrchestrationSemantics
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         var child = $"child-{Guid.NewGuid():N}";
         var parent = await host.StartAsync(nameof(Functions.ParentOfWaiting), child);
-        await Wait.UntilAsync(async () => (await host.Client.GetInstanceAsync(child))?.IsRunning ?? false, "child runs");
+        await Wait.UntilAsync(
+            async () => (await host.Client.GetInstanceAsync(child))?.IsRunning ?? false,
+            "child runs"
+        );
         await host.RestartAsync();
         await host.Client.RaiseEventAsync(child, "go", 42);
         Assert.Equal(42, (await host.EndAsync(parent)).ReadOutputAs<int>());
@@ -70,12 +76,12 @@ public sealed class SubOrchestrationSemantics
     public static class Functions
     {
         [Function(nameof(Parent))]
-        public static Task<string> Parent([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.CallSubOrchestratorAsync<string>(nameof(Child), context.GetInput<int>());
+        public static Task<string> Parent([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.CallSubOrchestratorAsync<string>(nameof(Child), context.GetInput<int>());
 
         [Function(nameof(Child))]
-        public static string Child([OrchestrationTrigger] TaskOrchestrationContext context)
-            => $"child of {context.Parent?.Name} got {context.GetInput<int>()}";
+        public static string Child([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            $"child of {context.Parent?.Name} got {context.GetInput<int>()}";
 
         [Function(nameof(FailingChild))]
         public static async Task FailingChild([OrchestrationTrigger] TaskOrchestrationContext context)
@@ -99,15 +105,24 @@ public sealed class SubOrchestrationSemantics
         }
 
         [Function(nameof(ParentOfNamed))]
-        public static Task<string> ParentOfNamed([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.CallSubOrchestratorAsync<string>(nameof(Child), 1, new TaskOptions().WithInstanceId(context.GetInput<string>()!));
+        public static Task<string> ParentOfNamed([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.CallSubOrchestratorAsync<string>(
+                nameof(Child),
+                1,
+                new TaskOptions().WithInstanceId(context.GetInput<string>()!)
+            );
 
         [Function(nameof(WaitingChild))]
-        public static Task<int> WaitingChild([OrchestrationTrigger] TaskOrchestrationContext context) => context.WaitForExternalEvent<int>("go");
+        public static Task<int> WaitingChild([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.WaitForExternalEvent<int>("go");
 
         [Function(nameof(ParentOfWaiting))]
-        public static Task<int> ParentOfWaiting([OrchestrationTrigger] TaskOrchestrationContext context)
-            => context.CallSubOrchestratorAsync<int>(nameof(WaitingChild), null, new SubOrchestrationOptions(instanceId: context.GetInput<string>()));
+        public static Task<int> ParentOfWaiting([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.CallSubOrchestratorAsync<int>(
+                nameof(WaitingChild),
+                null,
+                new SubOrchestrationOptions(instanceId: context.GetInput<string>())
+            );
 
         [Function(nameof(CountAttempts))]
         public static int CountAttempts([ActivityTrigger] string key) => Hits.Add(key);
@@ -120,8 +135,12 @@ public sealed class SubOrchestrationSemantics
         }
 
         [Function(nameof(RetryChild))]
-        public static Task<int> RetryChild([OrchestrationTrigger] TaskOrchestrationContext context) => context.CallSubOrchestratorAsync<int>(
-            nameof(ThirdTimeLucky), context.GetInput<string>(), TaskOptions.FromRetryPolicy(new(5, TimeSpan.FromMilliseconds(5))));
+        public static Task<int> RetryChild([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.CallSubOrchestratorAsync<int>(
+                nameof(ThirdTimeLucky),
+                context.GetInput<string>(),
+                TaskOptions.FromRetryPolicy(new(5, TimeSpan.FromMilliseconds(5)))
+            );
 
         [Function(nameof(One))]
         public static int One([OrchestrationTrigger] TaskOrchestrationContext context) => 1;
@@ -129,7 +148,9 @@ public sealed class SubOrchestrationSemantics
         [Function(nameof(ManyChildren))]
         public static async Task<int> ManyChildren([OrchestrationTrigger] TaskOrchestrationContext context)
         {
-            var children = Enumerable.Range(0, context.GetInput<int>()).Select(_ => context.CallSubOrchestratorAsync<int>(nameof(One)));
+            var children = Enumerable
+                .Range(0, context.GetInput<int>())
+                .Select(_ => context.CallSubOrchestratorAsync<int>(nameof(One)));
             return (await Task.WhenAll(children)).Sum();
         }
     }

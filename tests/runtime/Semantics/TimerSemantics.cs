@@ -1,6 +1,6 @@
-using Microsoft.DurableTask;
 using Ham4Db.Runtime.Tests.Fixtures;
 using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
 
 namespace Ham4Db.Runtime.Tests.Semantics;
 
@@ -63,7 +63,10 @@ public sealed class TimerSemantics
 
             async Task After(int milliseconds)
             {
-                await context.CreateTimer(context.CurrentUtcDateTime.AddMilliseconds(milliseconds), CancellationToken.None);
+                await context.CreateTimer(
+                    context.CurrentUtcDateTime.AddMilliseconds(milliseconds),
+                    CancellationToken.None
+                );
                 fired.Add(milliseconds);
             }
         }

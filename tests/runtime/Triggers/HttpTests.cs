@@ -1,11 +1,11 @@
 using System.Net;
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Tests.Fixtures;
-using Microsoft.Azure.Functions.Worker;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Runtime.Tests.Triggers;
 
@@ -21,7 +21,12 @@ public sealed class HttpTests
     [InlineData("PATCH", "/files/a/b%2Fc/d.txt?x=1", HttpStatusCode.OK, "PATCH /files/a/b%2Fc/d.txt ?x=1")]
     [InlineData("GET", "/nowhere", HttpStatusCode.NotFound, "")]
     [InlineData("GET", "/fails", HttpStatusCode.InternalServerError, "")]
-    public async Task Requests_reach_their_function_and_results_are_written(string method, string path, HttpStatusCode status, string body)
+    public async Task Requests_reach_their_function_and_results_are_written(
+        string method,
+        string path,
+        HttpStatusCode status,
+        string body
+    )
     {
         await using var host = await EmbeddedHost.StartAsync(typeof(Functions));
         using var http = new HttpClient { BaseAddress = host.Url };
@@ -67,7 +72,9 @@ public sealed class HttpTests
         await using var host = await EmbeddedHost.StartAsync(builder =>
         {
             builder.AddFunctions(typeof(WithServices));
-            Microsoft.Extensions.DependencyInjection.ServiceCollectionServiceExtensions.AddScoped<Scoped>(builder.Services);
+            Microsoft.Extensions.DependencyInjection.ServiceCollectionServiceExtensions.AddScoped<Scoped>(
+                builder.Services
+            );
         });
         using var http = new HttpClient { BaseAddress = host.Url };
         var first = await http.GetStringAsync("/WithServices");
@@ -87,7 +94,10 @@ public sealed class HttpTests
     [Fact]
     public void A_route_that_cannot_be_read_stops_the_start()
     {
-        var builder = Worker.Builder.FunctionsApplication.CreateBuilder([]).ConfigureFunctionsWebApplication().AddFunctions(typeof(BadRoute));
+        var builder = Worker
+            .Builder.FunctionsApplication.CreateBuilder([])
+            .ConfigureFunctionsWebApplication()
+            .AddFunctions(typeof(BadRoute));
         var refused = Assert.Throws<RuntimeStartupException>(builder.Build);
         Assert.Contains("'BadRoute'", refused.Message, StringComparison.Ordinal);
         Assert.Contains("/a/{b", refused.Message, StringComparison.Ordinal);
@@ -101,30 +111,35 @@ public sealed class HttpTests
     public sealed class WithServices(Scoped scoped)
     {
         [Function(nameof(WithServices))]
-        public IResult Run([HttpTrigger(AuthorizationLevel.Anonymous, "get")] HttpRequest request, FunctionContext context)
-            => Results.Text($"{scoped.Id} {(context.InstanceServices.GetService(typeof(Scoped)) == scoped ? "same" : "other")}");
+        public IResult Run(
+            [HttpTrigger(AuthorizationLevel.Anonymous, "get")] HttpRequest request,
+            FunctionContext context
+        ) =>
+            Results.Text(
+                $"{scoped.Id} {(context.InstanceServices.GetService(typeof(Scoped)) == scoped ? "same" : "other")}"
+            );
     }
 
     public static class BadRoute
     {
         [Function(nameof(BadRoute))]
-        public static void Run([HttpTrigger(AuthorizationLevel.Anonymous, Route = "a/{b")] HttpRequest request)
-        {
-        }
+        public static void Run([HttpTrigger(AuthorizationLevel.Anonymous, Route = "a/{b")] HttpRequest request) { }
     }
 
     public static class Functions
     {
         [Function(nameof(Action))]
         public static async Task<IActionResult> Action(
-            [HttpTrigger(AuthorizationLevel.Anonymous, "get", "post", Route = "action/{id}")] HttpRequest request)
+            [HttpTrigger(AuthorizationLevel.Anonymous, "get", "post", Route = "action/{id}")] HttpRequest request
+        )
         {
             await Task.Yield();
             return new OkObjectResult(new { id = request.RouteValues["id"] });
         }
 
         [Function(nameof(Result))]
-        public static IResult Result([HttpTrigger(AuthorizationLevel.Anonymous, "get")] HttpRequest request) => TypedResults.Conflict("conflict");
+        public static IResult Result([HttpTrigger(AuthorizationLevel.Anonymous, "get")] HttpRequest request) =>
+            TypedResults.Conflict("conflict");
 
         [Function(nameof(Written))]
         public static async Task Written([HttpTrigger(AuthorizationLevel.Anonymous)] HttpRequest request)
@@ -134,26 +149,37 @@ public sealed class HttpTests
         }
 
         [Function(nameof(Files))]
-        public static IResult Files([HttpTrigger(AuthorizationLevel.Anonymous, "patch", Route = "files/{*path}")] HttpRequest request)
-            => Results.Text($"{request.Method} {request.Path.ToUriComponent()} {request.QueryString}");
+        public static IResult Files(
+            [HttpTrigger(AuthorizationLevel.Anonymous, "patch", Route = "files/{*path}")] HttpRequest request
+        ) => Results.Text($"{request.Method} {request.Path.ToUriComponent()} {request.QueryString}");
 
         [Function(nameof(Fails))]
-        public static IResult Fails([HttpTrigger(AuthorizationLevel.Anonymous, "get")] HttpRequest request) => throw new InvalidOperationException("no");
+        public static IResult Fails([HttpTrigger(AuthorizationLevel.Anonymous, "get")] HttpRequest request) =>
+            throw new InvalidOperationException("no");
 
         [Function(nameof(Start))]
         public static async Task<IResult> Start(
-            [HttpTrigger(AuthorizationLevel.Anonymous, "post")] HttpRequest request, [DurableClient] DurableTaskClient client, CancellationToken token)
+            [HttpTrigger(AuthorizationLevel.Anonymous, "post")] HttpRequest request,
+            [DurableClient] DurableTaskClient client,
+            CancellationToken token
+        )
         {
             using var reader = new StreamReader(request.Body);
             var number = int.Parse(await reader.ReadToEndAsync(token));
-            return Results.Text(await client.ScheduleNewOrchestrationInstanceAsync(nameof(Double), number, cancellation: token));
+            return Results.Text(
+                await client.ScheduleNewOrchestrationInstanceAsync(nameof(Double), number, cancellation: token)
+            );
         }
 
         [Function(nameof(Double))]
-        public static int Double([OrchestrationTrigger] TaskOrchestrationContext context) => context.GetInput<int>() * 2;
+        public static int Double([OrchestrationTrigger] TaskOrchestrationContext context) =>
+            context.GetInput<int>() * 2;
 
         [Function(nameof(Stream))]
-        public static async Task Stream([HttpTrigger(AuthorizationLevel.Anonymous, "get", Route = "stream/{key}")] HttpRequest request, CancellationToken token)
+        public static async Task Stream(
+            [HttpTrigger(AuthorizationLevel.Anonymous, "get", Route = "stream/{key}")] HttpRequest request,
+            CancellationToken token
+        )
         {
             var key = (string)request.RouteValues["key"]!;
             var response = request.HttpContext.Response;

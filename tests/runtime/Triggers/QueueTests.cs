@@ -14,7 +14,10 @@ public sealed class QueueTests
         var key = Hits.NewKey();
         await host.Queue.SendAsync("texts", key);
         await host.Queue.SendAsync("orders", new Order(key, 3));
-        await Wait.UntilAsync(() => Received.ContainsKey("text " + key) && Received.ContainsKey($"order {key} 3"), "both");
+        await Wait.UntilAsync(
+            () => Received.ContainsKey("text " + key) && Received.ContainsKey($"order {key} 3"),
+            "both"
+        );
     }
 
     [Fact]
@@ -25,7 +28,10 @@ public sealed class QueueTests
         await host.Queue.SendAsync("failing", key);
         await Wait.UntilAsync(() => Received.ContainsKey("poison " + key), "poison");
         Assert.Equal(5, Hits.Of(key));
-        await Wait.UntilAsync(() => host.Logs.Lines.Any(line => line.Contains("'failing-poison'", StringComparison.Ordinal)), "logged");
+        await Wait.UntilAsync(
+            () => host.Logs.Lines.Any(line => line.Contains("'failing-poison'", StringComparison.Ordinal)),
+            "logged"
+        );
     }
 
     [Fact]
@@ -58,7 +64,10 @@ public sealed class QueueTests
         await host.Queue.SendAsync("texts", key + " later", TimeSpan.FromMilliseconds(200));
         functions = [typeof(Functions)];
         await host.RestartAsync();
-        await Wait.UntilAsync(() => Received.ContainsKey("text " + key) && Received.ContainsKey($"text {key} later"), "both");
+        await Wait.UntilAsync(
+            () => Received.ContainsKey("text " + key) && Received.ContainsKey($"text {key} later"),
+            "both"
+        );
     }
 
     [Fact]
@@ -78,7 +87,10 @@ public sealed class QueueTests
         public static void Text([QueueTrigger("texts")] string text) => Received[$"text {text}"] = true;
 
         [Function(nameof(TakeOrder))]
-        public static async Task TakeOrder([QueueTrigger("orders", Connection = "ignored")] Order order, FunctionContext context)
+        public static async Task TakeOrder(
+            [QueueTrigger("orders", Connection = "ignored")] Order order,
+            FunctionContext context
+        )
         {
             await Task.Yield();
             Assert.Equal(nameof(TakeOrder), context.FunctionDefinition.Name);
@@ -102,13 +114,9 @@ public sealed class QueueTests
     public static class Twice
     {
         [Function("One")]
-        public static void One([QueueTrigger("same")] string text)
-        {
-        }
+        public static void One([QueueTrigger("same")] string text) { }
 
         [Function("Two")]
-        public static void Two([QueueTrigger("same")] string text)
-        {
-        }
+        public static void Two([QueueTrigger("same")] string text) { }
     }
 }

@@ -107,13 +107,14 @@ public sealed class TimerTriggerTests
         Assert.Contains(functions.Name, refused.Message, StringComparison.Ordinal);
     }
 
-    private static Task<EmbeddedHost> StartAsync(WatchedClock clock, Runs runs, params Type[] functions) => EmbeddedHost.StartAsync(builder =>
-    {
-        builder.AddFunctions(functions);
-        builder.Services.Replace(ServiceDescriptor.Singleton<TimeProvider>(clock));
-        builder.Services.AddSingleton(runs);
-        builder.Configuration["StartupSchedule"] = "*/2 * * * * *";
-    });
+    private static Task<EmbeddedHost> StartAsync(WatchedClock clock, Runs runs, params Type[] functions) =>
+        EmbeddedHost.StartAsync(builder =>
+        {
+            builder.AddFunctions(functions);
+            builder.Services.Replace(ServiceDescriptor.Singleton<TimeProvider>(clock));
+            builder.Services.AddSingleton(runs);
+            builder.Configuration["StartupSchedule"] = "*/2 * * * * *";
+        });
 
     /// <summary>Moves the clock on once the loop waits for it, which it may not yet do when the last run has just ended.</summary>
     private static async Task AdvanceAsync(WatchedClock clock, TimeSpan time, Func<bool> reached)
@@ -134,7 +135,9 @@ public sealed class TimerTriggerTests
             get
             {
                 lock (all)
+                {
                     return all.Count;
+                }
             }
         }
 
@@ -143,14 +146,18 @@ public sealed class TimerTriggerTests
             get
             {
                 lock (all)
+                {
                     return all[^1];
+                }
             }
         }
 
         public void Add(DateTimeOffset time, TimerInfo info)
         {
             lock (all)
+            {
                 all.Add((time, info));
+            }
         }
     }
 
@@ -171,7 +178,9 @@ public sealed class TimerTriggerTests
         {
             runs.Add(clock.GetUtcNow(), timer);
             if (runs.Gate is { } gate)
+            {
                 await gate.Task.WaitAsync(token);
+            }
         }
     }
 
@@ -188,28 +197,26 @@ public sealed class TimerTriggerTests
     public sealed class EveryHourUnmonitored(Runs runs, TimeProvider clock)
     {
         [Function(nameof(EveryHourUnmonitored))]
-        public void Run([TimerTrigger("0 0 * * * *", UseMonitor = false)] TimerInfo timer) => runs.Add(clock.GetUtcNow(), timer);
+        public void Run([TimerTrigger("0 0 * * * *", UseMonitor = false)] TimerInfo timer) =>
+            runs.Add(clock.GetUtcNow(), timer);
     }
 
     public sealed class AtStartup(Runs runs, TimeProvider clock)
     {
         [Function(nameof(AtStartup))]
-        public void Run([TimerTrigger("%StartupSchedule%", RunOnStartup = true)] TimerInfo timer) => runs.Add(clock.GetUtcNow(), timer);
+        public void Run([TimerTrigger("%StartupSchedule%", RunOnStartup = true)] TimerInfo timer) =>
+            runs.Add(clock.GetUtcNow(), timer);
     }
 
     public static class MissingSetting
     {
         [Function(nameof(MissingSetting))]
-        public static void Run([TimerTrigger("%NoSuchSetting%")] TimerInfo timer)
-        {
-        }
+        public static void Run([TimerTrigger("%NoSuchSetting%")] TimerInfo timer) { }
     }
 
     public static class NoCron
     {
         [Function(nameof(NoCron))]
-        public static void Run([TimerTrigger("every day")] TimerInfo timer)
-        {
-        }
+        public static void Run([TimerTrigger("every day")] TimerInfo timer) { }
     }
 }

@@ -16,22 +16,35 @@ internal static class Latency
             for (var i = 0; i < 220; i++)
             {
                 var clock = Stopwatch.StartNew();
-                await client.WaitForInstanceCompletionAsync(await client.ScheduleNewOrchestrationInstanceAsync(orchestrator));
+                await client.WaitForInstanceCompletionAsync(
+                    await client.ScheduleNewOrchestrationInstanceAsync(orchestrator)
+                );
 
                 // The first ones pay for the just-in-time compiler.
                 if (i >= 20)
+                {
                     times.Add(clock.Elapsed.TotalMilliseconds);
+                }
             }
 
             times.Sort();
-            Console.WriteLine($"{orchestrator}, {Steps} steps: median {times[times.Count / 2]:F2} ms, worst {times[^1]:F2} ms, "
-                + $"{times[times.Count / 2] / Steps:F2} ms a step");
+            Console.WriteLine(
+                $"{orchestrator}, {Steps} steps: median {times[times.Count / 2]:F2} ms, worst {times[^1]:F2} ms, "
+                    + $"{times[times.Count / 2] / Steps:F2} ms a step"
+            );
         }
 
         var all = Stopwatch.StartNew();
         const int Parallel = 500;
-        await Task.WhenAll(Enumerable.Range(0, Parallel).Select(async _ =>
-            await client.WaitForInstanceCompletionAsync(await client.ScheduleNewOrchestrationInstanceAsync(nameof(Rounds.Chain)))));
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, Parallel)
+                .Select(async _ =>
+                    await client.WaitForInstanceCompletionAsync(
+                        await client.ScheduleNewOrchestrationInstanceAsync(nameof(Rounds.Chain))
+                    )
+                )
+        );
         Console.WriteLine($"{Parallel} in parallel: {Parallel * Steps / all.Elapsed.TotalSeconds:F0} steps a second");
         using var process = Process.GetCurrentProcess();
         var before = process.TotalProcessorTime;

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Ham4Db.Runtime.CrashHost;
+using Ham4Db.Runtime.Worker.Builder;
 using Microsoft.DurableTask;
 using Microsoft.DurableTask.Client;
 using Microsoft.DurableTask.Entities;
-using Ham4Db.Runtime.Worker.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -27,13 +27,21 @@ if (args[1] == "latency")
 
 var rounds = new List<string>();
 await foreach (var known in client.GetAllInstancesAsync(new(InstanceIdPrefix: "round-")))
+{
     rounds.Add(known.InstanceId);
+}
 foreach (var round in rounds)
+{
     await client.WaitForInstanceCompletionAsync(round);
+}
 while (args[1] == "work")
 {
     rounds.Add($"round-{rounds.Count:D5}");
-    await client.ScheduleNewOrchestrationInstanceAsync(nameof(Rounds.Round), null, new StartOrchestrationOptions(rounds[^1]));
+    await client.ScheduleNewOrchestrationInstanceAsync(
+        nameof(Rounds.Round),
+        null,
+        new StartOrchestrationOptions(rounds[^1])
+    );
     await client.WaitForInstanceCompletionAsync(rounds[^1]);
 }
 
@@ -46,6 +54,8 @@ foreach (var round in rounds)
 
 var states = new Dictionary<string, int>();
 foreach (var key in new[] { "calls", "children", "a", "b" })
+{
     states[key] = (await client.Entities.GetEntityAsync<int>(new EntityInstanceId(nameof(Tally), key)))?.State ?? 0;
+}
 Console.WriteLine(JsonSerializer.Serialize(new CrashReport(outputs, states)));
 await host.StopAsync();

@@ -1,6 +1,6 @@
+using Microsoft.Azure.Functions.Worker;
 using Microsoft.DurableTask;
 using Microsoft.DurableTask.Entities;
-using Microsoft.Azure.Functions.Worker;
 
 namespace Ham4Db.Runtime.CrashHost;
 
@@ -25,13 +25,21 @@ public static class Rounds
             total = await context.CallActivityAsync<int>(nameof(Increment), total);
             await context.Entities.CallEntityAsync(Calls, "Add", 1);
             if (i % 8 == 0)
+            {
                 await context.CreateTimer(TimeSpan.FromMilliseconds(2), CancellationToken.None);
+            }
             if (i % 9 == 0)
+            {
                 await FailAsync(context);
+            }
             if (i % 10 == 0)
+            {
                 await context.CallSubOrchestratorAsync(nameof(Child));
+            }
             if (i % 13 == 0)
+            {
                 await TransferAsync(context);
+            }
         }
 
         return total;
@@ -58,7 +66,9 @@ public static class Rounds
     {
         var total = 0;
         for (var i = 0; i < Latency.Steps; i++)
+        {
             total = await context.CallActivityAsync<int>(nameof(Next), total);
+        }
         return total;
     }
 
@@ -67,7 +77,9 @@ public static class Rounds
     public static async Task ChainOfCalls([OrchestrationTrigger] TaskOrchestrationContext context)
     {
         for (var i = 0; i < Latency.Steps; i++)
+        {
             await context.Entities.CallEntityAsync(Calls, "Add", 1);
+        }
     }
 
     [Function(nameof(Next))]

@@ -1,5 +1,5 @@
-using Microsoft.DurableTask.Entities;
 using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask.Entities;
 
 namespace Ham4Db.Runtime.CrashHost;
 

@@ -27,7 +27,9 @@ internal static class ProbingHost
         builder.DataFolder = options.DataFolder;
         builder.Urls.Clear();
         builder.Urls.Add("http://127.0.0.1:0");
-        builder.Configuration.AddInMemoryCollection([KeyValuePair.Create<string, string?>("AzureWebJobsStorage", options.Storage)]);
+        builder.Configuration.AddInMemoryCollection([
+            KeyValuePair.Create<string, string?>("AzureWebJobsStorage", options.Storage),
+        ]);
         builder.Logging.ClearProviders();
         builder.Logging.AddSimpleConsole(console =>
         {
@@ -41,9 +43,7 @@ internal static class ProbingHost
         await host.StartAsync();
         Console.WriteLine($"ready {ShardCoordinator.ThisProcess}");
         // The input ends when the tests' process does.
-        while (await Console.In.ReadLineAsync() is not null)
-        {
-        }
+        while (await Console.In.ReadLineAsync() is not null) { }
 
         await host.StopAsync();
         return 0;

@@ -10,19 +10,30 @@ using Microsoft.Extensions.Hosting;
 namespace Ham4Db.ScaleOut.Tests.Hosting;
 
 /// <summary>Does what the Functions host does for a function with a queue: receives, calls it, deletes.</summary>
-internal sealed class StorageQueueListener(IConfiguration configuration, IServiceProvider services, DurableTaskClient client) : BackgroundService
+internal sealed class StorageQueueListener(
+    IConfiguration configuration,
+    IServiceProvider services,
+    DurableTaskClient client
+) : BackgroundService
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Invisible = TimeSpan.FromMinutes(10);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var queue = new QueueClient(configuration["AzureWebJobsStorage"], IShardQueue.Name, new QueueClientOptions { MessageEncoding = QueueMessageEncoding.Base64 });
+        var queue = new QueueClient(
+            configuration["AzureWebJobsStorage"],
+            IShardQueue.Name,
+            new QueueClientOptions { MessageEncoding = QueueMessageEncoding.Base64 }
+        );
         await queue.CreateIfNotExistsAsync(cancellationToken: stoppingToken);
         List<Task> running = [];
         while (!stoppingToken.IsCancellationRequested)
         {
-            foreach (var message in (await queue.ReceiveMessagesAsync(2, Invisible, stoppingToken)).Value) running.Add(HandleAsync(queue, message, stoppingToken));
+            foreach (var message in (await queue.ReceiveMessagesAsync(2, Invisible, stoppingToken)).Value)
+            {
+                running.Add(HandleAsync(queue, message, stoppingToken));
+            }
             running.RemoveAll(task => task.IsCompletedSuccessfully);
             await Task.Delay(Poll, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -28,13 +28,17 @@ internal sealed class ProbingProcess : IAsyncDisposable
         Directory.CreateDirectory(options.DataFolder);
         var file = Path.Combine(options.DataFolder, "options.json");
         await File.WriteAllTextAsync(file, JsonSerializer.Serialize(options));
-        var started = new ProbingProcess(Process.Start(new ProcessStartInfo(Environment.ProcessPath!, [ProbingHost.Argument, file])
-        {
-            UseShellExecute = false,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!);
+        var started = new ProbingProcess(
+            Process.Start(
+                new ProcessStartInfo(Environment.ProcessPath!, [ProbingHost.Argument, file])
+                {
+                    UseShellExecute = false,
+                    RedirectStandardInput = true,
+                    RedirectStandardOutput = true,
+                    RedirectStandardError = true,
+                }
+            )!
+        );
         try
         {
             await started._ready.Task.WaitAsync(TimeSpan.FromMinutes(2));
@@ -64,22 +68,34 @@ internal sealed class ProbingProcess : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited) await KillAsync();
+        if (!_process.HasExited)
+        {
+            await KillAsync();
+        }
         await _reading;
         _process.Dispose();
     }
 
     public override string ToString()
     {
-        lock (_lock) return string.Join('\n', _lines.TakeLast(60));
+        lock (_lock)
+        {
+            return string.Join('\n', _lines.TakeLast(60));
+        }
     }
 
     private async Task ReadAsync(StreamReader reader)
     {
         while (await reader.ReadLineAsync() is { } line)
         {
-            lock (_lock) _lines.Add(line);
-            if (line.StartsWith("ready ", StringComparison.Ordinal)) _ready.TrySetResult(line["ready ".Length..]);
+            lock (_lock)
+            {
+                _lines.Add(line);
+            }
+            if (line.StartsWith("ready ", StringComparison.Ordinal))
+            {
+                _ready.TrySetResult(line["ready ".Length..]);
+            }
         }
     }
 }

@@ -71,18 +71,28 @@ public sealed class AzureFailureTests : IDisposable
         await store.WriteBatchAsync(
             table,
             [
-                new(WriteKind.Delete, "p", "d"), new(WriteKind.Replace, "p", "a", "2", etag), new(WriteKind.Insert, "p", "b", "2"),
+                new(WriteKind.Delete, "p", "d"),
+                new(WriteKind.Replace, "p", "a", "2", etag),
+                new(WriteKind.Insert, "p", "b", "2"),
             ],
-            Ct);
-        Assert.Equal([("a", "2"), ("b", "2")], (await store.QueryAsync(table, new(), Ct).ToListAsync(Ct)).Select(row => (row.RowKey, row.Json)));
+            Ct
+        );
+        Assert.Equal(
+            [("a", "2"), ("b", "2")],
+            (await store.QueryAsync(table, new(), Ct).ToListAsync(Ct)).Select(row => (row.RowKey, row.Json))
+        );
     }
 
     [Fact]
     public async Task A_write_of_the_same_content_by_somebody_else_is_a_conflict()
     {
         await store.WriteAsync(table, new(WriteKind.Insert, "p", "r", "1"), Ct);
-        await Assert.ThrowsAsync<RowConflictException>(() => store.WriteAsync(table, new(WriteKind.Insert, "p", "r", "1"), Ct));
-        await Assert.ThrowsAsync<RowConflictException>(() => store.WriteBatchAsync(table, [new(WriteKind.Insert, "p", "r", "1")], Ct));
+        await Assert.ThrowsAsync<RowConflictException>(() =>
+            store.WriteAsync(table, new(WriteKind.Insert, "p", "r", "1"), Ct)
+        );
+        await Assert.ThrowsAsync<RowConflictException>(() =>
+            store.WriteBatchAsync(table, [new(WriteKind.Insert, "p", "r", "1")], Ct)
+        );
     }
 
     [Fact]
@@ -102,7 +112,8 @@ public sealed class AzureFailureTests : IDisposable
         var lost = TableStoreFactory.Open($"AccountName=ham4db;AccountKey=c2VjcmV0;TableEndpoint={Nowhere}");
         Task[] calls =
         [
-            lost.GetAsync(table, "p", "r", Ct), lost.QueryAsync(table, new(), Ct).ToListAsync(Ct).AsTask(),
+            lost.GetAsync(table, "p", "r", Ct),
+            lost.QueryAsync(table, new(), Ct).ToListAsync(Ct).AsTask(),
             lost.WriteAsync(table, new(WriteKind.Insert, "p", "r", "1"), Ct),
             lost.WriteBatchAsync(table, [new(WriteKind.Insert, "p", "r", "1")], Ct),
         ];
@@ -122,7 +133,10 @@ public sealed class AzureFailureTests : IDisposable
         await store.WriteAsync(table, new(WriteKind.Insert, "a/b", "r", json), Ct);
         var entity = await service.GetTableClient(table).QueryAsync<TableEntity>(cancellationToken: Ct).SingleAsync(Ct);
         Assert.Equal("a.~b", entity.PartitionKey);
-        var parts = entity.Where(property => property.Key.StartsWith("Json", StringComparison.Ordinal)).Select(property => (string)property.Value).ToList();
+        var parts = entity
+            .Where(property => property.Key.StartsWith("Json", StringComparison.Ordinal))
+            .Select(property => (string)property.Value)
+            .ToList();
         Assert.All(parts, part => Assert.InRange(part.Length, 1, 32 * 1024));
         Assert.Equal(json.Length, parts.Sum(part => part.Length));
         Assert.Equal(json, (await store.GetAsync(table, "a/b", "r", Ct))!.Json);

@@ -21,7 +21,10 @@ public abstract class ChangeFeedContract : IAsyncLifetime
 
     public virtual async ValueTask DisposeAsync()
     {
-        foreach (var store in _stores) await store.DisposeAsync();
+        foreach (var store in _stores)
+        {
+            await store.DisposeAsync();
+        }
         GC.SuppressFinalize(this);
     }
 
@@ -42,10 +45,16 @@ public abstract class ChangeFeedContract : IAsyncLifetime
         await Assert.ThrowsAsync<RowConflictException>(() => WriteAsync(Store, WriteKind.Replace, "nosuch"));
 
         var changes = await Feed.ReadAsync(0, 100, Cancelled);
-        Assert.Equal(["1 a", "2 a", "3 a", "4 späce / key", "5 a"], changes!.Select(change => $"{change.Position} {change.RowKey}"));
+        Assert.Equal(
+            ["1 a", "2 a", "3 a", "4 späce / key", "5 a"],
+            changes!.Select(change => $"{change.Position} {change.RowKey}")
+        );
         Assert.All(changes!, change => Assert.Equal(("things", "p"), (change.Table, change.PartitionKey)));
         Assert.Equal(5, await Feed.GetPositionAsync(Cancelled));
-        Assert.Equal(["4 späce / key"], (await Feed.ReadAsync(3, 1, Cancelled))!.Select(change => $"{change.Position} {change.RowKey}"));
+        Assert.Equal(
+            ["4 späce / key"],
+            (await Feed.ReadAsync(3, 1, Cancelled))!.Select(change => $"{change.Position} {change.RowKey}")
+        );
         Assert.Empty((await Feed.ReadAsync(5, 100, Cancelled))!);
     }
 
@@ -54,7 +63,13 @@ public abstract class ChangeFeedContract : IAsyncLifetime
     {
         Assert.Null(await Feed.ReadAsync(7, 100, Cancelled));
         for (var i = 0; i < 670; i++)
-            await Store.WriteBatchAsync("things", [.. Enumerable.Range(0, 100).Select(k => new RowWrite(WriteKind.Upsert, "p", $"{k}", "{}"))], Cancelled);
+        {
+            await Store.WriteBatchAsync(
+                "things",
+                [.. Enumerable.Range(0, 100).Select(k => new RowWrite(WriteKind.Upsert, "p", $"{k}", "{}"))],
+                Cancelled
+            );
+        }
         Assert.Equal(67_000, await Feed.GetPositionAsync(Cancelled));
         Assert.Null(await Feed.ReadAsync(0, 100, Cancelled));
         Assert.Equal(100, (await Feed.ReadAsync(66_000, 100, Cancelled))!.Count);
@@ -68,26 +83,49 @@ public abstract class ChangeFeedContract : IAsyncLifetime
         using var done = new CancellationTokenSource();
         var seen = new ConcurrentQueue<RowChange>();
         var follower = Task.Run(() => FollowAsync((IChangeFeed)Another(), seen, done.Token), Cancelled);
-        await Task.WhenAll(Enumerable.Range(0, Writers).Select(writer => Task.Run(() => CountAsync(Another(), (IChangeFeed)Another(), writer, Times), Cancelled)));
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, Writers)
+                .Select(writer =>
+                    Task.Run(() => CountAsync(Another(), (IChangeFeed)Another(), writer, Times), Cancelled)
+                )
+        );
         await done.CancelAsync();
         await follower;
         var changes = seen.ToList();
-        Assert.Equal(Enumerable.Range(1, changes.Count).Select(i => (long)i), changes.Select(change => change.Position));
+        Assert.Equal(
+            Enumerable.Range(1, changes.Count).Select(i => (long)i),
+            changes.Select(change => change.Position)
+        );
         Assert.Equal(Writers * Times, changes.Count);
         for (var writer = 0; writer < Writers; writer++)
-            Assert.Equal(Enumerable.Range(0, Times).Select(i => $"{i:D4}"), changes.Where(change => change.PartitionKey == $"{writer}").Select(change => change.RowKey));
+        {
+            Assert.Equal(
+                Enumerable.Range(0, Times).Select(i => $"{i:D4}"),
+                changes.Where(change => change.PartitionKey == $"{writer}").Select(change => change.RowKey)
+            );
+        }
     }
 
     private static async Task FollowAsync(IChangeFeed feed, ConcurrentQueue<RowChange> seen, CancellationToken done)
     {
-        for (var position = 0L; ;)
+        for (var position = 0L; ; )
         {
             var isLast = done.IsCancellationRequested;
             var changes = await feed.ReadAsync(position, 50, Cancelled);
             Assert.NotNull(changes);
-            foreach (var change in changes) seen.Enqueue(change);
-            if (changes.Count > 0) position = changes[^1].Position;
-            else if (isLast) return;
+            foreach (var change in changes)
+            {
+                seen.Enqueue(change);
+            }
+            if (changes.Count > 0)
+            {
+                position = changes[^1].Position;
+            }
+            else if (isLast)
+            {
+                return;
+            }
         }
     }
 
@@ -99,7 +137,9 @@ public abstract class ChangeFeedContract : IAsyncLifetime
             var before = await others.GetPositionAsync(Cancelled);
             await store.WriteAsync("Things", new RowWrite(WriteKind.Insert, $"{writer}", $"{i:D4}", "{}"), Cancelled);
             Assert.True(await others.GetPositionAsync(Cancelled) > before);
-            Assert.Contains((await others.ReadAsync(before, 1000, Cancelled))!, change => change.PartitionKey == $"{writer}" && change.RowKey == $"{i:D4}");
+            Assert.Contains((await others.ReadAsync(before, 1000, Cancelled))!, change =>
+                change.PartitionKey == $"{writer}" && change.RowKey == $"{i:D4}"
+            );
             Assert.NotNull(await ((ITableStore)others).GetAsync("Things", $"{writer}", $"{i:D4}", Cancelled));
         }
     }
@@ -107,7 +147,10 @@ public abstract class ChangeFeedContract : IAsyncLifetime
     private ITableStore Another()
     {
         var store = Open();
-        lock (_stores) _stores.Add((IAsyncDisposable)store);
+        lock (_stores)
+        {
+            _stores.Add((IAsyncDisposable)store);
+        }
         return store;
     }
 

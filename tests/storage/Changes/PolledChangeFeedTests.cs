@@ -22,7 +22,10 @@ public sealed class PolledChangeFeedTests : IAsyncDisposable
         await WriteAsync(WriteKind.Delete, "before");
         Assert.Empty((await feed.ReadAsync(start, 100, Cancelled))!);
         time.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(["a", "before"], (await feed.ReadAsync(start, 100, Cancelled))!.Select(change => change.RowKey).Order());
+        Assert.Equal(
+            ["a", "before"],
+            (await feed.ReadAsync(start, 100, Cancelled))!.Select(change => change.RowKey).Order()
+        );
         Assert.Equal(start + 2, await feed.GetPositionAsync(Cancelled));
         Assert.Null(await feed.ReadAsync(start - 1, 100, Cancelled));
         Assert.False(feed.IsImmediate);
@@ -34,5 +37,6 @@ public sealed class PolledChangeFeedTests : IAsyncDisposable
         folder.Dispose();
     }
 
-    private Task<string> WriteAsync(WriteKind kind, string row) => store.WriteAsync("Things", new RowWrite(kind, "p", row, kind == WriteKind.Delete ? null : "{}"), Cancelled);
+    private Task<string> WriteAsync(WriteKind kind, string row) =>
+        store.WriteAsync("Things", new RowWrite(kind, "p", row, kind == WriteKind.Delete ? null : "{}"), Cancelled);
 }

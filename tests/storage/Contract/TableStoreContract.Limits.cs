@@ -59,9 +59,15 @@ public abstract partial class TableStoreContract
     {
         RowWrite[] bad =
         [
-            new(WriteKind.Insert, "p", "r"), new(WriteKind.Replace, "p", "r"), new(WriteKind.Upsert, "p", "r"),
-            new(WriteKind.Delete, "p", "r", "1"), new(WriteKind.Insert, "p", "r", "1", "etag"), new(WriteKind.Upsert, "p", "r", "1", "etag"),
-            new(WriteKind.Replace, "p", "r", "1", ""), new((WriteKind)9, "p", "r", "1"), new(WriteKind.Insert, null!, "r", "1"),
+            new(WriteKind.Insert, "p", "r"),
+            new(WriteKind.Replace, "p", "r"),
+            new(WriteKind.Upsert, "p", "r"),
+            new(WriteKind.Delete, "p", "r", "1"),
+            new(WriteKind.Insert, "p", "r", "1", "etag"),
+            new(WriteKind.Upsert, "p", "r", "1", "etag"),
+            new(WriteKind.Replace, "p", "r", "1", ""),
+            new((WriteKind)9, "p", "r", "1"),
+            new(WriteKind.Insert, null!, "r", "1"),
         ];
         foreach (var write in bad)
         {
@@ -77,12 +83,20 @@ public abstract partial class TableStoreContract
     {
         RowRange[] bad =
         [
-            new(Limit: 0), new(Limit: -1), new(FromRowKey: "a"), new(ToRowKey: "a"), new("p", FromPartitionKey: "a"),
-            new("p", ToPartitionKey: "a"), new("p", ToRowKey: new string('x', 2000)),
+            new(Limit: 0),
+            new(Limit: -1),
+            new(FromRowKey: "a"),
+            new(ToRowKey: "a"),
+            new("p", FromPartitionKey: "a"),
+            new("p", ToPartitionKey: "a"),
+            new("p", ToRowKey: new string('x', 2000)),
         ];
         foreach (var range in bad)
+        {
             await RefusesAsync(() => Store.QueryAsync(Table, range, Ct).ToListAsync(Ct).AsTask());
+        }
     }
 
-    private static Task<ArgumentException> RefusesAsync(Func<Task> call) => Assert.ThrowsAnyAsync<ArgumentException>(call);
+    private static Task<ArgumentException> RefusesAsync(Func<Task> call) =>
+        Assert.ThrowsAnyAsync<ArgumentException>(call);
 }

@@ -30,7 +30,9 @@ public abstract partial class TableStoreContract
     {
         var etags = new List<string>();
         foreach (var kind in (WriteKind[])[WriteKind.Insert, WriteKind.Replace, WriteKind.Upsert, WriteKind.Replace])
+        {
             etags.Add(await Store.WriteAsync(Table, new(kind, "p", "r", "1"), Ct));
+        }
         Assert.Equal(4, etags.Distinct().Count());
         Assert.Equal(etags[^1], (await Store.GetAsync(Table, "p", "r", Ct))!.ETag);
         Assert.Equal("", await Store.WriteAsync(Table, Delete("p", "r"), Ct));
@@ -118,32 +120,48 @@ public abstract partial class TableStoreContract
     public async Task Writers_that_race_for_one_row_lose_no_update()
     {
         const int Times = 15;
-        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(
-            async () =>
-            {
-                for (var i = 0; i < Times; i++)
-                    await Counter.IncrementAsync(Store, Table, Ct);
-            },
-            Ct)));
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, 8)
+                .Select(_ =>
+                    Task.Run(
+                        async () =>
+                        {
+                            for (var i = 0; i < Times; i++)
+                            {
+                                await Counter.IncrementAsync(Store, Table, Ct);
+                            }
+                        },
+                        Ct
+                    )
+                )
+        );
         Assert.Equal(8 * Times, await Counter.ReadAsync(Store, Table, Ct));
     }
 
     [Fact]
     public async Task Of_several_inserts_of_one_row_one_wins()
     {
-        var results = await Task.WhenAll(Enumerable.Range(0, 8).Select(async number =>
-        {
-            try
-            {
-                await Store.WriteAsync(Table, Insert("p", "r", $"{number}"), Ct);
-                return $"{number}";
-            }
-            catch (RowConflictException)
-            {
-                return null;
-            }
-        }));
-        Assert.Equal(Assert.Single(results, result => result is not null), (await Store.GetAsync(Table, "p", "r", Ct))!.Json);
+        var results = await Task.WhenAll(
+            Enumerable
+                .Range(0, 8)
+                .Select(async number =>
+                {
+                    try
+                    {
+                        await Store.WriteAsync(Table, Insert("p", "r", $"{number}"), Ct);
+                        return $"{number}";
+                    }
+                    catch (RowConflictException)
+                    {
+                        return null;
+                    }
+                })
+        );
+        Assert.Equal(
+            Assert.Single(results, result => result is not null),
+            (await Store.GetAsync(Table, "p", "r", Ct))!.Json
+        );
     }
 
     [Fact]
@@ -152,20 +170,40 @@ public abstract partial class TableStoreContract
         await Store.WriteAsync(Table, Insert("p", "kept", "1"), Ct);
         var cancelled = new CancellationToken(canceled: true);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Store.GetAsync(Table, "p", "kept", cancelled));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Store.WriteAsync(Table, Insert("p", "r", "1"), cancelled));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Store.WriteBatchAsync(Table, [Insert("p", "r", "1")], cancelled));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => Store.QueryAsync(Table, new(), cancelled).ToListAsync(CancellationToken.None).AsTask());
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            Store.WriteAsync(Table, Insert("p", "r", "1"), cancelled)
+        );
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            Store.WriteBatchAsync(Table, [Insert("p", "r", "1")], cancelled)
+        );
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            Store.QueryAsync(Table, new(), cancelled).ToListAsync(CancellationToken.None).AsTask()
+        );
         Assert.Single(await AllAsync());
     }
 
     [Fact]
     public async Task Values_are_written_and_read_as_json()
     {
-        var etag = await Store.WriteAsync(Table, WriteKind.Insert, "p", "a", new Sample("x", ConflictReason.Changed, null), null, Ct);
-        await Store.WriteAsync(Table, RowWrite.Of(WriteKind.Insert, "p", "b", new Sample("y", ConflictReason.Missing, 2)), Ct);
+        var etag = await Store.WriteAsync(
+            Table,
+            WriteKind.Insert,
+            "p",
+            "a",
+            new Sample("x", ConflictReason.Changed, null),
+            null,
+            Ct
+        );
+        await Store.WriteAsync(
+            Table,
+            RowWrite.Of(WriteKind.Insert, "p", "b", new Sample("y", ConflictReason.Missing, 2)),
+            Ct
+        );
         Assert.Equal("""{"name":"x","reason":"Changed"}""", (await Store.GetAsync(Table, "p", "a", Ct))!.Json);
-        Assert.Equal(new(new("x", ConflictReason.Changed, null), etag, "p", "a"), await Store.GetAsync<Sample>(Table, "p", "a", Ct));
+        Assert.Equal(
+            new(new("x", ConflictReason.Changed, null), etag, "p", "a"),
+            await Store.GetAsync<Sample>(Table, "p", "a", Ct)
+        );
         Assert.Null(await Store.GetAsync<Sample>(Table, "p", "c", Ct));
         var all = await Store.QueryAsync<Sample>(Table, new("p"), Ct).ToListAsync(Ct);
         Assert.Equal([("a", "x"), ("b", "y")], all.Select(row => (row.RowKey, row.Value.Name)));
@@ -180,7 +218,8 @@ public abstract partial class TableStoreContract
         Assert.Contains(Table, error.Message, StringComparison.Ordinal);
     }
 
-    protected static RowWrite Insert(string partition, string row, string json) => new(WriteKind.Insert, partition, row, json);
+    protected static RowWrite Insert(string partition, string row, string json) =>
+        new(WriteKind.Insert, partition, row, json);
 
     protected static RowWrite Replace(string partition, string row, string json, string? etag = null) =>
         new(WriteKind.Replace, partition, row, json, etag);
@@ -201,11 +240,16 @@ public abstract partial class TableStoreContract
     private async Task ConflictAsync(ConflictReason reason, RowWrite write)
     {
         var alone = await Assert.ThrowsAsync<RowConflictException>(() => Store.WriteAsync(Table, write, Ct));
-        var inBatch = await Assert.ThrowsAsync<RowConflictException>(
-            () => Store.WriteBatchAsync(Table, [Insert(write.PartitionKey, "another", "0"), write], Ct));
+        var inBatch = await Assert.ThrowsAsync<RowConflictException>(() =>
+            Store.WriteBatchAsync(Table, [Insert(write.PartitionKey, "another", "0"), write], Ct)
+        );
         Assert.Null(await Store.GetAsync(Table, write.PartitionKey, "another", Ct));
-        Assert.All([alone, inBatch], e => Assert.Equal(
-            (Table, write.PartitionKey, write.RowKey, reason), (e.Table, e.PartitionKey, e.RowKey, e.Reason)));
+        Assert.All([alone, inBatch], e =>
+            Assert.Equal(
+                (Table, write.PartitionKey, write.RowKey, reason),
+                (e.Table, e.PartitionKey, e.RowKey, e.Reason)
+            )
+        );
     }
 
     private sealed record Sample(string Name, ConflictReason Reason, int? Count);

@@ -10,7 +10,10 @@ public sealed class StoreCopyTests : IAsyncDisposable
     private readonly SqlTableStore _server;
 
     public StoreCopyTests(MariaDbStoreServer server) =>
-        (_file, _server) = (new SqliteTableStore(_folder.File("fleet.db")), (SqlTableStore)TableStoreFactory.Open(server.NewAddress()));
+        (_file, _server) = (
+            new SqliteTableStore(_folder.File("fleet.db")),
+            (SqlTableStore)TableStoreFactory.Open(server.NewAddress())
+        );
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
@@ -24,7 +27,10 @@ public sealed class StoreCopyTests : IAsyncDisposable
         Assert.False(await StoreCopy.IsUnfinishedAsync(_server, Ct));
 
         await using var other = new SqliteTableStore(_folder.File("other.db"));
-        Assert.Equal(CopyOutcome.Done, (await new StoreCopy(_server, other, "server", new Told()).RunAsync(Ct)).Outcome);
+        Assert.Equal(
+            CopyOutcome.Done,
+            (await new StoreCopy(_server, other, "server", new Told()).RunAsync(Ct)).Outcome
+        );
         Assert.Equal(await ContentAsync(_file), await ContentAsync(other));
     }
 
@@ -33,13 +39,18 @@ public sealed class StoreCopyTests : IAsyncDisposable
     {
         await FillAsync();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Ct);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new StoreCopy(_file, _server, "file", new Told(stop.Cancel)).RunAsync(stop.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            new StoreCopy(_file, _server, "file", new Told(stop.Cancel)).RunAsync(stop.Token)
+        );
         Assert.True(await StoreCopy.IsUnfinishedAsync(_server, Ct));
         Assert.NotEqual(await ContentAsync(_file), await ContentAsync(_server));
         // Meanwhile the source went on.
         await _file.WriteBatchAsync("few", [new(WriteKind.Delete, "p", "a"), new(WriteKind.Upsert, "p", "b", "9")], Ct);
 
-        Assert.Equal(CopyOutcome.TargetIsNotEmpty, (await new StoreCopy(_file, _server, "another file", new Told()).RunAsync(Ct)).Outcome);
+        Assert.Equal(
+            CopyOutcome.TargetIsNotEmpty,
+            (await new StoreCopy(_file, _server, "another file", new Told()).RunAsync(Ct)).Outcome
+        );
         Assert.Equal(CopyOutcome.Done, (await new StoreCopy(_file, _server, "file", new Told()).RunAsync(Ct)).Outcome);
         Assert.Equal(await ContentAsync(_file), await ContentAsync(_server));
         Assert.False(await StoreCopy.IsUnfinishedAsync(_server, Ct));
@@ -50,7 +61,10 @@ public sealed class StoreCopyTests : IAsyncDisposable
     {
         await FillAsync();
         await _server.WriteAsync("few", new(WriteKind.Insert, "p", "x", "1"), Ct);
-        Assert.Equal(CopyOutcome.TargetIsNotEmpty, (await new StoreCopy(_file, _server, "file", new Told()).RunAsync(Ct)).Outcome);
+        Assert.Equal(
+            CopyOutcome.TargetIsNotEmpty,
+            (await new StoreCopy(_file, _server, "file", new Told()).RunAsync(Ct)).Outcome
+        );
         Assert.Single(await ContentAsync(_server));
         Assert.False(await StoreCopy.IsUnfinishedAsync(_server, Ct));
     }
@@ -60,8 +74,13 @@ public sealed class StoreCopyTests : IAsyncDisposable
     {
         await FillAsync();
         var writes = 0;
-        var told = new Told(() => _file.WriteAsync("few", new(WriteKind.Upsert, "p", "a", $"{++writes + 100}"), Ct).GetAwaiter().GetResult());
-        Assert.Equal(CopyOutcome.ChangedMeanwhile, (await new StoreCopy(_file, _server, "file", told).RunAsync(Ct)).Outcome);
+        var told = new Told(() =>
+            _file.WriteAsync("few", new(WriteKind.Upsert, "p", "a", $"{++writes + 100}"), Ct).GetAwaiter().GetResult()
+        );
+        Assert.Equal(
+            CopyOutcome.ChangedMeanwhile,
+            (await new StoreCopy(_file, _server, "file", told).RunAsync(Ct)).Outcome
+        );
         Assert.True(await StoreCopy.IsUnfinishedAsync(_server, Ct));
     }
 
@@ -74,15 +93,32 @@ public sealed class StoreCopyTests : IAsyncDisposable
 
     private async Task FillAsync()
     {
-        await _file.WriteBatchAsync("few", [.. "abc".Select(row => new RowWrite(WriteKind.Insert, "p", $"{row}", "\"é漢😀\""))], Ct);
-        await _file.WriteBatchAsync("Many", [.. Enumerable.Range(0, 2500).Select(row => new RowWrite(WriteKind.Insert, $"p/{row % 7}", $"{row}", $"{row}"))], Ct);
+        await _file.WriteBatchAsync(
+            "few",
+            [.. "abc".Select(row => new RowWrite(WriteKind.Insert, "p", $"{row}", "\"é漢😀\""))],
+            Ct
+        );
+        await _file.WriteBatchAsync(
+            "Many",
+            [
+                .. Enumerable
+                    .Range(0, 2500)
+                    .Select(row => new RowWrite(WriteKind.Insert, $"p/{row % 7}", $"{row}", $"{row}")),
+            ],
+            Ct
+        );
     }
 
     private static async Task<List<string>> ContentAsync(ITableStore store)
     {
         var rows = new List<string>();
         foreach (var table in (await ((ITableCatalogue)store).GetTablesAsync(Ct)).Where(table => table.Length < 10))
-            await foreach (var row in store.QueryAsync(table, new(), Ct)) rows.Add($"{table} {row.PartitionKey} {row.RowKey} {row.Json}");
+        {
+            await foreach (var row in store.QueryAsync(table, new(), Ct))
+            {
+                rows.Add($"{table} {row.PartitionKey} {row.RowKey} {row.Json}");
+            }
+        }
         return rows;
     }
 

@@ -6,12 +6,22 @@ public sealed class DetachableContractTests : TableStoreContract, IAsyncDisposab
     private readonly TempFolder _folder = new();
     private DetachableTableStore? _store;
 
-    protected override ITableStore Store => _store ??= new DetachableTableStore(
-        () => new SqliteTableStore(Path.Combine(_folder.Path, "shared.db")), Path.Combine(_folder.Path, "copy.db"), DetachedTests.Tables, _ => { }, exception => throw exception, TimeProvider.System);
+    protected override ITableStore Store =>
+        _store ??= new DetachableTableStore(
+            () => new SqliteTableStore(Path.Combine(_folder.Path, "shared.db")),
+            Path.Combine(_folder.Path, "copy.db"),
+            DetachedTests.Tables,
+            _ => { },
+            exception => throw exception,
+            TimeProvider.System
+        );
 
     public async ValueTask DisposeAsync()
     {
-        if (_store is not null) await _store.DisposeAsync();
+        if (_store is not null)
+        {
+            await _store.DisposeAsync();
+        }
         _folder.Dispose();
     }
 }

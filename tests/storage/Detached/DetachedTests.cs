@@ -5,7 +5,12 @@ namespace Ham4Db.Storage.Tests.Detached;
 /// <summary>What a process does while the store that it shares with others cannot be reached, and what is there when it is back.</summary>
 public sealed class DetachedTests : IAsyncLifetime
 {
-    internal static readonly CopiedTables Tables = new(All: ["decisions"], Own: ["steps"], Unmerged: ["leases"], Order: "epoch");
+    internal static readonly CopiedTables Tables = new(
+        All: ["decisions"],
+        Own: ["steps"],
+        Unmerged: ["leases"],
+        Order: "epoch"
+    );
 
     private readonly TempFolder _folder = new();
     private readonly SqliteTableStore _shared;
@@ -40,13 +45,19 @@ public sealed class DetachedTests : IAsyncLifetime
         await WriteAsync(store, "decisions", "c", """{"epoch":1}""");
         await store.WriteAsync("decisions", new RowWrite(WriteKind.Delete, "p", "b"), Token);
         await WriteAsync(store, "leases", "mine", "{}");
-        Assert.Equal(["a", "c", "b"], (await store.ReadAsync(position, 100, Token))!.Where(c => c.Table == "decisions").Select(c => c.RowKey));
+        Assert.Equal(
+            ["a", "c", "b"],
+            (await store.ReadAsync(position, 100, Token))!.Where(c => c.Table == "decisions").Select(c => c.RowKey)
+        );
         // Meanwhile another process, which can reach it, changes the same row.
         await WriteAsync(_shared, "decisions", "a", """{"epoch":1,"rule":"new"}""");
 
         link.IsDown = false;
         await UntilAsync("it is back", () => Task.FromResult(store.Detached is null));
-        Assert.Equal(JsonNode.Parse("""{"epoch":2,"rule":"new","primary":"db-2"}""")!.ToJsonString(), Sorted(await ReadAsync(_shared, "decisions", "a"), "epoch", "rule", "primary"));
+        Assert.Equal(
+            JsonNode.Parse("""{"epoch":2,"rule":"new","primary":"db-2"}""")!.ToJsonString(),
+            Sorted(await ReadAsync(_shared, "decisions", "a"), "epoch", "rule", "primary")
+        );
         Assert.Equal("""{"epoch":1}""", await ReadAsync(_shared, "decisions", "c"));
         Assert.Null(await ReadAsync(_shared, "decisions", "b"));
         Assert.Null(await ReadAsync(_shared, "leases", "mine"));
@@ -81,10 +92,15 @@ public sealed class DetachedTests : IAsyncLifetime
         InterruptedStore[] links = [new(_shared), new(_shared)];
         await using var first = Open(links[0], "first");
         await using var second = Open(links[1], "second");
-        await UntilAsync("both copies are whole", async () => await IsCopiedAsync(links[0], first, "a") && await IsCopiedAsync(links[1], second, "a"));
+        await UntilAsync("both copies are whole", async () =>
+            await IsCopiedAsync(links[0], first, "a") && await IsCopiedAsync(links[1], second, "a")
+        );
         await WriteAsync(first, "decisions", "a", """{"epoch":3,"last":"first","rules":{"one":1,"two":2}}""");
         await WriteAsync(second, "decisions", "a", """{"epoch":2,"last":"second","rules":{"one":1,"three":3}}""");
-        foreach (var link in links) link.IsDown = false;
+        foreach (var link in links)
+        {
+            link.IsDown = false;
+        }
         await UntilAsync("both are back", () => Task.FromResult(first.Detached is null && second.Detached is null));
         var merged = JsonNode.Parse((await ReadAsync(_shared, "decisions", "a"))!)!;
         Assert.Equal((3, "first"), ((int)merged["epoch"]!, (string)merged["last"]!));
@@ -104,7 +120,14 @@ public sealed class DetachedTests : IAsyncLifetime
     }
 
     private DetachableTableStore Open(InterruptedStore link, string copy) =>
-        new(() => link.IsDown ? throw new StoreUnavailableException("The store is down.") : link, Path.Combine(_folder.Path, copy + ".db"), Tables, _notices.Add, exception => throw exception, TimeProvider.System);
+        new(
+            () => link.IsDown ? throw new StoreUnavailableException("The store is down.") : link,
+            Path.Combine(_folder.Path, copy + ".db"),
+            Tables,
+            _notices.Add,
+            exception => throw exception,
+            TimeProvider.System
+        );
 
     // Takes the store away and looks whether the copy has the row.
     private static async Task<bool> IsCopiedAsync(InterruptedStore link, DetachableTableStore store, string row)
@@ -133,9 +156,11 @@ public sealed class DetachedTests : IAsyncLifetime
         return new JsonObject(names.Select(name => KeyValuePair.Create(name, row[name]?.DeepClone()))).ToJsonString();
     }
 
-    private static Task<string> WriteAsync(ITableStore store, string table, string row, string json) => store.WriteAsync(table, new RowWrite(WriteKind.Upsert, "p", row, json), Token);
+    private static Task<string> WriteAsync(ITableStore store, string table, string row, string json) =>
+        store.WriteAsync(table, new RowWrite(WriteKind.Upsert, "p", row, json), Token);
 
-    private static async Task<string?> ReadAsync(ITableStore store, string table, string row) => (await store.GetAsync(table, "p", row, Token))?.Json;
+    private static async Task<string?> ReadAsync(ITableStore store, string table, string row) =>
+        (await store.GetAsync(table, "p", row, Token))?.Json;
 
     private static async Task UntilAsync(string what, Func<Task<bool>> condition)
     {

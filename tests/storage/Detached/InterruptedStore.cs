@@ -15,20 +15,33 @@ internal sealed class InterruptedStore(SqliteTableStore store) : ITableStore, IC
 
     public bool IsImmediate => true;
 
-    public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) => Reached().GetAsync(table, partitionKey, rowKey, ct);
+    public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) =>
+        Reached().GetAsync(table, partitionKey, rowKey, ct);
 
-    public async IAsyncEnumerable<StoredRow> QueryAsync(string table, RowRange range, [EnumeratorCancellation] CancellationToken ct)
+    public async IAsyncEnumerable<StoredRow> QueryAsync(
+        string table,
+        RowRange range,
+        [EnumeratorCancellation] CancellationToken ct
+    )
     {
-        await foreach (var row in Reached().QueryAsync(table, range, ct)) yield return row;
+        await foreach (var row in Reached().QueryAsync(table, range, ct))
+        {
+            yield return row;
+        }
     }
 
-    public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) => Reached().WriteAsync(table, write, ct);
+    public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) =>
+        Reached().WriteAsync(table, write, ct);
 
-    public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) => Reached().WriteBatchAsync(table, writes, ct);
+    public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) =>
+        Reached().WriteBatchAsync(table, writes, ct);
 
     public ValueTask<long> GetPositionAsync(CancellationToken ct)
     {
-        if (!Flaps) return Reached().GetPositionAsync(ct);
+        if (!Flaps)
+        {
+            return Reached().GetPositionAsync(ct);
+        }
         Flaps = false;
         return store.GetPositionAsync(ct);
     }

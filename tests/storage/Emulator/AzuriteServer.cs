@@ -32,18 +32,23 @@ public sealed class AzuriteServer : IAsyncLifetime
         await AzuriteInstall.EnsureAsync(limit.Token);
         await EnsureAsync(Tables, limit.Token);
         if (HasQueues)
+        {
             await EnsureAsync(Queues, limit.Token);
+        }
     }
 
     public async ValueTask DisposeAsync()
     {
         foreach (var shell in shells)
+        {
             await StopAsync(shell);
+        }
         folder.Dispose();
     }
 
     private string Connection(string accountKey) =>
-        $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={accountKey};TableEndpoint={Address(Tables)}" + (HasQueues ? $";QueueEndpoint={Address(Queues)}" : "");
+        $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={accountKey};TableEndpoint={Address(Tables)}"
+        + (HasQueues ? $";QueueEndpoint={Address(Queues)}" : "");
 
     private string Address(string service) => $"http://127.0.0.1:{ports[service]}/{Account}";
 
@@ -54,7 +59,9 @@ public sealed class AzuriteServer : IAsyncLifetime
         for (var attempt = 0; attempt < 5; attempt++)
         {
             if (await StartAsync(service, log, ct))
+            {
                 return;
+            }
         }
 
         Assert.Fail($"Azurite did not start:\n{log}");
@@ -63,11 +70,25 @@ public sealed class AzuriteServer : IAsyncLifetime
     private async Task<bool> StartAsync(string service, StringBuilder log, CancellationToken ct)
     {
         var port = FreePorts.Choose();
-        var start = new ProcessStartInfo("sh",
-        [
-            "-c", Script, "sh", "node", AzuriteInstall.Server(service), $"--{service}Host", "127.0.0.1", $"--{service}Port", $"{port}",
-            "--location", folder.Path, "--skipApiVersionCheck", "--disableTelemetry", "--silent",
-        ])
+        var start = new ProcessStartInfo(
+            "sh",
+            [
+                "-c",
+                Script,
+                "sh",
+                "node",
+                AzuriteInstall.Server(service),
+                $"--{service}Host",
+                "127.0.0.1",
+                $"--{service}Port",
+                $"{port}",
+                "--location",
+                folder.Path,
+                "--skipApiVersionCheck",
+                "--disableTelemetry",
+                "--silent",
+            ]
+        )
         {
             UseShellExecute = false,
             RedirectStandardInput = true,
@@ -79,7 +100,9 @@ public sealed class AzuriteServer : IAsyncLifetime
         {
             log.AppendLine(line);
             if (!line.Contains("successfully ", StringComparison.Ordinal))
+            {
                 continue;
+            }
             ports[service] = port;
             shells.Add(shell);
             return true;

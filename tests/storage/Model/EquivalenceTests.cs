@@ -13,18 +13,24 @@ public sealed class EquivalenceTests(AzuriteServer azurite) : IDisposable
     {
         var azure = TableStoreFactory.Open(azurite.ConnectionString);
         await using var sqlite = new SqliteTableStore(folder.File("store.db"));
-        await PlannedWork.Steps.Array[1, 25].SampleAsync(
-            async steps =>
-            {
-                var expected = new ModelStore();
-                var table = "t" + Guid.NewGuid().ToString("N");
-                var results = await Task.WhenAll(
-                    PlannedRun.RunAsync(expected, table, steps), PlannedRun.RunAsync(sqlite, table, steps), PlannedRun.RunAsync(azure, table, steps));
-                Assert.Equal(results[0], results[1]);
-                Assert.Equal(results[0], results[2]);
-            },
-            iter: 150,
-            threads: 1);
+        await PlannedWork
+            .Steps.Array[1, 25]
+            .SampleAsync(
+                async steps =>
+                {
+                    var expected = new ModelStore();
+                    var table = "t" + Guid.NewGuid().ToString("N");
+                    var results = await Task.WhenAll(
+                        PlannedRun.RunAsync(expected, table, steps),
+                        PlannedRun.RunAsync(sqlite, table, steps),
+                        PlannedRun.RunAsync(azure, table, steps)
+                    );
+                    Assert.Equal(results[0], results[1]);
+                    Assert.Equal(results[0], results[2]);
+                },
+                iter: 150,
+                threads: 1
+            );
     }
 
     public void Dispose() => folder.Dispose();

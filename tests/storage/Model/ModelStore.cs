@@ -11,31 +11,45 @@ internal sealed class ModelStore : ITableStore
     public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) =>
         Task.FromResult(rows.GetValueOrDefault((partitionKey, rowKey)));
 
-    public async IAsyncEnumerable<StoredRow> QueryAsync(string table, RowRange range, [EnumeratorCancellation] CancellationToken ct)
+    public async IAsyncEnumerable<StoredRow> QueryAsync(
+        string table,
+        RowRange range,
+        [EnumeratorCancellation] CancellationToken ct
+    )
     {
         await Task.CompletedTask;
-        var found = rows.Values
-            .Where(row => (range.PartitionKey is null || row.PartitionKey == range.PartitionKey)
+        var found = rows
+            .Values.Where(row =>
+                (range.PartitionKey is null || row.PartitionKey == range.PartitionKey)
                 && Within(row.PartitionKey, range.FromPartitionKey, range.ToPartitionKey)
-                && Within(row.RowKey, range.FromRowKey, range.ToRowKey))
-            .OrderBy(row => row.PartitionKey, StringComparer.Ordinal).ThenBy(row => row.RowKey, StringComparer.Ordinal);
+                && Within(row.RowKey, range.FromRowKey, range.ToRowKey)
+            )
+            .OrderBy(row => row.PartitionKey, StringComparer.Ordinal)
+            .ThenBy(row => row.RowKey, StringComparer.Ordinal);
         foreach (var row in found.Take(range.Limit ?? int.MaxValue))
+        {
             yield return row;
+        }
     }
 
-    public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) => Task.FromResult(Apply(table, write));
+    public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) =>
+        Task.FromResult(Apply(table, write));
 
     public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct)
     {
         if (writes.DistinctBy(write => (write.PartitionKey, write.RowKey)).Count() < writes.Count)
+        {
             throw new ArgumentException("twice", nameof(writes));
+        }
         foreach (var partition in writes.GroupBy(write => write.PartitionKey))
         {
             var before = new Dictionary<(string, string), StoredRow>(rows);
             try
             {
                 foreach (var write in partition)
+                {
                     Apply(table, write);
+                }
             }
             catch (RowConflictException)
             {
@@ -63,7 +77,9 @@ internal sealed class ModelStore : ITableStore
             _ => null,
         };
         if (conflict is { } reason)
+        {
             throw new RowConflictException(table, write.PartitionKey, write.RowKey, reason);
+        }
         if (write.Kind == WriteKind.Delete)
         {
             rows.Remove(key);

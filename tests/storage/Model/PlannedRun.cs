@@ -28,10 +28,14 @@ internal sealed class PlannedRun(ITableStore store, string table)
         try
         {
             if (step.Range is not null)
+            {
                 return await QueryAsync(step.Range);
+            }
             var writes = new List<RowWrite>();
             foreach (var write in step.Writes)
+            {
                 writes.Add(await ResolveAsync(write));
+            }
             if (writes is not [var single])
             {
                 await store.WriteBatchAsync(table, writes, Ct);
@@ -52,17 +56,31 @@ internal sealed class PlannedRun(ITableStore store, string table)
         }
     }
 
-    private async Task<string> QueryAsync(RowRange range) => string.Join(
-        '\n', await store.QueryAsync(table, range, Ct).Select(row => $"{row.PartitionKey} {row.RowKey} {row.Json}").ToListAsync(Ct));
+    private async Task<string> QueryAsync(RowRange range) =>
+        string.Join(
+            '\n',
+            await store
+                .QueryAsync(table, range, Ct)
+                .Select(row => $"{row.PartitionKey} {row.RowKey} {row.Json}")
+                .ToListAsync(Ct)
+        );
 
     private async Task<RowWrite> ResolveAsync(PlannedWrite write)
     {
-        var match = write.Kind is WriteKind.Insert or WriteKind.Upsert ? null : write.Match switch
-        {
-            PlannedMatch.Unconditional => null,
-            PlannedMatch.Stale => stale,
-            _ => (await store.GetAsync(table, write.PartitionKey, write.RowKey, Ct))?.ETag ?? stale,
-        };
-        return new(write.Kind, write.PartitionKey, write.RowKey, write.Kind == WriteKind.Delete ? null : $"{write.Value}", match);
+        var match = write.Kind is WriteKind.Insert or WriteKind.Upsert
+            ? null
+            : write.Match switch
+            {
+                PlannedMatch.Unconditional => null,
+                PlannedMatch.Stale => stale,
+                _ => (await store.GetAsync(table, write.PartitionKey, write.RowKey, Ct))?.ETag ?? stale,
+            };
+        return new(
+            write.Kind,
+            write.PartitionKey,
+            write.RowKey,
+            write.Kind == WriteKind.Delete ? null : $"{write.Value}",
+            match
+        );
     }
 }

@@ -6,9 +6,12 @@ internal sealed class PrefixedStore(ITableStore store, string prefix) : ITableSt
     public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) =>
         store.GetAsync(prefix + table, partitionKey, rowKey, ct);
 
-    public IAsyncEnumerable<StoredRow> QueryAsync(string table, RowRange range, CancellationToken ct) => store.QueryAsync(prefix + table, range, ct);
+    public IAsyncEnumerable<StoredRow> QueryAsync(string table, RowRange range, CancellationToken ct) =>
+        store.QueryAsync(prefix + table, range, ct);
 
-    public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) => store.WriteAsync(prefix + table, write, ct);
+    public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) =>
+        store.WriteAsync(prefix + table, write, ct);
 
-    public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) => store.WriteBatchAsync(prefix + table, writes, ct);
+    public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) =>
+        store.WriteBatchAsync(prefix + table, writes, ct);
 }

@@ -39,26 +39,69 @@ public abstract class PurgeContract
     public async Task What_is_old_goes_and_what_is_young_stays()
     {
         await Store.Directory.SaveAsync(new DirectoryEntry(Known, "c", "", Start), Ct);
-        foreach (var day in new[] { 0, 1, 8, 9 }) await WriteDayAsync(Start.AddDays(day), $"uid{day}");
-        await Store.Recoveries.SaveAsync(new RecoveryRecord { Uid = "open", ClusterId = "c", Failed = Known, StartedAt = Start }, Ct);
+        foreach (var day in new[] { 0, 1, 8, 9 })
+        {
+            await WriteDayAsync(Start.AddDays(day), $"uid{day}");
+        }
+        await Store.Recoveries.SaveAsync(
+            new RecoveryRecord
+            {
+                Uid = "open",
+                ClusterId = "c",
+                Failed = Known,
+                StartedAt = Start,
+            },
+            Ct
+        );
         _time.SetUtcNow(Start.AddDays(8.5));
 
         Assert.True(await RunAsync(All) > 0);
-        Assert.Equal([9, 8], await Store.Audit.ListAsync(instance: null, Ct).Select(r => (r.At - Start).Days).ToListAsync(Ct));
+        Assert.Equal(
+            [9, 8],
+            await Store.Audit.ListAsync(instance: null, Ct).Select(r => (r.At - Start).Days).ToListAsync(Ct)
+        );
         Assert.Equal([9, 8], await Store.Audit.ListAsync(Known, Ct).Select(r => (r.At - Start).Days).ToListAsync(Ct));
-        Assert.Equal([9, 8], await Store.Detections.ListAsync(Ct).Select(d => (d.Detection.At - Start).Days).ToListAsync(Ct));
-        Assert.Equal([9, 8], await Store.AnalysisChanges.ListAsync(Ct).Select(c => (c.At - Start).Days).ToListAsync(Ct));
+        Assert.Equal(
+            [9, 8],
+            await Store.Detections.ListAsync(Ct).Select(d => (d.Detection.At - Start).Days).ToListAsync(Ct)
+        );
+        Assert.Equal(
+            [9, 8],
+            await Store.AnalysisChanges.ListAsync(Ct).Select(c => (c.At - Start).Days).ToListAsync(Ct)
+        );
         Assert.Equal(["uid9", "uid8", "open"], await Store.Recoveries.ListAsync(Ct).Select(r => r.Uid).ToListAsync(Ct));
         Assert.Equal(["opuid9", "opuid8"], await Store.Operations.ListAsync(Ct).Select(r => r.Uid).ToListAsync(Ct));
-        foreach (var (uid, steps) in new[] { ("uid0", 0), ("uid1", 0), ("uid8", 1), ("uid9", 1) }) Assert.Equal(steps, await StepsAsync(uid));
+        foreach (var (uid, steps) in new[] { ("uid0", 0), ("uid1", 0), ("uid8", 1), ("uid9", 1) })
+        {
+            Assert.Equal(steps, await StepsAsync(uid));
+        }
         Assert.Equal(0, await RunAsync(All));
     }
 
     [Fact]
     public async Task A_recovery_that_nobody_has_acknowledged_stays_ten_times_as_long()
     {
-        await Store.Recoveries.SaveAsync(new RecoveryRecord { Uid = "unseen", ClusterId = "c", Failed = Known, StartedAt = Start, EndedAt = Start }, Ct);
-        await Store.Recoveries.SaveAsync(new RecoveryRecord { Uid = "open", ClusterId = "c", Failed = Known, StartedAt = Start }, Ct);
+        await Store.Recoveries.SaveAsync(
+            new RecoveryRecord
+            {
+                Uid = "unseen",
+                ClusterId = "c",
+                Failed = Known,
+                StartedAt = Start,
+                EndedAt = Start,
+            },
+            Ct
+        );
+        await Store.Recoveries.SaveAsync(
+            new RecoveryRecord
+            {
+                Uid = "open",
+                ClusterId = "c",
+                Failed = Known,
+                StartedAt = Start,
+            },
+            Ct
+        );
         foreach (var (day, left) in new[] { (69.0, new[] { "open", "unseen" }), (71.0, ["open"]) })
         {
             _time.SetUtcNow(Start.AddDays(day));
@@ -72,9 +115,17 @@ public abstract class PurgeContract
     {
         await Store.Directory.SaveAsync(new DirectoryEntry(Known, "c", "", Start), Ct);
         for (var i = 0; i < 25; i++)
-            await Store.Audit.AddAsync(new AuditRecord(Start.AddMinutes(i), "x", "c", i % 2 == 0 ? Known : null, "me", "It happened."), Ct);
+        {
+            await Store.Audit.AddAsync(
+                new AuditRecord(Start.AddMinutes(i), "x", "c", i % 2 == 0 ? Known : null, "me", "It happened."),
+                Ct
+            );
+        }
         _time.SetUtcNow(Start.AddDays(30));
-        foreach (var removed in new[] { 10, 10, 5, 0 }) Assert.Equal(removed, await RunAsync(10));
+        foreach (var removed in new[] { 10, 10, 5, 0 })
+        {
+            Assert.Equal(removed, await RunAsync(10));
+        }
         Assert.Equal(0, await Store.Audit.ListAsync(Known, Ct).CountAsync(Ct));
     }
 
@@ -83,8 +134,14 @@ public abstract class PurgeContract
     {
         await Store.Directory.SaveAsync(new DirectoryEntry(Known, "c", "", Start), Ct);
         var days = new[] { (0, true), (1, false), (2, true), (3, false), (9, false), (10, true) };
-        foreach (var (day, isSnapshot) in days) await Store.TopologyHistory.SaveAsync("c", [Change(Start.AddDays(day), isSnapshot)], Ct);
-        await Store.TopologyHistory.SaveHeadAsync(new TopologyHistoryHead("c", Start, Start.AddDays(10), Start.AddDays(10), 0), Ct);
+        foreach (var (day, isSnapshot) in days)
+        {
+            await Store.TopologyHistory.SaveAsync("c", [Change(Start.AddDays(day), isSnapshot)], Ct);
+        }
+        await Store.TopologyHistory.SaveHeadAsync(
+            new TopologyHistoryHead("c", Start, Start.AddDays(10), Start.AddDays(10), 0),
+            Ct
+        );
         await Store.TopologyHistory.SaveAsync("forgotten", [Change(Start, isSnapshot: true)], Ct);
         await Store.TopologyHistory.SaveHeadAsync(new TopologyHistoryHead("forgotten", Start, Start, Start, 0), Ct);
 
@@ -104,19 +161,44 @@ public abstract class PurgeContract
     public async Task What_belongs_to_nobody_goes()
     {
         await Store.Directory.SaveAsync(new DirectoryEntry(Known, "c", "", Start), Ct);
-        foreach (var key in new[] { Known, Gone }) await Store.Tags.SaveAsync(new InstanceTag(key, "role", "backup"), Ct);
+        foreach (var key in new[] { Known, Gone })
+        {
+            await Store.Tags.SaveAsync(new InstanceTag(key, "role", "backup"), Ct);
+        }
         foreach (var id in new[] { "c", "gone" })
         {
-            Assert.True(await Store.PrimaryEndpoints.TrySaveAsync(new PrimaryEndpoint("p/" + id, id, Known, "", ""), version: null, Ct));
+            Assert.True(
+                await Store.PrimaryEndpoints.TrySaveAsync(
+                    new PrimaryEndpoint("p/" + id, id, Known, "", ""),
+                    version: null,
+                    Ct
+                )
+            );
             Assert.True(await Store.States.TrySaveAsync(id, new ClusterState(), version: null, Ct));
         }
 
-        var busy = new ClusterState { Epoch = 3, LastRecovery = new RecoveryRecord { Uid = "u", ClusterId = "busy", Failed = Gone, EndedAt = Start.AddDays(-1) } };
+        var busy = new ClusterState
+        {
+            Epoch = 3,
+            LastRecovery = new RecoveryRecord
+            {
+                Uid = "u",
+                ClusterId = "busy",
+                Failed = Gone,
+                EndedAt = Start.AddDays(-1),
+            },
+        };
         Assert.True(await Store.States.TrySaveAsync("busy", busy, version: null, Ct));
         await Store.Pools.SaveAsync(new InstancePool("old", [Known], Start.AddMinutes(-60)), Ct);
         await Store.Pools.SaveAsync(new InstancePool("young", [Known], Start.AddMinutes(-59)), Ct);
-        await Store.Maintenance.AddAsync(new MaintenanceRecord(1, "c", Known, "ops", "why", Start.AddMinutes(-10), Start), Ct);
-        await Store.Maintenance.AddAsync(new MaintenanceRecord(2, "c", Known, "ops", "why", Start.AddMinutes(-9), Start.AddMinutes(1)), Ct);
+        await Store.Maintenance.AddAsync(
+            new MaintenanceRecord(1, "c", Known, "ops", "why", Start.AddMinutes(-10), Start),
+            Ct
+        );
+        await Store.Maintenance.AddAsync(
+            new MaintenanceRecord(2, "c", Known, "ops", "why", Start.AddMinutes(-9), Start.AddMinutes(1)),
+            Ct
+        );
 
         Assert.Equal(5, await RunAsync(All));
         Assert.Equal([Known], (await Store.Tags.ListByNameAsync("role", Ct)).Select(tag => tag.Key));
@@ -133,21 +215,53 @@ public abstract class PurgeContract
 
     private static TopologyChange Change(DateTimeOffset at, bool isSnapshot) => new(at, isSnapshot, 0, 1, [], []);
 
-    private Task<int> RunAsync(int limit) => new Purge(Store, new Ham4DbOptions(), _time, NullLogger<Purge>.Instance).RunAsync(limit, Ct);
+    private Task<int> RunAsync(int limit) =>
+        new Purge(Store, new Ham4DbOptions(), _time, NullLogger<Purge>.Instance).RunAsync(limit, Ct);
 
     private async Task<int> StepsAsync(string uid) => (await Store.Steps.ListAsync(uid, Ct)).Count;
 
     private async Task<List<int>> HistoryAsync(string clusterId) =>
-        await Store.TopologyHistory.ListAsync(clusterId, DateTimeOffset.MaxValue, Ct).Select(change => (change.At - Start).Days).ToListAsync(Ct);
+        await Store
+            .TopologyHistory.ListAsync(clusterId, DateTimeOffset.MaxValue, Ct)
+            .Select(change => (change.At - Start).Days)
+            .ToListAsync(Ct);
 
     private async Task WriteDayAsync(DateTimeOffset at, string uid)
     {
         await Store.Audit.AddAsync(new AuditRecord(at, "x", "c", Known, "me", "It happened."), Ct);
-        await Store.Detections.SaveAsync(new DetectionRecord("c", new Detection(Known, AnalysisCode.DeadPrimary, "It is dead.", at)), Ct);
+        await Store.Detections.SaveAsync(
+            new DetectionRecord("c", new Detection(Known, AnalysisCode.DeadPrimary, "It is dead.", at)),
+            Ct
+        );
         await Store.AnalysisChanges.SaveAsync([new AnalysisChange("c", Known, AnalysisCode.DeadPrimary, at)], Ct);
-        await Store.Recoveries.SaveAsync(new RecoveryRecord { Uid = uid, ClusterId = "c", Failed = Known, StartedAt = at, EndedAt = at, Acknowledgement = new("me", at, "seen") }, Ct);
-        var request = new OperationRequest { Kind = "relocate", ClusterId = "c", Instance = Known };
-        await Store.Operations.SaveAsync(new OperationRecord { Uid = "op" + uid, Request = request, StartedAt = at, EndedAt = at }, Ct);
+        await Store.Recoveries.SaveAsync(
+            new RecoveryRecord
+            {
+                Uid = uid,
+                ClusterId = "c",
+                Failed = Known,
+                StartedAt = at,
+                EndedAt = at,
+                Acknowledgement = new("me", at, "seen"),
+            },
+            Ct
+        );
+        var request = new OperationRequest
+        {
+            Kind = "relocate",
+            ClusterId = "c",
+            Instance = Known,
+        };
+        await Store.Operations.SaveAsync(
+            new OperationRecord
+            {
+                Uid = "op" + uid,
+                Request = request,
+                StartedAt = at,
+                EndedAt = at,
+            },
+            Ct
+        );
         await Store.Steps.SaveAsync(new RecoveryStepRecord(uid, "promote", Known, "Promote it.", at, at, ""), Ct);
     }
 }

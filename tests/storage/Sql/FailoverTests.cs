@@ -17,7 +17,9 @@ public sealed class FailoverTests
 
     [Theory]
     [MemberData(nameof(Engines))]
-    public async Task After_its_primary_died_the_next_is_used_and_nothing_that_was_acknowledged_is_missing(string engine)
+    public async Task After_its_primary_died_the_next_is_used_and_nothing_that_was_acknowledged_is_missing(
+        string engine
+    )
     {
         await using var pair = await StartAsync(engine);
         await using var store = new SqlTableStore(StoreAddress.Parse(pair.Address));
@@ -27,7 +29,9 @@ public sealed class FailoverTests
         Assert.Equal(position, await idle.GetPositionAsync(Ct));
 
         pair.Kill();
-        var promotion = Task.Delay(500, Ct).ContinueWith(_ => pair.PromoteAsync(), Ct, TaskContinuationOptions.None, TaskScheduler.Default).Unwrap();
+        var promotion = Task.Delay(500, Ct)
+            .ContinueWith(_ => pair.PromoteAsync(), Ct, TaskContinuationOptions.None, TaskScheduler.Default)
+            .Unwrap();
         var watch = Stopwatch.StartNew();
         Assert.NotNull(await store.GetAsync(Table, "p", "before", Ct));
         Assert.InRange(watch.Elapsed, TimeSpan.Zero, Bound);
@@ -35,7 +39,10 @@ public sealed class FailoverTests
         await WriteAsync(store, "after");
         await CheckFeedAsync(store, position);
         await CheckFeedAsync(idle, position);
-        Assert.Equal(["after", "before"], await idle.QueryAsync(Table, new(), Ct).Select(row => row.RowKey).ToListAsync(Ct));
+        Assert.Equal(
+            ["after", "before"],
+            await idle.QueryAsync(Table, new(), Ct).Select(row => row.RowKey).ToListAsync(Ct)
+        );
     }
 
     [Theory]
@@ -47,17 +54,28 @@ public sealed class FailoverTests
         await WriteAsync(store, "before");
         pair.Hang();
         var lost = await Task.WhenAll(
-            TimeAsync(() => WriteAsync(store, "lost")), TimeAsync(() => store.GetAsync(Table, "p", "before", Ct)), TimeAsync(() => store.GetPositionAsync(Ct).AsTask()));
+            TimeAsync(() => WriteAsync(store, "lost")),
+            TimeAsync(() => store.GetAsync(Table, "p", "before", Ct)),
+            TimeAsync(() => store.GetPositionAsync(Ct).AsTask())
+        );
         Assert.All(lost, call => Assert.InRange(call.Time, TimeSpan.Zero, Bound));
-        Assert.All(lost, call => Assert.DoesNotContain(StoreServer.AccountPassword, $"{call.Error}", StringComparison.Ordinal));
+        Assert.All(lost, call =>
+            Assert.DoesNotContain(StoreServer.AccountPassword, $"{call.Error}", StringComparison.Ordinal)
+        );
         Assert.All(lost, call => Assert.IsType<StoreUnavailableException>(call.Error));
 
         await pair.PromoteAsync();
         var watch = Stopwatch.StartNew();
-        while ((await TimeAsync(() => WriteAsync(store, "after"))).Error is not null) Assert.InRange(watch.Elapsed, TimeSpan.Zero, Bound);
+        while ((await TimeAsync(() => WriteAsync(store, "after"))).Error is not null)
+        {
+            Assert.InRange(watch.Elapsed, TimeSpan.Zero, Bound);
+        }
         pair.Resume();
         await WriteAsync(store, "later");
-        Assert.Equal(["after", "before", "later"], await store.QueryAsync(Table, new(), Ct).Select(row => row.RowKey).ToListAsync(Ct));
+        Assert.Equal(
+            ["after", "before", "later"],
+            await store.QueryAsync(Table, new(), Ct).Select(row => row.RowKey).ToListAsync(Ct)
+        );
     }
 
     [Theory]
@@ -76,12 +94,13 @@ public sealed class FailoverTests
         Assert.NotNull(await reader.GetAsync(Table, "p", "after", Ct));
     }
 
-    private static Task<IStorePair> StartAsync(string engine) => engine switch
-    {
-        "mariadb" => MySqlPair.StartAsync(ServerFlavor.MariaDb),
-        "mysql" => MySqlPair.StartAsync(ServerFlavor.MySql),
-        _ => PostgreSqlPair.StartAsync(),
-    };
+    private static Task<IStorePair> StartAsync(string engine) =>
+        engine switch
+        {
+            "mariadb" => MySqlPair.StartAsync(ServerFlavor.MariaDb),
+            "mysql" => MySqlPair.StartAsync(ServerFlavor.MySql),
+            _ => PostgreSqlPair.StartAsync(),
+        };
 
     // Whoever followed the old server reads everything anew, and positions go on rising.
     private static async Task CheckFeedAsync(SqlTableStore store, long before)
@@ -92,7 +111,8 @@ public sealed class FailoverTests
         Assert.Empty((await store.ReadAsync(now, 100, Ct))!);
     }
 
-    private static Task<string> WriteAsync(SqlTableStore store, string row) => store.WriteAsync(Table, new(WriteKind.Insert, "p", row, "{}"), Ct);
+    private static Task<string> WriteAsync(SqlTableStore store, string row) =>
+        store.WriteAsync(Table, new(WriteKind.Insert, "p", row, "{}"), Ct);
 
     private static async Task<(TimeSpan Time, Exception? Error)> TimeAsync(Func<Task> call)
     {

@@ -15,14 +15,24 @@ public sealed class MariaDbFailureTests(MariaDbStoreServer server) : SqlFailureT
     public async Task Packets_that_are_too_small_are_told_at_the_start()
     {
         var address = server.NewAddress();
-        await server.Server.ExecuteAsync("SET GLOBAL max_allowed_packet = 1048576", TestContext.Current.CancellationToken);
+        await server.Server.ExecuteAsync(
+            "SET GLOBAL max_allowed_packet = 1048576",
+            TestContext.Current.CancellationToken
+        );
         try
         {
-            Assert.Contains("max_allowed_packet = 1048576, and the store needs 4194304", Refused(address).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                "max_allowed_packet = 1048576, and the store needs 4194304",
+                Refused(address).Message,
+                StringComparison.Ordinal
+            );
         }
         finally
         {
-            await server.Server.ExecuteAsync("SET GLOBAL max_allowed_packet = 16777216", TestContext.Current.CancellationToken);
+            await server.Server.ExecuteAsync(
+                "SET GLOBAL max_allowed_packet = 16777216",
+                TestContext.Current.CancellationToken
+            );
         }
     }
 

@@ -11,7 +11,10 @@ internal sealed class MySqlPair(Topology topology) : IStorePair
 
     public static async Task<IStorePair> StartAsync(ServerFlavor flavor)
     {
-        var topology = await Topology.StartAsync(new TopologyOptions { Flavor = flavor, Layout = new([-1, 0]) }, TestContext.Current.CancellationToken);
+        var topology = await Topology.StartAsync(
+            new TopologyOptions { Flavor = flavor, Layout = new([-1, 0]) },
+            TestContext.Current.CancellationToken
+        );
         await topology.Primary.ExecuteAsync(MySqlStoreServer.Account);
         return new MySqlPair(topology);
     }
@@ -22,12 +25,17 @@ internal sealed class MySqlPair(Topology topology) : IStorePair
 
     public void Resume() => topology.Primary.Resume();
 
-    public Task RetireAsync() => topology.Primary.ExecuteAsync(_isMariaDb ? "SET GLOBAL read_only=ON" : "SET GLOBAL super_read_only=ON");
+    public Task RetireAsync() =>
+        topology.Primary.ExecuteAsync(_isMariaDb ? "SET GLOBAL read_only=ON" : "SET GLOBAL super_read_only=ON");
 
     public async Task PromoteAsync()
     {
         var next = topology.Servers[1];
-        await next.ExecuteAsync(_isMariaDb ? "STOP SLAVE; SET GLOBAL read_only=OFF" : "STOP REPLICA; SET GLOBAL super_read_only=OFF; SET GLOBAL read_only=OFF");
+        await next.ExecuteAsync(
+            _isMariaDb
+                ? "STOP SLAVE; SET GLOBAL read_only=OFF"
+                : "STOP REPLICA; SET GLOBAL super_read_only=OFF; SET GLOBAL read_only=OFF"
+        );
     }
 
     public ValueTask DisposeAsync() => topology.DisposeAsync();

@@ -8,9 +8,17 @@ public sealed class PostgreSqlFailureTests(PostgreSqlStoreServer server) : SqlFa
     {
         await server.ExecuteAsync("postgres", "CREATE ROLE poor LOGIN PASSWORD 'poor'");
         var error = Refused($"postgresql://poor:poor@{server.Host}/elsewhere");
-        Assert.Contains("the user 'poor' may not use the database 'elsewhere'", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "the user 'poor' may not use the database 'elsewhere'",
+            error.Message,
+            StringComparison.Ordinal
+        );
         Assert.Contains("CREATE DATABASE \"elsewhere\" OWNER \"poor\"", error.Message, StringComparison.Ordinal);
     }
 
-    protected override Task EndSessionsAsync() => server.ExecuteAsync("postgres", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'store'");
+    protected override Task EndSessionsAsync() =>
+        server.ExecuteAsync(
+            "postgres",
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'store'"
+        );
 }

@@ -9,7 +9,10 @@ internal sealed class PostgreSqlPair(PostgreSqlTopology topology) : IStorePair
 
     public static async Task<IStorePair> StartAsync()
     {
-        var topology = await PostgreSqlTopology.StartAsync(new PostgreSqlTopologyOptions { Layout = new([-1, 0]), SynchronousStandbyNames = "n2" }, TestContext.Current.CancellationToken);
+        var topology = await PostgreSqlTopology.StartAsync(
+            new PostgreSqlTopologyOptions { Layout = new([-1, 0]), SynchronousStandbyNames = "n2" },
+            TestContext.Current.CancellationToken
+        );
         await topology.Primary.ExecuteAsync(PostgreSqlStoreServer.Account, TestContext.Current.CancellationToken);
         return new PostgreSqlPair(topology);
     }
@@ -22,11 +25,15 @@ internal sealed class PostgreSqlPair(PostgreSqlTopology topology) : IStorePair
 
     public async Task RetireAsync()
     {
-        await topology.Primary.ExecuteAsync("ALTER SYSTEM SET default_transaction_read_only = on", TestContext.Current.CancellationToken);
+        await topology.Primary.ExecuteAsync(
+            "ALTER SYSTEM SET default_transaction_read_only = on",
+            TestContext.Current.CancellationToken
+        );
         await topology.Primary.ExecuteAsync("SELECT pg_reload_conf()", TestContext.Current.CancellationToken);
     }
 
-    public Task PromoteAsync() => topology.Nodes[1].ExecuteAsync("SELECT pg_promote()", TestContext.Current.CancellationToken);
+    public Task PromoteAsync() =>
+        topology.Nodes[1].ExecuteAsync("SELECT pg_promote()", TestContext.Current.CancellationToken);
 
     public ValueTask DisposeAsync() => topology.DisposeAsync();
 }

@@ -13,11 +13,14 @@ public sealed class PostgreSqlStoreServer : StoreServer
     public PostgreSqlNode Node => _topology!.Primary;
 
     /// <summary>What makes the account of a store; it may make databases, as rights on one that does not exist yet cannot be given.</summary>
-    public static string Account => $"CREATE ROLE {User} LOGIN CREATEDB PASSWORD '{AccountPassword.Replace("'", "''", StringComparison.Ordinal)}'";
+    public static string Account =>
+        $"CREATE ROLE {User} LOGIN CREATEDB PASSWORD '{AccountPassword.Replace("'", "''", StringComparison.Ordinal)}'";
 
     public override async Task ExecuteAsync(string schema, string sql)
     {
-        await using var connection = new Npgsql.NpgsqlConnection(new Npgsql.NpgsqlConnectionStringBuilder(Node.ConnectionString) { Database = schema }.ConnectionString);
+        await using var connection = new Npgsql.NpgsqlConnection(
+            new Npgsql.NpgsqlConnectionStringBuilder(Node.ConnectionString) { Database = schema }.ConnectionString
+        );
         await connection.OpenAsync(TestContext.Current.CancellationToken);
         await using var command = new Npgsql.NpgsqlCommand(sql, connection);
         await command.ExecuteNonQueryAsync(TestContext.Current.CancellationToken);
@@ -31,6 +34,9 @@ public sealed class PostgreSqlStoreServer : StoreServer
 
     protected override async ValueTask StopAsync()
     {
-        if (_topology is not null) await _topology.DisposeAsync();
+        if (_topology is not null)
+        {
+            await _topology.DisposeAsync();
+        }
     }
 }

@@ -9,10 +9,17 @@ public abstract class SqlFailureTests(StoreServer server)
     public async Task Several_that_start_at_once_on_nothing_all_succeed()
     {
         var address = server.NewAddress();
-        var stores = await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => Task.Run(() => TableStoreFactory.Open(address), Ct)));
-        await Task.WhenAll(stores.Select((store, i) => store.WriteAsync("things", new(WriteKind.Insert, "p", $"{i}", "1"), Ct)));
+        var stores = await Task.WhenAll(
+            Enumerable.Range(0, 6).Select(_ => Task.Run(() => TableStoreFactory.Open(address), Ct))
+        );
+        await Task.WhenAll(
+            stores.Select((store, i) => store.WriteAsync("things", new(WriteKind.Insert, "p", $"{i}", "1"), Ct))
+        );
         Assert.Equal(6, await stores[0].QueryAsync("things", new(), Ct).CountAsync(Ct));
-        foreach (var store in stores) await ((IAsyncDisposable)store).DisposeAsync();
+        foreach (var store in stores)
+        {
+            await ((IAsyncDisposable)store).DisposeAsync();
+        }
     }
 
     [Fact]
@@ -32,7 +39,9 @@ public abstract class SqlFailureTests(StoreServer server)
     public void A_wrong_password_names_the_user_and_not_the_password()
     {
         var address = server.NewAddress();
-        var error = Refused(address.Replace(Uri.EscapeDataString(StoreServer.AccountPassword), "wrong-secret", StringComparison.Ordinal));
+        var error = Refused(
+            address.Replace(Uri.EscapeDataString(StoreServer.AccountPassword), "wrong-secret", StringComparison.Ordinal)
+        );
         Assert.Contains("refused the user 'store'", error.Message, StringComparison.Ordinal);
         Assert.Contains(server.Host, error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("wrong-secret", error.ToString(), StringComparison.Ordinal);
@@ -55,10 +64,18 @@ public abstract class SqlFailureTests(StoreServer server)
         var store = (SqlTableStore)TableStoreFactory.Open(address);
         await store.WriteAsync("things", new(WriteKind.Insert, "p", "r", "1"), Ct);
         var position = await store.GetPositionAsync(Ct);
-        await server.ExecuteAsync(SchemaOf(address), "ALTER TABLE ham4db_row ADD CONSTRAINT small CHECK (char_length(json) < 10)");
+        await server.ExecuteAsync(
+            SchemaOf(address),
+            "ALTER TABLE ham4db_row ADD CONSTRAINT small CHECK (char_length(json) < 10)"
+        );
         // Those that go together with it are written.
-        var others = Enumerable.Range(0, 50).Select(i => store.WriteAsync("things", new(WriteKind.Insert, "p", $"{i}", "1"), Ct)).ToList();
-        var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.WriteAsync("things", new(WriteKind.Insert, "p", "s", "12345678901"), Ct));
+        var others = Enumerable
+            .Range(0, 50)
+            .Select(i => store.WriteAsync("things", new(WriteKind.Insert, "p", $"{i}", "1"), Ct))
+            .ToList();
+        var error = await Assert.ThrowsAsync<StoreUnavailableException>(() =>
+            store.WriteAsync("things", new(WriteKind.Insert, "p", "s", "12345678901"), Ct)
+        );
         Assert.Contains("small", error.Message, StringComparison.Ordinal);
         await Task.WhenAll(others);
         await store.WriteAsync("things", new(WriteKind.Insert, "p", "s", "1"), Ct);
@@ -86,7 +103,9 @@ public abstract class SqlFailureTests(StoreServer server)
         SqlDialect dialect = parsed.IsPostgreSql ? new PostgreSqlDialect() : new MySqlDialect();
         await using var source = dialect.Connect(parsed, parsed.Hosts[0], 1);
         var gone = await source.OpenConnectionAsync(Ct);
-        await using var command = dialect.Begin.Then("SELECT position FROM ham4db_state WHERE id = 1 FOR UPDATE").On(gone);
+        await using var command = dialect
+            .Begin.Then("SELECT position FROM ham4db_state WHERE id = 1 FOR UPDATE")
+            .On(gone);
         await command.ExecuteNonQueryAsync(Ct);
         await store.WriteAsync("things", new(WriteKind.Insert, "p", "r", "1"), Ct);
         Assert.NotNull(await store.GetAsync("things", "p", "r", Ct));
@@ -99,10 +118,15 @@ public abstract class SqlFailureTests(StoreServer server)
     {
         var address = server.NewAddress();
         var store = TableStoreFactory.Open(address);
-        var writes = Enumerable.Range(0, 500).Select(i => store.WriteAsync("rows", new(WriteKind.Insert, "p", $"{i}", "1"), Ct)).ToList();
+        var writes = Enumerable
+            .Range(0, 500)
+            .Select(i => store.WriteAsync("rows", new(WriteKind.Insert, "p", $"{i}", "1"), Ct))
+            .ToList();
         await ((IAsyncDisposable)store).DisposeAsync();
         await Task.WhenAll(writes);
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => store.WriteAsync("rows", new(WriteKind.Insert, "p", "late", "1"), Ct));
+        await Assert.ThrowsAsync<ObjectDisposedException>(() =>
+            store.WriteAsync("rows", new(WriteKind.Insert, "p", "late", "1"), Ct)
+        );
         await Assert.ThrowsAsync<ObjectDisposedException>(() => store.GetAsync("rows", "p", "0", Ct));
         await using var again = (SqlTableStore)TableStoreFactory.Open(address);
         Assert.Equal(500, await again.QueryAsync("rows", new(), Ct).CountAsync(Ct));
@@ -111,7 +135,8 @@ public abstract class SqlFailureTests(StoreServer server)
     /// <summary>Ends all sessions of the store's account.</summary>
     protected abstract Task EndSessionsAsync();
 
-    protected static StoreUnavailableException Refused(string address) => Assert.Throws<StoreUnavailableException>(() => TableStoreFactory.Open(address));
+    protected static StoreUnavailableException Refused(string address) =>
+        Assert.Throws<StoreUnavailableException>(() => TableStoreFactory.Open(address));
 
     protected static string SchemaOf(string address) => StoreAddress.Parse(address).Schema;
 }

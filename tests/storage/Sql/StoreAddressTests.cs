@@ -6,7 +6,11 @@ public sealed class StoreAddressTests
     [InlineData("mysql://u:p@h/s", "mysql://u@h:3306/s", "p")]
     [InlineData("MariaDB://u@h:3307", "mysql://u@h:3307/ham4db", "")]
     [InlineData("mysql://u:p@h1,h2:3307/", "mysql://u@h1:3306,h2:3307/ham4db", "p")]
-    [InlineData("postgres://u%40corp:p%25%40%2F@[fd00::1]:5433,h/s%20t", "postgresql://u@corp@[fd00::1]:5433,h:5432/s t", "p%@/")]
+    [InlineData(
+        "postgres://u%40corp:p%25%40%2F@[fd00::1]:5433,h/s%20t",
+        "postgresql://u@corp@[fd00::1]:5433,h:5432/s t",
+        "p%@/"
+    )]
     [InlineData("postgresql://u:a@b:c/d?e#f@h/s", "postgresql://u@h:5432/s", "a@b:c/d?e#f")]
     public void Its_parts_are_read(string text, string expected, string password)
     {
@@ -20,7 +24,10 @@ public sealed class StoreAddressTests
     public void Options_have_the_names_of_both_worlds(string options)
     {
         var address = StoreAddress.Parse($"mysql://u@h/s?{options}");
-        Assert.Equal((StoreTls.VerifyFull, "/etc/ca s.pem", "c", "k"), (address.Tls, address.AuthorityFile, address.CertificateFile, address.KeyFile));
+        Assert.Equal(
+            (StoreTls.VerifyFull, "/etc/ca s.pem", "c", "k"),
+            (address.Tls, address.AuthorityFile, address.CertificateFile, address.KeyFile)
+        );
     }
 
     [Theory]

@@ -25,7 +25,8 @@ public abstract class StoreServer : IAsyncLifetime
     public string NewAddress() => Address($"ham4db_{Interlocked.Increment(ref _schemas)}");
 
     /// <summary>An address with a schema.</summary>
-    public string Address(string schema) => $"{Scheme}://{User}:{Uri.EscapeDataString(AccountPassword)}@{Host}/{schema}";
+    public string Address(string schema) =>
+        $"{Scheme}://{User}:{Uri.EscapeDataString(AccountPassword)}@{Host}/{schema}";
 
     /// <summary>Runs statements as the server's administrator.</summary>
     public abstract Task ExecuteAsync(string schema, string sql);
@@ -34,7 +35,10 @@ public abstract class StoreServer : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        if (_shared is not null) await _shared.DisposeAsync();
+        if (_shared is not null)
+        {
+            await _shared.DisposeAsync();
+        }
         await StopAsync();
         GC.SuppressFinalize(this);
     }

@@ -16,7 +16,9 @@ public sealed class SqliteFailureTests : IDisposable
     public void A_folder_that_cannot_be_made_is_named()
     {
         File.WriteAllText(folder.File("file"), "");
-        var error = Assert.Throws<StoreUnavailableException>(() => new SqliteTableStore(folder.File("file/below/store.db")));
+        var error = Assert.Throws<StoreUnavailableException>(() =>
+            new SqliteTableStore(folder.File("file/below/store.db"))
+        );
         Assert.Contains("folder", error.Message, StringComparison.Ordinal);
         Assert.Contains(folder.File("file/below/store.db"), error.Message, StringComparison.Ordinal);
     }
@@ -52,7 +54,9 @@ public sealed class SqliteFailureTests : IDisposable
     {
         await using (var store = new SqliteTableStore(Path))
         {
-            var rows = Enumerable.Range(0, 2000).Select(i => RowWrite.Of(WriteKind.Insert, "p", $"{i:D4}", new string('x', 200)));
+            var rows = Enumerable
+                .Range(0, 2000)
+                .Select(i => RowWrite.Of(WriteKind.Insert, "p", $"{i:D4}", new string('x', 200)));
             await store.WriteBatchAsync("rows", [.. rows], Ct);
         }
 
@@ -63,11 +67,18 @@ public sealed class SqliteFailureTests : IDisposable
         }
 
         await using var damaged = new SqliteTableStore(Path);
-        var inQuery = await Assert.ThrowsAsync<StoreUnavailableException>(() => damaged.QueryAsync("rows", new(), Ct).ToListAsync(Ct).AsTask());
-        var inGet = await Assert.ThrowsAsync<StoreUnavailableException>(() => damaged.GetAsync("rows", "p", "1000", Ct));
-        var inWrite = await Assert.ThrowsAsync<StoreUnavailableException>(
-            () => damaged.WriteAsync("rows", new(WriteKind.Upsert, "p", "1000", "1"), Ct));
-        Assert.All([inQuery, inGet, inWrite], e => Assert.Contains($"'{Path}' is damaged", e.Message, StringComparison.Ordinal));
+        var inQuery = await Assert.ThrowsAsync<StoreUnavailableException>(() =>
+            damaged.QueryAsync("rows", new(), Ct).ToListAsync(Ct).AsTask()
+        );
+        var inGet = await Assert.ThrowsAsync<StoreUnavailableException>(() =>
+            damaged.GetAsync("rows", "p", "1000", Ct)
+        );
+        var inWrite = await Assert.ThrowsAsync<StoreUnavailableException>(() =>
+            damaged.WriteAsync("rows", new(WriteKind.Upsert, "p", "1000", "1"), Ct)
+        );
+        Assert.All([inQuery, inGet, inWrite], e =>
+            Assert.Contains($"'{Path}' is damaged", e.Message, StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -87,7 +98,9 @@ public sealed class SqliteFailureTests : IDisposable
     {
         await using var store = new SqliteTableStore(Path);
         Execute("CREATE TRIGGER refuse BEFORE INSERT ON store_row BEGIN SELECT RAISE(ROLLBACK, 'refused'); END");
-        var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.WriteAsync("rows", new(WriteKind.Insert, "p", "r", "1"), Ct));
+        var error = await Assert.ThrowsAsync<StoreUnavailableException>(() =>
+            store.WriteAsync("rows", new(WriteKind.Insert, "p", "r", "1"), Ct)
+        );
         Assert.Contains("refused", error.Message, StringComparison.Ordinal);
         Execute("DROP TRIGGER refuse");
         await store.WriteAsync("rows", new(WriteKind.Insert, "p", "r", "1"), Ct);
@@ -98,10 +111,15 @@ public sealed class SqliteFailureTests : IDisposable
     public async Task Closing_finishes_the_writes_that_wait_and_refuses_later_ones()
     {
         var store = new SqliteTableStore(Path);
-        var writes = Enumerable.Range(0, 500).Select(i => store.WriteAsync("rows", new(WriteKind.Insert, "p", $"{i}", "1"), Ct)).ToList();
+        var writes = Enumerable
+            .Range(0, 500)
+            .Select(i => store.WriteAsync("rows", new(WriteKind.Insert, "p", $"{i}", "1"), Ct))
+            .ToList();
         await store.DisposeAsync();
         await Task.WhenAll(writes);
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => store.WriteAsync("rows", new(WriteKind.Insert, "p", "late", "1"), Ct));
+        await Assert.ThrowsAsync<ObjectDisposedException>(() =>
+            store.WriteAsync("rows", new(WriteKind.Insert, "p", "late", "1"), Ct)
+        );
         await Assert.ThrowsAsync<ObjectDisposedException>(() => store.GetAsync("rows", "p", "0", Ct));
         Assert.Equal([Path], Directory.GetFiles(folder.Path));
         await store.DisposeAsync();
@@ -128,11 +146,23 @@ public sealed class SqliteFailureTests : IDisposable
         for (var round = 0; round < 20; round++)
         {
             var store = new SqliteTableStore(Path);
-            await store.WriteBatchAsync("rows", [.. Enumerable.Range(0, 100).Select(i => new RowWrite(WriteKind.Upsert, "p", $"{i}", "1"))], Ct);
-            var readers = Enumerable.Range(0, 4).Select(_ => Assert.ThrowsAsync<ObjectDisposedException>(async () =>
-            {
-                while (true) Assert.Equal(100, await store.QueryAsync("rows", new(), Ct).CountAsync(Ct));
-            })).ToList();
+            await store.WriteBatchAsync(
+                "rows",
+                [.. Enumerable.Range(0, 100).Select(i => new RowWrite(WriteKind.Upsert, "p", $"{i}", "1"))],
+                Ct
+            );
+            var readers = Enumerable
+                .Range(0, 4)
+                .Select(_ =>
+                    Assert.ThrowsAsync<ObjectDisposedException>(async () =>
+                    {
+                        while (true)
+                        {
+                            Assert.Equal(100, await store.QueryAsync("rows", new(), Ct).CountAsync(Ct));
+                        }
+                    })
+                )
+                .ToList();
 
             await store.DisposeAsync();
 
@@ -140,7 +170,8 @@ public sealed class SqliteFailureTests : IDisposable
             await Task.WhenAll(readers);
         }
 
-        bool IsOfTheStore(string descriptor) => new FileInfo(descriptor).LinkTarget?.StartsWith(Path, StringComparison.Ordinal) == true;
+        bool IsOfTheStore(string descriptor) =>
+            new FileInfo(descriptor).LinkTarget?.StartsWith(Path, StringComparison.Ordinal) == true;
     }
 
     private void Execute(string sql)

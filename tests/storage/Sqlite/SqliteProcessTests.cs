@@ -20,11 +20,17 @@ public sealed class SqliteProcessTests : IDisposable
         for (var run = 0; run < 4; run++)
         {
             using var child = ChildProcess.Start("insert", Path, $"{run}");
-            for (var line = await child.StandardOutput.ReadLineAsync(Ct); line is not null; line = await child.StandardOutput.ReadLineAsync(Ct))
+            for (
+                var line = await child.StandardOutput.ReadLineAsync(Ct);
+                line is not null;
+                line = await child.StandardOutput.ReadLineAsync(Ct)
+            )
             {
                 acknowledged.Add(line);
                 if (acknowledged.Count == (run + 1) * 150)
+                {
                     child.Kill();
+                }
             }
 
             await child.WaitForExitAsync(Ct);
@@ -34,7 +40,9 @@ public sealed class SqliteProcessTests : IDisposable
         await using var store = new SqliteTableStore(Path);
         var rows = await store.QueryAsync<string>(ChildProcess.Table, new(), Ct).ToListAsync(Ct);
         Assert.All(rows, row => Assert.Equal(500, row.Value.Length));
-        var written = rows.GroupBy(row => $"{row.PartitionKey} {int.Parse(row.RowKey.Split(':')[0], CultureInfo.InvariantCulture)}")
+        var written = rows.GroupBy(row =>
+                $"{row.PartitionKey} {int.Parse(row.RowKey.Split(':')[0], CultureInfo.InvariantCulture)}"
+            )
             .ToDictionary(group => group.Key, group => group.Count());
         Assert.Empty(acknowledged.Except(written.Keys));
         Assert.All(written, group => Assert.Equal(IsBatch(group.Key) ? ChildProcess.BatchRows : 1, group.Value));
@@ -55,12 +63,16 @@ public sealed class SqliteProcessTests : IDisposable
         Assert.Equal((0, 0), (one.ExitCode, two.ExitCode));
         Assert.Equal(4 * Times, await Counter.ReadAsync(third, ChildProcess.Table, Ct));
 
-        static Task CountAsync(SqliteTableStore store) => Task.Run(
-            async () =>
-            {
-                for (var i = 0; i < Times; i++)
-                    await Counter.IncrementAsync(store, ChildProcess.Table, Ct);
-            },
-            Ct);
+        static Task CountAsync(SqliteTableStore store) =>
+            Task.Run(
+                async () =>
+                {
+                    for (var i = 0; i < Times; i++)
+                    {
+                        await Counter.IncrementAsync(store, ChildProcess.Table, Ct);
+                    }
+                },
+                Ct
+            );
     }
 }

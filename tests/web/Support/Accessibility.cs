@@ -22,7 +22,10 @@ internal static class Accessibility
     public static async Task<string[]> CheckAsync(IPage page)
     {
         // Evaluated by the debugger: the page's own policy lets nobody put a script in.
-        if (!await page.EvaluateAsync<bool>("'axe' in window")) await page.EvaluateAsync(await File.ReadAllTextAsync(Script) + "; undefined");
+        if (!await page.EvaluateAsync<bool>("'axe' in window"))
+        {
+            await page.EvaluateAsync(await File.ReadAllTextAsync(Script) + "; undefined");
+        }
         return JsonSerializer.Deserialize<string[]>((await page.EvaluateAsync<JsonElement>(Run)).GetRawText())!;
     }
 }

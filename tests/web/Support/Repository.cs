@@ -11,7 +11,10 @@ internal static class Repository
     private static string Find()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Ham4Db.Functions.sln"))) folder = folder.Parent ?? throw new InvalidOperationException("The solution is not above this.");
+        while (!File.Exists(Path.Combine(folder.FullName, "Ham4Db.Functions.sln")))
+        {
+            folder = folder.Parent ?? throw new InvalidOperationException("The solution is not above this.");
+        }
         return folder.FullName;
     }
 }

@@ -7,5 +7,6 @@ namespace Ham4Db.Web.Tests.Support;
 public sealed class SideTimer(OutboundDelivery side)
 {
     [Function("OutboundDelivery")]
-    public void Run([TimerTrigger("*/1 * * * * *")] TimerInfo timer, FunctionContext context) => side.Begin(context.CancellationToken);
+    public void Run([TimerTrigger("*/1 * * * * *")] TimerInfo timer, FunctionContext context) =>
+        side.Begin(context.CancellationToken);
 }

@@ -30,7 +30,8 @@ internal sealed class StillFleet : IAsyncDisposable
     private readonly string _folder;
     private readonly IHost _host;
 
-    private StillFleet(string folder, IHost host) => (_folder, _host, Address) = (folder, host, host.ListeningUrls()[0]);
+    private StillFleet(string folder, IHost host) =>
+        (_folder, _host, Address) = (folder, host, host.ListeningUrls()[0]);
 
     public string Address { get; }
 
@@ -42,20 +43,38 @@ internal sealed class StillFleet : IAsyncDisposable
     /// <summary>Puts into a cluster's history that its last instance was writable for a moment.</summary>
     public async Task RecordAsync(string cluster)
     {
-        var (recorder, reader, last) = (new TopologyRecorder(Store, TimeProvider.System), _host.Services.GetRequiredService<TopologyReader>(), (await Store.Members.ListAsync(cluster, Cancelled))[^1]);
-        foreach (var isReadOnly in new[] { last.Snapshot.IsReadOnly, !last.Snapshot.IsReadOnly, last.Snapshot.IsReadOnly })
+        var (recorder, reader, last) = (
+            new TopologyRecorder(Store, TimeProvider.System),
+            _host.Services.GetRequiredService<TopologyReader>(),
+            (await Store.Members.ListAsync(cluster, Cancelled))[^1]
+        );
+        foreach (
+            var isReadOnly in new[] { last.Snapshot.IsReadOnly, !last.Snapshot.IsReadOnly, last.Snapshot.IsReadOnly }
+        )
         {
-            await Store.Members.SaveAsync(cluster, [last with { Snapshot = last.Snapshot with { IsReadOnly = isReadOnly } }], Cancelled);
+            await Store.Members.SaveAsync(
+                cluster,
+                [last with { Snapshot = last.Snapshot with { IsReadOnly = isReadOnly } }],
+                Cancelled
+            );
             await recorder.RecordAsync(await reader.ReadAsync(cluster, Cancelled), Cancelled);
         }
     }
 
     /// <summary>Accepts something that begins much later.</summary>
-    public Task AcceptForLaterAsync(string orchestration, string id) => _host.Services.GetRequiredService<DurableTaskClient>()
-        .ScheduleNewOrchestrationInstanceAsync(orchestration, input: null, new StartOrchestrationOptions(id, DateTimeOffset.UtcNow.AddHours(1)), Cancelled);
+    public Task AcceptForLaterAsync(string orchestration, string id) =>
+        _host
+            .Services.GetRequiredService<DurableTaskClient>()
+            .ScheduleNewOrchestrationInstanceAsync(
+                orchestration,
+                input: null,
+                new StartOrchestrationOptions(id, DateTimeOffset.UtcNow.AddHours(1)),
+                Cancelled
+            );
 
     /// <summary>Queues an event for a webhook.</summary>
-    public Task QueueAsync(string endpoint, HookEvent hook, CancellationToken cancellationToken) => _host.Services.GetRequiredService<WebhookQueue>().QueueAsync(endpoint, hook, cancellationToken);
+    public Task QueueAsync(string endpoint, HookEvent hook, CancellationToken cancellationToken) =>
+        _host.Services.GetRequiredService<WebhookQueue>().QueueAsync(endpoint, hook, cancellationToken);
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -69,7 +88,12 @@ internal sealed class StillFleet : IAsyncDisposable
         builder.Urls.Add("http://127.0.0.1:0");
         builder.StopTimeout = TimeSpan.FromSeconds(2);
         builder.Logging.ClearProviders();
-        builder.AddFunctions([.. typeof(ApiFunction).Assembly.GetExportedTypes().Where(t => t != typeof(ProbeTimer) && t != typeof(UpkeepTimer)), typeof(SideTimer)]);
+        builder.AddFunctions([
+            .. typeof(ApiFunction)
+                .Assembly.GetExportedTypes()
+                .Where(t => t != typeof(ProbeTimer) && t != typeof(UpkeepTimer)),
+            typeof(SideTimer),
+        ]);
         builder.Services.AddSingleton<IHostQueues, EmbeddedQueues>();
         builder.Services.AddHam4Db(change?.Invoke(options) ?? options);
         var host = builder.Build();
@@ -83,18 +107,53 @@ internal sealed class StillFleet : IAsyncDisposable
     /// <param name="size">How many instances it has.</param>
     /// <param name="intermediates">How many of them have replicas of their own.</param>
     /// <param name="change">Changes an instance by its number.</param>
-    public async Task AddAsync(string id, string alias, int size, int intermediates = 1, Func<int, ClusterMember, ClusterMember>? change = null)
+    public async Task AddAsync(
+        string id,
+        string alias,
+        int size,
+        int intermediates = 1,
+        Func<int, ClusterMember, ClusterMember>? change = null
+    )
     {
         var now = DateTimeOffset.UtcNow;
         List<ClusterMember> members =
         [
-            .. BenchFleet.Cluster(id, size, intermediates).Select(m => m with { LastChecked = now, ErrantGtidSet = "", Snapshot = m.Snapshot with { SeenAt = now, DataCenter = m.Snapshot.ServerNumber % 2 == 0 ? "east" : "west" } })
+            .. BenchFleet
+                .Cluster(id, size, intermediates)
+                .Select(m =>
+                    m with
+                    {
+                        LastChecked = now,
+                        ErrantGtidSet = "",
+                        Snapshot = m.Snapshot with
+                        {
+                            SeenAt = now,
+                            DataCenter = m.Snapshot.ServerNumber % 2 == 0 ? "east" : "west",
+                        },
+                    }
+                )
                 .Select((m, i) => change?.Invoke(i, m) ?? m),
         ];
-        foreach (var member in members) await Store.Directory.SaveAsync(new DirectoryEntry(member.Key, id, member.Snapshot.ServerId, now), Cancelled);
+        foreach (var member in members)
+        {
+            await Store.Directory.SaveAsync(
+                new DirectoryEntry(member.Key, id, member.Snapshot.ServerId, now),
+                Cancelled
+            );
+        }
         await Store.Members.SaveAsync(id, members, Cancelled);
         await Store.Clusters.SaveHeartbeatAsync(id, new Heartbeat(now, "test"), Cancelled);
-        await Store.Clusters.SaveAsync(new ClusterRecord { ClusterId = id, Name = members[0].Key.ToString(), Alias = alias, Primary = members[0].Key, Outlook = members is [{ IsLastCheckValid: true }, var next, ..] ? new(next.Key, []) : null }, Cancelled);
+        await Store.Clusters.SaveAsync(
+            new ClusterRecord
+            {
+                ClusterId = id,
+                Name = members[0].Key.ToString(),
+                Alias = alias,
+                Primary = members[0].Key,
+                Outlook = members is [{ IsLastCheckValid: true }, var next, ..] ? new(next.Key, []) : null,
+            },
+            Cancelled
+        );
     }
 
     /// <summary>Changes the decisions about a cluster.</summary>

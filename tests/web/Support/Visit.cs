@@ -15,7 +15,13 @@ internal sealed class Visit : IAsyncDisposable
         page.Console += (_, message) =>
         {
             // An answer that says no is the page's to show; the browser notes it too.
-            if (message.Type == "error" && !message.Text.StartsWith("Failed to load resource", StringComparison.Ordinal)) Problems.Add(message.Text);
+            if (
+                message.Type == "error"
+                && !message.Text.StartsWith("Failed to load resource", StringComparison.Ordinal)
+            )
+            {
+                Problems.Add(message.Text);
+            }
         };
         page.PageError += (_, error) => Problems.Add(error);
         page.Dialog += (_, dialog) => Problems.Add("a dialog: " + dialog.Message);
@@ -23,7 +29,10 @@ internal sealed class Visit : IAsyncDisposable
         page.RequestFailed += (_, request) => _unanswered.Add($"{request.Url} {request.Failure}");
         page.Response += (_, response) =>
         {
-            if (response.Status >= 400) _unanswered.Add($"{response.Url} {response.Status}");
+            if (response.Status >= 400)
+            {
+                _unanswered.Add($"{response.Url} {response.Status}");
+            }
         };
     }
 
@@ -35,14 +44,18 @@ internal sealed class Visit : IAsyncDisposable
     /// <summary>Addresses that were asked for.</summary>
     public List<string> Requests { get; } = [];
 
-    public ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = name, Exact = true });
+    public ILocator Button(string name) =>
+        Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = name, Exact = true });
 
     public ILocator Link(string name) => Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = name });
 
     /// <summary>The button that confirms the topmost dialog.</summary>
-    public ILocator Confirm(string name) => Page.GetByRole(AriaRole.Dialog).Last.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = name, Exact = true });
+    public ILocator Confirm(string name) =>
+        Page.GetByRole(AriaRole.Dialog)
+            .Last.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = name, Exact = true });
 
-    public ILocator Text(string text, bool exact = false) => Page.GetByText(text, new PageGetByTextOptions { Exact = exact });
+    public ILocator Text(string text, bool exact = false) =>
+        Page.GetByText(text, new PageGetByTextOptions { Exact = exact });
 
     /// <summary>Opens a page and waits until it shows what it is about.</summary>
     public async Task OpenAsync(string address)
@@ -64,7 +77,9 @@ internal sealed class Visit : IAsyncDisposable
     public async Task PictureAsync(string name)
     {
         if (Environment.GetEnvironmentVariable("HAM4DB_PICTURES") is { Length: > 0 } folder)
+        {
             await Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(folder, name + ".png") });
+        }
     }
 
     public async ValueTask DisposeAsync() => await _context.DisposeAsync();
@@ -78,7 +93,10 @@ internal sealed class Visit : IAsyncDisposable
         }
         catch (Exception exception) when (exception is TimeoutException or PlaywrightException)
         {
-            throw new InvalidOperationException($"'{address}' shows: {await Page.Locator("body").InnerTextAsync()} {string.Join(", ", Problems.Concat(_unanswered))}", exception);
+            throw new InvalidOperationException(
+                $"'{address}' shows: {await Page.Locator("body").InnerTextAsync()} {string.Join(", ", Problems.Concat(_unanswered))}",
+                exception
+            );
         }
     }
 }

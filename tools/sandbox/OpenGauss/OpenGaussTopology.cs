@@ -16,10 +16,12 @@ public sealed class OpenGaussTopology : IAsyncDisposable
     private readonly IAsyncDisposable _servers;
     private readonly string _folder;
 
-    private OpenGaussTopology(IAsyncDisposable servers, string folder, IReadOnlyList<PostgreSqlNode> nodes) => (_servers, _folder, Nodes) = (servers, folder, nodes);
+    private OpenGaussTopology(IAsyncDisposable servers, string folder, IReadOnlyList<PostgreSqlNode> nodes) =>
+        (_servers, _folder, Nodes) = (servers, folder, nodes);
 
     /// <summary>The installation of openGauss that <c>HAM4DB_OPENGAUSS</c> names; null for none.</summary>
-    public static string? Installation => Environment.GetEnvironmentVariable("HAM4DB_OPENGAUSS") is { Length: > 0 } home ? Path.GetFullPath(home) : null;
+    public static string? Installation =>
+        Environment.GetEnvironmentVariable("HAM4DB_OPENGAUSS") is { Length: > 0 } home ? Path.GetFullPath(home) : null;
 
     /// <summary>Its servers are openGauss's own.</summary>
     public bool IsReal => _servers is RealCluster;
@@ -28,9 +30,13 @@ public sealed class OpenGaussTopology : IAsyncDisposable
     public string AgentUser => IsReal ? Environment.UserName : ManagerUser;
 
     /// <summary>How a client writes to it.</summary>
-    public WriterOptions Writer => IsReal
-        ? WriterOptions.PostgreSql with { Connection = (host, port) => new NpgsqlConnection(RealNode.ConnectionStringFor(host, port)) }
-        : WriterOptions.PostgreSql;
+    public WriterOptions Writer =>
+        IsReal
+            ? WriterOptions.PostgreSql with
+            {
+                Connection = (host, port) => new NpgsqlConnection(RealNode.ConnectionStringFor(host, port)),
+            }
+            : WriterOptions.PostgreSql;
 
     public IReadOnlyList<PostgreSqlNode> Nodes { get; }
 
@@ -46,7 +52,11 @@ public sealed class OpenGaussTopology : IAsyncDisposable
     /// <param name="hasManager">There is a cm_ctl that says openGauss's own manager looks after the cluster.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="TopologyException">It cannot be had on this machine.</exception>
-    public static async Task<OpenGaussTopology> StartAsync(PostgreSqlTopologyOptions options, bool hasManager = false, CancellationToken cancellationToken = default)
+    public static async Task<OpenGaussTopology> StartAsync(
+        PostgreSqlTopologyOptions options,
+        bool hasManager = false,
+        CancellationToken cancellationToken = default
+    )
     {
         ArgumentNullException.ThrowIfNull(options);
         var servers = await PostgreSqlTopology.StartAsync(options with { SeparateAddresses = true }, cancellationToken);
@@ -68,12 +78,22 @@ public sealed class OpenGaussTopology : IAsyncDisposable
 
     /// <summary>Starts real servers of an installation.</summary>
     /// <exception cref="TopologyException">They do not start.</exception>
-    public static async Task<OpenGaussTopology> StartRealAsync(string installation, PostgreSqlTopologyOptions options, CancellationToken cancellationToken = default)
+    public static async Task<OpenGaussTopology> StartRealAsync(
+        string installation,
+        PostgreSqlTopologyOptions options,
+        CancellationToken cancellationToken = default
+    )
     {
         ArgumentNullException.ThrowIfNull(options);
         if (!File.Exists(Path.Combine(installation, "bin/gaussdb")))
+        {
             throw new TopologyException($"{installation} is no installation of openGauss: it has no bin/gaussdb.");
-        var servers = new RealCluster(installation, await PostgreSqlInstallation.AccountAsync(cancellationToken), options);
+        }
+        var servers = new RealCluster(
+            installation,
+            await PostgreSqlInstallation.AccountAsync(cancellationToken),
+            options
+        );
         var topology = new OpenGaussTopology(servers, servers.Folder, servers.Nodes);
         try
         {
@@ -90,7 +110,8 @@ public sealed class OpenGaussTopology : IAsyncDisposable
 
     /// <summary>Runs one of openGauss's programs, as a person would.</summary>
     /// <exception cref="TopologyException">It failed.</exception>
-    public Task<string> RunAsync(string program, params string[] arguments) => Shell.RunAsync(Path.Combine(ProgramFolder, program), arguments, CancellationToken.None);
+    public Task<string> RunAsync(string program, params string[] arguments) =>
+        Shell.RunAsync(Path.Combine(ProgramFolder, program), arguments, CancellationToken.None);
 
     /// <summary>Its programs tell this edition and release.</summary>
     public void CallItself(string release) => File.WriteAllText(Path.Combine(ProgramFolder, "release"), release);
@@ -100,14 +121,25 @@ public sealed class OpenGaussTopology : IAsyncDisposable
     {
         var file = Path.Combine(_folder, "hold-failover");
         if (hold)
+        {
             File.WriteAllText(file, "");
+        }
         else
+        {
             File.Delete(file);
+        }
     }
 
     /// <summary>The nodes that were told to take over by a failover.</summary>
     public IReadOnlyList<int> ToldToFailOver() =>
-        [.. Enumerable.Range(0, Nodes.Count).Where(node => File.Exists(Calls(node)) && File.ReadAllText(Calls(node)).Contains("failover", StringComparison.Ordinal))];
+        [
+            .. Enumerable
+                .Range(0, Nodes.Count)
+                .Where(node =>
+                    File.Exists(Calls(node))
+                    && File.ReadAllText(Calls(node)).Contains("failover", StringComparison.Ordinal)
+                ),
+        ];
 
     /// <summary>The node says this of itself, whatever its state is: for states that PostgreSQL cannot reach.</summary>
     /// <param name="node">Whose.</param>
@@ -118,9 +150,13 @@ public sealed class OpenGaussTopology : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(node);
         var file = Path.Combine(node.Folder, "inject");
         if (state is null)
+        {
             File.Delete(file);
+        }
         else
+        {
             File.WriteAllText(file, $"{state}|{detail}\n");
+        }
     }
 
     /// <summary>Whichever node is told first to take over by a failover cannot, then and ever.</summary>
@@ -138,9 +174,13 @@ public sealed class OpenGaussTopology : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(node);
         var file = Path.Combine(node.Folder, "slow-build");
         if (seconds is null)
+        {
             File.Delete(file);
+        }
         else
+        {
             File.WriteAllText(file, $"{seconds}\n");
+        }
     }
 
     public ValueTask DisposeAsync() => _servers.DisposeAsync();
@@ -154,7 +194,9 @@ public sealed class OpenGaussTopology : IAsyncDisposable
         foreach (var node in Nodes)
         {
             while (!await node.QueryAsync<bool>("SELECT to_regrole('omm') IS NOT NULL", cancellationToken))
+            {
                 await Task.Delay(10, cancellationToken);
+            }
         }
     }
 
@@ -170,7 +212,11 @@ public sealed class OpenGaussTopology : IAsyncDisposable
                 host={Nodes[i].Host}
                 port={Nodes[i].Port}
                 id={6001 + i}
-                configured={(i == 0 ? 'P' : cascade ? 'C' : 'S')}
+                configured={(
+                    i == 0 ? 'P'
+                    : cascade ? 'C'
+                    : 'S'
+                )}
                 cascade={(cascade ? 1 : 0)}
                 started_as={(cascade ? "cascade_standby" : "standby")}
                 replication_user={PostgreSqlAccounts.ReplicationUser}
@@ -178,7 +224,8 @@ public sealed class OpenGaussTopology : IAsyncDisposable
                 manager_password={PostgreSqlAccounts.ManagerPassword}
 
                 """,
-                cancellationToken);
+                cancellationToken
+            );
         }
     }
 
@@ -186,15 +233,23 @@ public sealed class OpenGaussTopology : IAsyncDisposable
     {
         Directory.CreateDirectory(ProgramFolder);
         var assembly = typeof(OpenGaussTopology).Assembly;
-        foreach (var resource in assembly.GetManifestResourceNames().Where(name => name.StartsWith("openGauss/", StringComparison.Ordinal)))
+        foreach (
+            var resource in assembly
+                .GetManifestResourceNames()
+                .Where(name => name.StartsWith("openGauss/", StringComparison.Ordinal))
+        )
         {
             var program = Path.GetFileName(resource);
             if (!isWanted(program))
+            {
                 continue;
+            }
             var path = Path.Combine(ProgramFolder, program);
             await using (var file = File.Create(path))
             await using (var source = assembly.GetManifestResourceStream(resource)!)
+            {
                 await source.CopyToAsync(file, cancellationToken);
+            }
             File.SetUnixFileMode(path, (UnixFileMode)0b111_101_101);
         }
     }

@@ -14,10 +14,16 @@ internal sealed class RealNode(PostgreSqlInstallation installation, int index, s
         $"Host={host};Port={port};Username={PostgreSqlAccounts.ManagerUser};Password={Password};Database=postgres;Pooling=false;Timeout=5;Cancellation Timeout=-1;Server Compatibility Mode=NoTypeLoading;SSL Mode=Disable;GSS Encryption Mode=Disable";
 
     /// <summary>Starts it in the role that it had at first.</summary>
-    public override Task StartAsync(CancellationToken cancellationToken = default) => ControlAsync(["start", "-M", role, "-l", LogPath], cancellationToken);
+    public override Task StartAsync(CancellationToken cancellationToken = default) =>
+        ControlAsync(["start", "-M", role, "-l", LogPath], cancellationToken);
 
-    public override Task StopAsync(CancellationToken cancellationToken = default) => IsRunning ? ControlAsync(["stop", "-m", "fast"], cancellationToken) : Task.CompletedTask;
+    public override Task StopAsync(CancellationToken cancellationToken = default) =>
+        IsRunning ? ControlAsync(["stop", "-m", "fast"], cancellationToken) : Task.CompletedTask;
 
     private Task<string> ControlAsync(string[] arguments, CancellationToken cancellationToken) =>
-        Shell.RunAsync(Path.Combine(Folder, "../og/run"), ["gs_ctl", .. arguments, "-D", DataFolder], cancellationToken);
+        Shell.RunAsync(
+            Path.Combine(Folder, "../og/run"),
+            ["gs_ctl", .. arguments, "-D", DataFolder],
+            cancellationToken
+        );
 }

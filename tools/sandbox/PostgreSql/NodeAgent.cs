@@ -16,33 +16,45 @@ public static class NodeAgent
         var passwords = Path.Combine(node.Folder, "passwords");
         await File.WriteAllTextAsync(
             passwords,
-            $"*:*:*:{PostgreSqlAccounts.ManagerUser}:{PostgreSqlAccounts.ManagerPassword}\n*:*:*:{PostgreSqlAccounts.ReplicationUser}:{PostgreSqlAccounts.ReplicationPassword}\n");
+            $"*:*:*:{PostgreSqlAccounts.ManagerUser}:{PostgreSqlAccounts.ManagerPassword}\n*:*:*:{PostgreSqlAccounts.ReplicationUser}:{PostgreSqlAccounts.ReplicationPassword}\n"
+        );
         topology.GiveToServers(passwords);
-        return await WriteAsync(node, FreePorts.Choose(inARow: 2), service, new JsonObject
-        {
-            ["Engine"] = "postgresql",
-            ["DataFolder"] = node.DataFolder,
-            ["BinFolder"] = topology.BinFolder,
-            ["Port"] = node.Port,
-            ["SocketFolder"] = node.SocketFolder,
-            ["ManagerUser"] = PostgreSqlAccounts.ManagerUser,
-            ["ReplicationUser"] = PostgreSqlAccounts.ReplicationUser,
-            ["PassFile"] = passwords,
-            ["LogFile"] = node.LogPath,
-            ["QueryTimeoutSeconds"] = 20,
-        });
+        return await WriteAsync(
+            node,
+            FreePorts.Choose(inARow: 2),
+            service,
+            new JsonObject
+            {
+                ["Engine"] = "postgresql",
+                ["DataFolder"] = node.DataFolder,
+                ["BinFolder"] = topology.BinFolder,
+                ["Port"] = node.Port,
+                ["SocketFolder"] = node.SocketFolder,
+                ["ManagerUser"] = PostgreSqlAccounts.ManagerUser,
+                ["ReplicationUser"] = PostgreSqlAccounts.ReplicationUser,
+                ["PassFile"] = passwords,
+                ["LogFile"] = node.LogPath,
+                ["QueryTimeoutSeconds"] = 20,
+            }
+        );
     }
 
     /// <summary>Writes the configuration of one that looks after a node of the stand-in for openGauss, at a port of the node's own address.</summary>
     /// <returns>The file.</returns>
-    public static Task<string> ConfigureAsync(OpenGaussTopology topology, PostgreSqlNode node, int port) => WriteAsync(node, port, service: null, new JsonObject
-    {
-        ["DataFolder"] = node.DataFolder,
-        ["BinFolder"] = topology.ProgramFolder,
-        ["Port"] = node.Port,
-        ["ManagerUser"] = OpenGaussTopology.ManagerUser,
-        ["QueryTimeoutSeconds"] = 20,
-    });
+    public static Task<string> ConfigureAsync(OpenGaussTopology topology, PostgreSqlNode node, int port) =>
+        WriteAsync(
+            node,
+            port,
+            service: null,
+            new JsonObject
+            {
+                ["DataFolder"] = node.DataFolder,
+                ["BinFolder"] = topology.ProgramFolder,
+                ["Port"] = node.Port,
+                ["ManagerUser"] = OpenGaussTopology.ManagerUser,
+                ["QueryTimeoutSeconds"] = 20,
+            }
+        );
 
     private static async Task<string> WriteAsync(PostgreSqlNode node, int port, Uri? service, JsonObject database)
     {
@@ -56,7 +68,14 @@ public static class NodeAgent
             ["Database"] = database,
             ["Access"] = new JsonObject { ["Token"] = Token },
         };
-        if (service is not null) configuration["Server"] = new JsonObject { ["Addresses"] = new JsonArray(service.ToString()), ["IntervalSeconds"] = 0.5 };
+        if (service is not null)
+        {
+            configuration["Server"] = new JsonObject
+            {
+                ["Addresses"] = new JsonArray(service.ToString()),
+                ["IntervalSeconds"] = 0.5,
+            };
+        }
         var file = Path.Combine(node.Folder, "agent.json");
         await File.WriteAllTextAsync(file, configuration.ToJsonString());
         return file;

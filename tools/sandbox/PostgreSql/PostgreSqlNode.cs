@@ -48,8 +48,12 @@ public class PostgreSqlNode : IDatabaseServer
             try
             {
                 var line = File.ReadLines(Path.Combine(DataFolder, "postmaster.pid")).FirstOrDefault();
-                return int.TryParse(line, CultureInfo.InvariantCulture, out var pid) && ProcessTree.IsAlive(pid)
-                    && new FileInfo($"/proc/{pid}/cwd").LinkTarget == DataFolder ? pid : null;
+                return
+                    int.TryParse(line, CultureInfo.InvariantCulture, out var pid)
+                    && ProcessTree.IsAlive(pid)
+                    && new FileInfo($"/proc/{pid}/cwd").LinkTarget == DataFolder
+                    ? pid
+                    : null;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -62,17 +66,18 @@ public class PostgreSqlNode : IDatabaseServer
     public bool IsRunning => Pid is not null;
 
     /// <summary>The manager's connection string, for Npgsql and without a pool.</summary>
-    public virtual string ConnectionString => new NpgsqlConnectionStringBuilder
-    {
-        Host = Host,
-        Port = Port,
-        Username = PostgreSqlAccounts.ManagerUser,
-        Password = PostgreSqlAccounts.ManagerPassword,
-        Database = "postgres",
-        Pooling = false,
-        Timeout = 5,
-        CommandTimeout = 15,
-    }.ConnectionString;
+    public virtual string ConnectionString =>
+        new NpgsqlConnectionStringBuilder
+        {
+            Host = Host,
+            Port = Port,
+            Username = PostgreSqlAccounts.ManagerUser,
+            Password = PostgreSqlAccounts.ManagerPassword,
+            Database = "postgres",
+            Pooling = false,
+            Timeout = 5,
+            CommandTimeout = 15,
+        }.ConnectionString;
 
     /// <inheritdoc/>
     bool IDatabaseServer.Listens => File.Exists(Path.Combine(SocketFolder, $".s.PGSQL.{Port}"));
@@ -81,11 +86,15 @@ public class PostgreSqlNode : IDatabaseServer
     public void Kill()
     {
         if (Pid is not { } pid)
+        {
             return;
+        }
         var members = ProcessTree.Members(pid);
         ProcessTree.Signal(pid, ServerLauncher.SignalKill);
         while (members.Any(ProcessTree.IsAlive))
+        {
             Thread.Sleep(1);
+        }
     }
 
     /// <summary>SIGSTOP to every process of the server: connections are still accepted by the kernel, and nothing ever answers. Returns when none runs.</summary>
@@ -94,20 +103,27 @@ public class PostgreSqlNode : IDatabaseServer
         var pid = Pid ?? throw new InvalidOperationException($"{Name} does not run.");
         // The first process starts no new ones once it is stopped, so a second look finds them all.
         do
+        {
             ProcessTree.Signal(pid, ServerLauncher.SignalStop);
-        while (!ProcessTree.Members(pid).All(process => ProcessTree.State(process) is 'T' or 'Z' or null));
+        } while (!ProcessTree.Members(pid).All(process => ProcessTree.State(process) is 'T' or 'Z' or null));
         // It may have started one between the last list and its own stop.
         ProcessTree.Signal(pid, ServerLauncher.SignalStop);
     }
 
     /// <summary>SIGCONT to every process of the server.</summary>
-    public void Resume() => ProcessTree.Signal(Pid ?? throw new InvalidOperationException($"{Name} does not run."), ServerLauncher.SignalContinue);
+    public void Resume() =>
+        ProcessTree.Signal(
+            Pid ?? throw new InvalidOperationException($"{Name} does not run."),
+            ServerLauncher.SignalContinue
+        );
 
     /// <summary>An orderly (fast) shutdown.</summary>
     public virtual async Task StopAsync(CancellationToken cancellationToken = default)
     {
         if (IsRunning)
+        {
             await RunAsync("pg_ctl", ["-D", DataFolder, "-m", "fast", "-w", "-t", "60", "stop"], cancellationToken);
+        }
     }
 
     /// <summary>Starts it again on the same data and port; shuts it down first if it is running.</summary>
@@ -121,21 +137,31 @@ public class PostgreSqlNode : IDatabaseServer
     Task IDatabaseServer.StartAgainAsync(CancellationToken cancellationToken) => RestartAsync(cancellationToken);
 
     /// <inheritdoc/>
-    async Task<DbConnection> IDatabaseServer.ConnectAsync(CancellationToken cancellationToken) => await OpenAsync(cancellationToken);
+    async Task<DbConnection> IDatabaseServer.ConnectAsync(CancellationToken cancellationToken) =>
+        await OpenAsync(cancellationToken);
 
     /// <inheritdoc/>
     async Task<bool> IDatabaseServer.IsWritableAsync(DbConnection connection)
     {
         await using var command = connection.CreateCommand();
-        command.CommandText = "SELECT NOT pg_is_in_recovery() AND current_setting('default_transaction_read_only') = 'off'";
+        command.CommandText =
+            "SELECT NOT pg_is_in_recovery() AND current_setting('default_transaction_read_only') = 'off'";
         return (bool)(await command.ExecuteScalarAsync())!;
     }
 
     /// <summary>Runs one of PostgreSQL's programs as the servers' account.</summary>
     /// <returns>What it printed.</returns>
     /// <exception cref="TopologyException">It failed.</exception>
-    public Task<string> RunAsync(string program, IReadOnlyList<string> arguments, CancellationToken cancellationToken = default) => Shell.RunAsync(
-        _installation.AsUser[0], [.. _installation.AsUser.Skip(1), Path.Combine(_installation.BinFolder, program), .. arguments], cancellationToken);
+    public Task<string> RunAsync(
+        string program,
+        IReadOnlyList<string> arguments,
+        CancellationToken cancellationToken = default
+    ) =>
+        Shell.RunAsync(
+            _installation.AsUser[0],
+            [.. _installation.AsUser.Skip(1), Path.Combine(_installation.BinFolder, program), .. arguments],
+            cancellationToken
+        );
 
     /// <summary>Runs statements as the manager.</summary>
     public async Task ExecuteAsync(string sql, CancellationToken cancellationToken = default)
@@ -152,7 +178,12 @@ public class PostgreSqlNode : IDatabaseServer
         await using var connection = await OpenAsync(cancellationToken);
         await using var command = new NpgsqlCommand(sql, connection);
         return await command.ExecuteScalarAsync(cancellationToken) is { } value and not DBNull
-            ? (T)Convert.ChangeType(value, Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T), CultureInfo.InvariantCulture)
+            ? (T)
+                Convert.ChangeType(
+                    value,
+                    Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T),
+                    CultureInfo.InvariantCulture
+                )
             : default;
     }
 
@@ -177,17 +208,41 @@ public class PostgreSqlNode : IDatabaseServer
     {
         using var launched = await ServerLauncher.StartAsync(
             [
-                .. Environment.IsPrivilegedProcess ? ["setpriv", $"--reuid={_installation.User}", $"--regid={_installation.User}", "--clear-groups", "--pdeathsig", "KILL"] : Array.Empty<string>(),
-                "env", "LC_ALL=C.UTF-8", $"LD_LIBRARY_PATH={_installation.LibraryPath}", Path.Combine(_installation.BinFolder, "postgres"), "-D", DataFolder,
+                .. Environment.IsPrivilegedProcess
+                    ?
+                    [
+                        "setpriv",
+                        $"--reuid={_installation.User}",
+                        $"--regid={_installation.User}",
+                        "--clear-groups",
+                        "--pdeathsig",
+                        "KILL",
+                    ]
+                    : Array.Empty<string>(),
+                "env",
+                "LC_ALL=C.UTF-8",
+                $"LD_LIBRARY_PATH={_installation.LibraryPath}",
+                Path.Combine(_installation.BinFolder, "postgres"),
+                "-D",
+                DataFolder,
             ],
-            LogPath);
+            LogPath
+        );
         var watch = Stopwatch.StartNew();
         while (!await AnswersAsync(cancellationToken))
         {
             if (launched.HasExited)
-                throw new TopologyException($"{Name} ended while it was starting: {Shell.Tail(await File.ReadAllTextAsync(LogPath, cancellationToken))}");
+            {
+                throw new TopologyException(
+                    $"{Name} ended while it was starting: {Shell.Tail(await File.ReadAllTextAsync(LogPath, cancellationToken))}"
+                );
+            }
             if (watch.Elapsed > StartTimeout)
-                throw new TopologyException($"{Name} did not answer within {StartTimeout.TotalSeconds:0} s: {Shell.Tail(await File.ReadAllTextAsync(LogPath, cancellationToken))}");
+            {
+                throw new TopologyException(
+                    $"{Name} did not answer within {StartTimeout.TotalSeconds:0} s: {Shell.Tail(await File.ReadAllTextAsync(LogPath, cancellationToken))}"
+                );
+            }
         }
     }
 

@@ -21,7 +21,12 @@ public sealed class PostgreSqlTopology : IAsyncDisposable
     private readonly Janitor _janitor;
     private int _disposed;
 
-    private PostgreSqlTopology(PostgreSqlInstallation installation, PostgreSqlTopologyOptions options, string folder, IReadOnlyList<PostgreSqlNode> nodes)
+    private PostgreSqlTopology(
+        PostgreSqlInstallation installation,
+        PostgreSqlTopologyOptions options,
+        string folder,
+        IReadOnlyList<PostgreSqlNode> nodes
+    )
     {
         _installation = installation;
         Options = options;
@@ -46,16 +51,35 @@ public sealed class PostgreSqlTopology : IAsyncDisposable
 
     /// <summary>Returns when every standby streams and has the table <c>writes (id bigint primary key, token text)</c>.</summary>
     /// <exception cref="TopologyException">It cannot be had on this machine.</exception>
-    public static async Task<PostgreSqlTopology> StartAsync(PostgreSqlTopologyOptions options, CancellationToken cancellationToken = default)
+    public static async Task<PostgreSqlTopology> StartAsync(
+        PostgreSqlTopologyOptions options,
+        CancellationToken cancellationToken = default
+    )
     {
         ArgumentNullException.ThrowIfNull(options);
         var installation = await PostgreSqlInstallation.FindAsync(options.Version, options.Progress, cancellationToken);
         var template = await PostgreSqlTemplate.EnsureAsync(installation, options.Progress, cancellationToken);
         var folder = DataFolder.Create(options.Folder);
         // The servers' account must get to its nodes' folders, and they are closed to others again.
-        File.SetUnixFileMode(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
-        var nodes = options.Layout.SourceOf
-            .Select((_, index) => new PostgreSqlNode(installation, index, Path.Combine(folder, $"{index + 1}"), options.SeparateAddresses ? $"127.0.0.{11 + index}" : "127.0.0.1", FreePorts.Choose()))
+        File.SetUnixFileMode(
+            folder,
+            UnixFileMode.UserRead
+                | UnixFileMode.UserWrite
+                | UnixFileMode.UserExecute
+                | UnixFileMode.GroupExecute
+                | UnixFileMode.OtherExecute
+        );
+        var nodes = options
+            .Layout.SourceOf.Select(
+                (_, index) =>
+                    new PostgreSqlNode(
+                        installation,
+                        index,
+                        Path.Combine(folder, $"{index + 1}"),
+                        options.SeparateAddresses ? $"127.0.0.{11 + index}" : "127.0.0.1",
+                        FreePorts.Choose()
+                    )
+            )
             .ToList();
         var topology = new PostgreSqlTopology(installation, options, folder, nodes);
         try
@@ -75,7 +99,8 @@ public sealed class PostgreSqlTopology : IAsyncDisposable
     }
 
     /// <summary>The source that a node had at the start; null for the first primary.</summary>
-    public PostgreSqlNode? SourceOf(int index) => Options.Layout.SourceOf[index] is >= 0 and var source ? Nodes[source] : null;
+    public PostgreSqlNode? SourceOf(int index) =>
+        Options.Layout.SourceOf[index] is >= 0 and var source ? Nodes[source] : null;
 
     /// <summary>What a node's primary_conninfo must be to stream from another.</summary>
     public string ConnInfo(PostgreSqlNode node, PostgreSqlNode source)
@@ -89,16 +114,27 @@ public sealed class PostgreSqlTopology : IAsyncDisposable
     public void GiveToServers(string file)
     {
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        Shell.RunAsync("chown", [$"{(Environment.IsPrivilegedProcess ? _installation.User : Environment.UserName)}:", file], CancellationToken.None).GetAwaiter().GetResult();
+        Shell
+            .RunAsync(
+                "chown",
+                [$"{(Environment.IsPrivilegedProcess ? _installation.User : Environment.UserName)}:", file],
+                CancellationToken.None
+            )
+            .GetAwaiter()
+            .GetResult();
     }
 
     /// <summary>Kills the servers and removes their data.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0)
+        {
             return;
+        }
         foreach (var node in Nodes)
+        {
             node.Kill();
+        }
         await _janitor.DisposeAsync();
     }
 
@@ -110,14 +146,28 @@ public sealed class PostgreSqlTopology : IAsyncDisposable
         var source = SourceOf(index);
         var slot = Options.UseSlots && source is not null ? node.Name : null;
         await File.WriteAllTextAsync(
-            Path.Combine(node.DataFolder, "postgresql.conf"), PostgreSqlConfiguration.Settings(node, node.SocketFolder, Options.ExtraSettings), cancellationToken);
+            Path.Combine(node.DataFolder, "postgresql.conf"),
+            PostgreSqlConfiguration.Settings(node, node.SocketFolder, Options.ExtraSettings),
+            cancellationToken
+        );
         await File.WriteAllTextAsync(
             Path.Combine(node.DataFolder, "postgresql.auto.conf"),
-            PostgreSqlConfiguration.AutoSettings(source is null ? "" : ConnInfo(node, source), slot, index == 0 ? Options.SynchronousStandbyNames : ""),
-            cancellationToken);
-        await File.WriteAllTextAsync(Path.Combine(node.DataFolder, "pg_hba.conf"), PostgreSqlConfiguration.HostBasedAuthentication, cancellationToken);
+            PostgreSqlConfiguration.AutoSettings(
+                source is null ? "" : ConnInfo(node, source),
+                slot,
+                index == 0 ? Options.SynchronousStandbyNames : ""
+            ),
+            cancellationToken
+        );
+        await File.WriteAllTextAsync(
+            Path.Combine(node.DataFolder, "pg_hba.conf"),
+            PostgreSqlConfiguration.HostBasedAuthentication,
+            cancellationToken
+        );
         if (source is not null)
+        {
             await File.WriteAllTextAsync(Path.Combine(node.DataFolder, "standby.signal"), "", cancellationToken);
+        }
         // The servers' own from the first, as their programs write to it too.
         await File.WriteAllTextAsync(node.LogPath, "", cancellationToken);
         await PostgreSqlTemplate.OwnAsync(node.Folder, _installation, cancellationToken);
@@ -127,10 +177,12 @@ public sealed class PostgreSqlTopology : IAsyncDisposable
     // of a program, may change to no other.
     private string Script(string program)
     {
-        var change = Environment.IsPrivilegedProcess && Path.GetFileName(program) is not ("psql" or "pg_controldata")
-            ? $"[ ! -r /etc/shadow ] || exec setpriv --reuid={_installation.User} --regid={_installation.User} --clear-groups {program} \"$@\"\n"
-            : "";
-        var libraries = _installation.LibraryPath.Length > 0 ? $"export LD_LIBRARY_PATH={_installation.LibraryPath}\n" : "";
+        var change =
+            Environment.IsPrivilegedProcess && Path.GetFileName(program) is not ("psql" or "pg_controldata")
+                ? $"[ ! -r /etc/shadow ] || exec setpriv --reuid={_installation.User} --regid={_installation.User} --clear-groups {program} \"$@\"\n"
+                : "";
+        var libraries =
+            _installation.LibraryPath.Length > 0 ? $"export LD_LIBRARY_PATH={_installation.LibraryPath}\n" : "";
         return $"#!/bin/sh\nexport LC_ALL=C.UTF-8\n{libraries}{change}exec {program} \"$@\"\n";
     }
 
@@ -150,15 +202,32 @@ public sealed class PostgreSqlTopology : IAsyncDisposable
         for (var i = 1; i < Nodes.Count; i++)
         {
             if (Options.UseSlots)
-                await SourceOf(i)!.ExecuteAsync($"SELECT pg_create_physical_replication_slot('{Nodes[i].Name}', true)", cancellationToken);
+            {
+                await SourceOf(i)!
+                    .ExecuteAsync(
+                        $"SELECT pg_create_physical_replication_slot('{Nodes[i].Name}', true)",
+                        cancellationToken
+                    );
+            }
         }
 
         // PostgreSQL 13 does not have the roles that may write everywhere.
-        await Primary.ExecuteAsync($"CREATE TABLE writes (id bigint PRIMARY KEY, token text); GRANT ALL ON writes TO {PostgreSqlAccounts.AppUser}", cancellationToken);
-        await Task.WhenAll(Nodes.Skip(1).Select(node => UntilAsync(
-            $"{node.Name} has the first transactions of {Primary.Name}",
-            async () => await node.QueryAsync<bool>("SELECT to_regclass('writes') IS NOT NULL", cancellationToken),
-            cancellationToken)));
+        await Primary.ExecuteAsync(
+            $"CREATE TABLE writes (id bigint PRIMARY KEY, token text); GRANT ALL ON writes TO {PostgreSqlAccounts.AppUser}",
+            cancellationToken
+        );
+        await Task.WhenAll(
+            Nodes
+                .Skip(1)
+                .Select(node =>
+                    UntilAsync(
+                        $"{node.Name} has the first transactions of {Primary.Name}",
+                        async () =>
+                            await node.QueryAsync<bool>("SELECT to_regclass('writes') IS NOT NULL", cancellationToken),
+                        cancellationToken
+                    )
+                )
+        );
     }
 
     private static async Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancellationToken)
@@ -167,7 +236,9 @@ public sealed class PostgreSqlTopology : IAsyncDisposable
         while (!await condition())
         {
             if (watch.Elapsed > ReplicationTimeout)
+            {
                 throw new TopologyException($"Waited {ReplicationTimeout.TotalSeconds:0} s in vain until {what}.");
+            }
             await Task.Delay(10, cancellationToken);
         }
     }

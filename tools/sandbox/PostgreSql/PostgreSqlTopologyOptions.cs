@@ -10,7 +10,8 @@ public sealed record PostgreSqlTopologyOptions
     public int? Version { get; init; }
 
     /// <summary>What to install so that this version can be had here, for tests that are skipped without it; null where it can, or may.</summary>
-    public string? WhyUnavailable => Version is { } major ? CondaForge.WhyUnavailable(PostgreSqlInstallation.PackageOf(major)) : null;
+    public string? WhyUnavailable =>
+        Version is { } major ? CondaForge.WhyUnavailable(PostgreSqlInstallation.PackageOf(major)) : null;
 
     /// <summary>The first primary's synchronous_standby_names, such as <c>ANY 1 (n2, n3)</c>; empty: asynchronous. Any node that is promoted has none, unless it is set there.</summary>
     public string SynchronousStandbyNames { get; init; } = "";

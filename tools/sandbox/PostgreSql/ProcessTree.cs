@@ -10,7 +10,9 @@ internal static partial class ProcessTree
     public static void Signal(int root, int signal)
     {
         foreach (var process in Members(root))
+        {
             _ = Kill(process, signal);
+        }
     }
 
     /// <summary>A process and its descendants.</summary>
@@ -18,7 +20,9 @@ internal static partial class ProcessTree
     {
         var found = new List<int> { root };
         for (var i = 0; i < found.Count; i++)
+        {
             found.AddRange(Children(found[i]));
+        }
         return found;
     }
 

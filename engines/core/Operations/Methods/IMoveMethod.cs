@@ -12,5 +12,10 @@ interface IMoveMethod
     IEnumerable<string> WhyNot(OperationContext context, ClusterMember replica, ClusterMember target);
 
     /// <summary>Adds the steps for replicas that can all be moved in this way.</summary>
-    void AddSteps(OperationContext context, OperationDraft draft, IReadOnlyList<ClusterMember> replicas, ClusterMember target);
+    void AddSteps(
+        OperationContext context,
+        OperationDraft draft,
+        IReadOnlyList<ClusterMember> replicas,
+        ClusterMember target
+    );
 }

@@ -16,14 +16,31 @@ sealed class MoveUp : IMoveMethod
             yield break;
         }
 
-        if (PositionSteps.WhyNotByPosition(replica) is { } gtid) yield return gtid;
-        foreach (var reason in Preconditions.WhyNotMoveByPosition(context, replica)) yield return reason;
-        foreach (var reason in Preconditions.WhyNotMoveByPosition(context, source)) yield return reason;
+        if (PositionSteps.WhyNotByPosition(replica) is { } gtid)
+        {
+            yield return gtid;
+        }
+        foreach (var reason in Preconditions.WhyNotMoveByPosition(context, replica))
+        {
+            yield return reason;
+        }
+        foreach (var reason in Preconditions.WhyNotMoveByPosition(context, source))
+        {
+            yield return reason;
+        }
     }
 
-    public void AddSteps(OperationContext context, OperationDraft draft, IReadOnlyList<ClusterMember> replicas, ClusterMember target)
+    public void AddSteps(
+        OperationContext context,
+        OperationDraft draft,
+        IReadOnlyList<ClusterMember> replicas,
+        ClusterMember target
+    )
     {
-        foreach (var siblings in replicas.GroupBy(r => context.Topology.SourceOf(r.Key)!.Key)) AddSteps(draft, context.Topology.Members[siblings.Key], [.. siblings], target);
+        foreach (var siblings in replicas.GroupBy(r => context.Topology.SourceOf(r.Key)!.Key))
+        {
+            AddSteps(draft, context.Topology.Members[siblings.Key], [.. siblings], target);
+        }
     }
 
     static void AddSteps(OperationDraft draft, ClusterMember source, List<ClusterMember> replicas, ClusterMember target)

@@ -11,23 +11,31 @@ sealed class PointedMove(
     string name,
     string action,
     Func<InstanceKey, InstanceKey, string> describe,
-    Func<OperationContext, ClusterMember, ClusterMember, IEnumerable<string>> whyNot) : IMoveMethod
+    Func<OperationContext, ClusterMember, ClusterMember, IEnumerable<string>> whyNot
+) : IMoveMethod
 {
     public string Name => name;
 
-    public IEnumerable<string> WhyNot(OperationContext context, ClusterMember replica, ClusterMember target) => whyNot(context, replica, target);
+    public IEnumerable<string> WhyNot(OperationContext context, ClusterMember replica, ClusterMember target) =>
+        whyNot(context, replica, target);
 
-    public void AddSteps(OperationContext context, OperationDraft draft, IReadOnlyList<ClusterMember> replicas, ClusterMember target)
+    public void AddSteps(
+        OperationContext context,
+        OperationDraft draft,
+        IReadOnlyList<ClusterMember> replicas,
+        ClusterMember target
+    )
     {
         var stage = draft.NextStage;
         draft.Add(replicas.Select(r => Step(stage, r, target.Key)));
     }
 
     /// <summary>The step for one replica.</summary>
-    public OperationStep Step(int stage, ClusterMember replica, InstanceKey source) => new(stage, action, replica.Key, describe(replica.Key, source))
-    {
-        Branch = replica.Key,
-        From = replica.Snapshot.Replication?.Source,
-        Source = source,
-    };
+    public OperationStep Step(int stage, ClusterMember replica, InstanceKey source) =>
+        new(stage, action, replica.Key, describe(replica.Key, source))
+        {
+            Branch = replica.Key,
+            From = replica.Snapshot.Replication?.Source,
+            Source = source,
+        };
 }

@@ -1,7 +1,12 @@
 namespace Ham4Db.Core.Operations.Rules;
 
 /// <summary>An operation on a single instance.</summary>
-sealed class InstanceRule(string kind, string summary, Action<OperationContext, OperationDraft> plan, params OperationArgument[] arguments) : IOperationRule
+sealed class InstanceRule(
+    string kind,
+    string summary,
+    Action<OperationContext, OperationDraft> plan,
+    params OperationArgument[] arguments
+) : IOperationRule
 {
     public string Kind => kind;
     public string Summary => summary;

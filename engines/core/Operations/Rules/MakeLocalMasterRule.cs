@@ -14,11 +14,22 @@ sealed class MakeLocalMasterRule : IOperationRule
         var (instance, source) = (context.Instance, context.Topology.SourceOf(context.Instance.Key));
         if (source is null || context.Topology.SourceOf(source.Key) is not { } above)
         {
-            draft.Refuse($"{instance.Key} is not a replica of an intermediate: there is no place between two tiers that it could take.");
+            draft.Refuse(
+                $"{instance.Key} is not a replica of an intermediate: there is no place between two tiers that it could take."
+            );
             return;
         }
 
         Moves.One(context, draft, instance, above, MoveMethods.OnlyPseudoGtid);
-        if (!draft.IsRefused) Moves.Many(context, draft, context.ChosenReplicasOf(source, except: instance), instance, MoveMethods.OnlyPseudoGtid);
+        if (!draft.IsRefused)
+        {
+            Moves.Many(
+                context,
+                draft,
+                context.ChosenReplicasOf(source, except: instance),
+                instance,
+                MoveMethods.OnlyPseudoGtid
+            );
+        }
     }
 }

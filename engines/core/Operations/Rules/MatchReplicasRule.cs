@@ -14,6 +14,12 @@ sealed class MatchReplicasRule : IOperationRule
     public void Plan(OperationContext context, OperationDraft draft)
     {
         draft.Chosen = context.Target!.Key;
-        Moves.Many(context, draft, context.ChosenReplicasOf(context.Instance, except: context.Target), context.Target, MoveMethods.OnlyPseudoGtid);
+        Moves.Many(
+            context,
+            draft,
+            context.ChosenReplicasOf(context.Instance, except: context.Target),
+            context.Target,
+            MoveMethods.OnlyPseudoGtid
+        );
     }
 }

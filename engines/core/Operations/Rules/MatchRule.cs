@@ -10,5 +10,6 @@ sealed class MatchRule : IOperationRule
     public bool NeedsTarget => true;
     public IReadOnlyList<string> Aliases => ["match-below"];
 
-    public void Plan(OperationContext context, OperationDraft draft) => Moves.One(context, draft, context.Instance, context.Target!, MoveMethods.OnlyPseudoGtid);
+    public void Plan(OperationContext context, OperationDraft draft) =>
+        Moves.One(context, draft, context.Instance, context.Target!, MoveMethods.OnlyPseudoGtid);
 }

@@ -12,8 +12,19 @@ sealed class MatchUpRule : IOperationRule
     public void Plan(OperationContext context, OperationDraft draft)
     {
         var source = context.Topology.SourceOf(context.Instance.Key);
-        if (source is null) draft.Refuse($"{context.Instance.Key} has no known source that it could be moved up from.");
-        else if (context.Topology.SourceOf(source.Key) is not { } above) draft.Refuse($"{source.Key} replicates from nobody: {context.Instance.Key} is in the first tier and cannot be moved up.");
-        else Moves.One(context, draft, context.Instance, above, MoveMethods.OnlyPseudoGtid);
+        if (source is null)
+        {
+            draft.Refuse($"{context.Instance.Key} has no known source that it could be moved up from.");
+        }
+        else if (context.Topology.SourceOf(source.Key) is not { } above)
+        {
+            draft.Refuse(
+                $"{source.Key} replicates from nobody: {context.Instance.Key} is in the first tier and cannot be moved up."
+            );
+        }
+        else
+        {
+            Moves.One(context, draft, context.Instance, above, MoveMethods.OnlyPseudoGtid);
+        }
     }
 }

@@ -12,8 +12,15 @@ sealed class MoveBelowRule : IOperationRule
     public void Plan(OperationContext context, OperationDraft draft)
     {
         var (instance, sibling) = (context.Instance, context.Target!);
-        if (context.Topology.SourceOf(instance.Key) is { } source && context.Topology.SourceOf(sibling.Key)?.Key != source.Key)
-            draft.Refuse($"{instance.Key} and {sibling.Key} are no siblings: they do not replicate from the same source. relocate finds a way where there is one.");
+        if (
+            context.Topology.SourceOf(instance.Key) is { } source
+            && context.Topology.SourceOf(sibling.Key)?.Key != source.Key
+        )
+        {
+            draft.Refuse(
+                $"{instance.Key} and {sibling.Key} are no siblings: they do not replicate from the same source. relocate finds a way where there is one."
+            );
+        }
         Moves.One(context, draft, instance, sibling, MoveMethods.ByWhatItUses(instance, MoveMethods.Sibling));
     }
 }

@@ -10,5 +10,6 @@ sealed class MoveByGtidRule : IOperationRule
     public bool NeedsTarget => true;
     public IReadOnlyList<string> Aliases => ["move-gtid"];
 
-    public void Plan(OperationContext context, OperationDraft draft) => Moves.One(context, draft, context.Instance, context.Target!, [MoveMethods.Gtid]);
+    public void Plan(OperationContext context, OperationDraft draft) =>
+        Moves.One(context, draft, context.Instance, context.Target!, [MoveMethods.Gtid]);
 }

@@ -9,5 +9,6 @@ sealed class MoveEquivalentRule : IOperationRule
     public string Summary => "Move a replica below another instance, at a position known from an earlier move.";
     public bool NeedsTarget => true;
 
-    public void Plan(OperationContext context, OperationDraft draft) => Moves.One(context, draft, context.Instance, context.Target!, [MoveMethods.Equivalent]);
+    public void Plan(OperationContext context, OperationDraft draft) =>
+        Moves.One(context, draft, context.Instance, context.Target!, [MoveMethods.Equivalent]);
 }

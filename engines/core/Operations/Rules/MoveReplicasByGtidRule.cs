@@ -11,5 +11,6 @@ sealed class MoveReplicasByGtidRule : IOperationRule
     public bool TakesPattern => true;
     public IReadOnlyList<string> Aliases => ["move-slaves-gtid"];
 
-    public void Plan(OperationContext context, OperationDraft draft) => ReplicasOf.Move(context, draft, context.Instance, context.Target!, [MoveMethods.Gtid]);
+    public void Plan(OperationContext context, OperationDraft draft) =>
+        ReplicasOf.Move(context, draft, context.Instance, context.Target!, [MoveMethods.Gtid]);
 }

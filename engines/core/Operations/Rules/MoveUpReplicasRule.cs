@@ -14,6 +14,8 @@ sealed class MoveUpReplicasRule : IOperationRule
     public void Plan(OperationContext context, OperationDraft draft)
     {
         if (MoveUpRule.FindAbove(context, draft, context.Instance) is { } above)
+        {
             ReplicasOf.Move(context, draft, context.Instance, above, [MoveMethods.Gtid, MoveMethods.Up]);
+        }
     }
 }

@@ -24,20 +24,38 @@ sealed class RegroupBinlogServersRule : IOperationRule
         }
 
         var movable = servers.Where(s => !Preconditions.WhyNotMove(s).Any()).ToList();
-        if (movable.OrderByDescending(s => s.Snapshot.Replication!.Executed).ThenBy(s => s.Key).FirstOrDefault() is not { } best)
+        if (
+            movable.OrderByDescending(s => s.Snapshot.Replication!.Executed).ThenBy(s => s.Key).FirstOrDefault()
+            is not { } best
+        )
         {
-            draft.Refuse($"None of the binary log servers below {context.Instance.Key} can lead the others. {string.Join(' ', servers.SelectMany(Preconditions.WhyNotMove))}");
+            draft.Refuse(
+                $"None of the binary log servers below {context.Instance.Key} can lead the others. {string.Join(' ', servers.SelectMany(Preconditions.WhyNotMove))}"
+            );
             return;
         }
 
         draft.Chosen = best.Key;
-        foreach (var replica in replicas.Except(servers)) draft.LeaveOut(replica.Key, $"{replica.Key} is no binary log server: regroup-replicas moves it.");
+        foreach (var replica in replicas.Except(servers))
+        {
+            draft.LeaveOut(replica.Key, $"{replica.Key} is no binary log server: regroup-replicas moves it.");
+        }
         var stage = draft.NextStage;
         foreach (var server in servers.Where(s => s.Key != best.Key).OrderBy(s => s.Key))
         {
-            var against = Preconditions.WhyNotMove(server).Append(Preconditions.WhyNotReplicate(context, server, best)).OfType<string>().ToList();
-            if (against.Count > 0) draft.LeaveOut(server.Key, string.Join(' ', against));
-            else draft.Add(MoveMethods.InPlace.Step(stage, server, best.Key));
+            var against = Preconditions
+                .WhyNotMove(server)
+                .Append(Preconditions.WhyNotReplicate(context, server, best))
+                .OfType<string>()
+                .ToList();
+            if (against.Count > 0)
+            {
+                draft.LeaveOut(server.Key, string.Join(' ', against));
+            }
+            else
+            {
+                draft.Add(MoveMethods.InPlace.Step(stage, server, best.Key));
+            }
         }
     }
 }

@@ -11,5 +11,6 @@ sealed class RelocateReplicasRule : IOperationRule
     public bool TakesPattern => true;
     public IReadOnlyList<string> Aliases => ["relocate-slaves"];
 
-    public void Plan(OperationContext context, OperationDraft draft) => ReplicasOf.Move(context, draft, context.Instance, context.Target!, MoveMethods.All);
+    public void Plan(OperationContext context, OperationDraft draft) =>
+        ReplicasOf.Move(context, draft, context.Instance, context.Target!, MoveMethods.All);
 }

@@ -10,5 +10,6 @@ sealed class RelocateRule : IOperationRule
     public bool NeedsTarget => true;
     public IReadOnlyList<string> Aliases => ["relocate-below"];
 
-    public void Plan(OperationContext context, OperationDraft draft) => Moves.One(context, draft, context.Instance, context.Target!, MoveMethods.All);
+    public void Plan(OperationContext context, OperationDraft draft) =>
+        Moves.One(context, draft, context.Instance, context.Target!, MoveMethods.All);
 }

@@ -11,7 +11,15 @@ sealed class RematchRule : IOperationRule
 
     public void Plan(OperationContext context, OperationDraft draft)
     {
-        if (context.Topology.SourceOf(context.Instance.Key) is { } source) Moves.One(context, draft, context.Instance, source, MoveMethods.OnlyPseudoGtid);
-        else draft.Refuse($"The source of {context.Instance.Key} is not known: use match and name the instance that it is to be below.");
+        if (context.Topology.SourceOf(context.Instance.Key) is { } source)
+        {
+            Moves.One(context, draft, context.Instance, source, MoveMethods.OnlyPseudoGtid);
+        }
+        else
+        {
+            draft.Refuse(
+                $"The source of {context.Instance.Key} is not known: use match and name the instance that it is to be below."
+            );
+        }
     }
 }

@@ -12,15 +12,27 @@ sealed class RepointReplicasRule : IOperationRule
     public void Plan(OperationContext context, OperationDraft draft)
     {
         var replicas = context.ChosenReplicasOf(context.Instance);
-        if (replicas.Count == 0) draft.Warn(ReplicasOf.Nobody(context, context.Instance));
+        if (replicas.Count == 0)
+        {
+            draft.Warn(ReplicasOf.Nobody(context, context.Instance));
+        }
         var stage = draft.NextStage;
         foreach (var replica in replicas.OrderBy(r => r.Key))
         {
             var reasons = RepointRule.WhyNot(context, replica, context.Instance).ToList();
-            if (reasons.Count == 0) RepointRule.AddStep(context, draft, stage, replica, context.Instance);
-            else draft.LeaveOut(replica.Key, string.Join(' ', reasons));
+            if (reasons.Count == 0)
+            {
+                RepointRule.AddStep(context, draft, stage, replica, context.Instance);
+            }
+            else
+            {
+                draft.LeaveOut(replica.Key, string.Join(' ', reasons));
+            }
         }
 
-        if (replicas.Count > 0 && draft.NextStage == stage) draft.Refuse($"None of the replicas of {context.Instance.Key} can be pointed at it. {draft.WhyLeftOut}");
+        if (replicas.Count > 0 && draft.NextStage == stage)
+        {
+            draft.Refuse($"None of the replicas of {context.Instance.Key} can be pointed at it. {draft.WhyLeftOut}");
+        }
     }
 }

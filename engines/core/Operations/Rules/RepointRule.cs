@@ -7,7 +7,8 @@ namespace Ham4Db.Core.Operations.Rules;
 sealed class RepointRule : IOperationRule
 {
     public string Kind => "repoint";
-    public string Summary => "Point a replica at its source again, or at another with the same binary logs; the source may be dead.";
+    public string Summary =>
+        "Point a replica at its source again, or at another with the same binary logs; the source may be dead.";
     public bool NeedsTarget => false;
     public bool TakesTarget => true;
 
@@ -16,12 +17,18 @@ sealed class RepointRule : IOperationRule
         var replica = context.Instance;
         if ((context.Target ?? context.Topology.SourceOf(replica.Key)) is not { } source)
         {
-            foreach (var reason in Preconditions.WhyNotMove(replica)) draft.Refuse(reason);
+            foreach (var reason in Preconditions.WhyNotMove(replica))
+            {
+                draft.Refuse(reason);
+            }
             draft.Refuse($"The source of {replica.Key} is not known: name the instance that it is to be pointed at.");
             return;
         }
 
-        foreach (var reason in WhyNot(context, replica, source)) draft.Refuse(reason);
+        foreach (var reason in WhyNot(context, replica, source))
+        {
+            draft.Refuse(reason);
+        }
         AddStep(context, draft, draft.NextStage, replica, source);
     }
 
@@ -30,12 +37,32 @@ sealed class RepointRule : IOperationRule
         Preconditions.WhyNotMove(replica).Concat(Preconditions.WhyNotBelow(context, replica, source));
 
     /// <summary>Adds the step, and what is worth knowing about it.</summary>
-    public static void AddStep(OperationContext context, OperationDraft draft, int stage, ClusterMember replica, ClusterMember source)
+    public static void AddStep(
+        OperationContext context,
+        OperationDraft draft,
+        int stage,
+        ClusterMember replica,
+        ClusterMember source
+    )
     {
-        if (!source.IsLastCheckValid) draft.Warn($"{source.Key} cannot be reached: {replica.Key} is pointed at it and waits for it.");
-        if (replica.Snapshot.Replication is { UsesGtid: false } && context.Topology.SourceOf(replica.Key)?.Key is { } now && now != source.Key)
-            draft.Warn($"{replica.Key} keeps its position in the binary log of {now}: that is right only if {source.Key} has the same binary logs.");
-        foreach (var note in Preconditions.Notes(replica)) draft.Warn(note);
+        if (!source.IsLastCheckValid)
+        {
+            draft.Warn($"{source.Key} cannot be reached: {replica.Key} is pointed at it and waits for it.");
+        }
+        if (
+            replica.Snapshot.Replication is { UsesGtid: false }
+            && context.Topology.SourceOf(replica.Key)?.Key is { } now
+            && now != source.Key
+        )
+        {
+            draft.Warn(
+                $"{replica.Key} keeps its position in the binary log of {now}: that is right only if {source.Key} has the same binary logs."
+            );
+        }
+        foreach (var note in Preconditions.Notes(replica))
+        {
+            draft.Warn(note);
+        }
         draft.Add(MoveMethods.InPlace.Step(stage, replica, source.Key));
     }
 }

@@ -12,7 +12,13 @@ sealed class TakeSiblingsRule : IOperationRule
 
     public void Plan(OperationContext context, OperationDraft draft)
     {
-        if (context.Topology.SourceOf(context.Instance.Key) is { } source) ReplicasOf.Move(context, draft, source, context.Instance, MoveMethods.All);
-        else draft.Refuse($"{context.Instance.Key} replicates from nobody that is known: it has no siblings.");
+        if (context.Topology.SourceOf(context.Instance.Key) is { } source)
+        {
+            ReplicasOf.Move(context, draft, source, context.Instance, MoveMethods.All);
+        }
+        else
+        {
+            draft.Refuse($"{context.Instance.Key} replicates from nobody that is known: it has no siblings.");
+        }
     }
 }

@@ -12,13 +12,24 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
     /// <param name="plan">The failover or takeover.</param>
     /// <param name="direct">Instances that replicated from the old primary when it was asked for.</param>
     /// <param name="own">Instances that the recovery itself has begun to promote.</param>
-    public static ForeignPromotion? Find(ClusterTopology topology, RecoveryPlan plan, IReadOnlyCollection<InstanceKey> direct, IReadOnlyCollection<InstanceKey> own)
+    public static ForeignPromotion? Find(
+        ClusterTopology topology,
+        RecoveryPlan plan,
+        IReadOnlyCollection<InstanceKey> direct,
+        IReadOnlyCollection<InstanceKey> own
+    )
     {
         // These were replicas when it was planned, also one that is still noted as demoted. That may have been fenced since, and a takeover can wait.
-        var promoted = plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint && !own.Contains(s.Target))
+        var promoted = plan
+            .Steps.Where(s => s.Kind == PlanStepKind.Repoint && !own.Contains(s.Target))
             .Select(s => topology.Members.GetValueOrDefault(s.Target))
-            .FirstOrDefault(m => m is { IsLastCheckValid: true, Snapshot.IsReplica: false } && (!m.Snapshot.IsReadOnly || plan.Kind == RecoveryKind.PlannedTakeover));
-        return promoted is null ? Find(topology, plan.OldPrimary, [.. plan.Verdicts.Select(v => v.Instance)], direct, own) : Of(promoted.Key);
+            .FirstOrDefault(m =>
+                m is { IsLastCheckValid: true, Snapshot.IsReplica: false }
+                && (!m.Snapshot.IsReadOnly || plan.Kind == RecoveryKind.PlannedTakeover)
+            );
+        return promoted is null
+            ? Find(topology, plan.OldPrimary, [.. plan.Verdicts.Select(v => v.Instance)], direct, own)
+            : Of(promoted.Key);
     }
 
     /// <summary>Finds it; null where there is none.</summary>
@@ -27,22 +38,43 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
     /// <param name="replicas">Instances that were replicas when it was asked for or planned.</param>
     /// <param name="direct">Those of them that replicated from the old primary.</param>
     /// <param name="own">Instances that the recovery itself has begun to promote.</param>
-    public static ForeignPromotion? Find(ClusterTopology topology, InstanceKey old, IReadOnlyCollection<InstanceKey> replicas, IReadOnlyCollection<InstanceKey> direct, IReadOnlyCollection<InstanceKey> own)
+    public static ForeignPromotion? Find(
+        ClusterTopology topology,
+        InstanceKey old,
+        IReadOnlyCollection<InstanceKey> replicas,
+        IReadOnlyCollection<InstanceKey> direct,
+        IReadOnlyCollection<InstanceKey> own
+    )
     {
-        var seen = topology.Members.Values.Where(m => m.IsLastCheckValid && m.Key != old && !own.Contains(m.Key)).ToList();
-        if (seen.Find(m => m is { IsDemoted: false, Snapshot: { IsReadOnly: false, IsReplica: false } } && replicas.Contains(m.Key)) is { } promoted)
+        var seen = topology
+            .Members.Values.Where(m => m.IsLastCheckValid && m.Key != old && !own.Contains(m.Key))
+            .ToList();
+        if (
+            seen.Find(m =>
+                m is { IsDemoted: false, Snapshot: { IsReadOnly: false, IsReplica: false } } && replicas.Contains(m.Key)
+            ) is
+            { } promoted
+        )
+        {
             return Of(promoted.Key);
+        }
         foreach (var member in seen.Where(m => m.Snapshot.IsReplica && direct.Contains(m.Key)))
         {
             var source = topology.SourceOf(member.Key);
             var key = source?.Key ?? member.Snapshot.Replication!.Source;
             // While a sibling that is a replica itself is its source, somebody has only moved it.
             if (key != old && !own.Contains(key) && source is not { IsLastCheckValid: true })
-                return new(key, $"{member.Key} replicates from {key} now, which cannot be reached: somebody else, such as another manager, may have promoted that one.");
+            {
+                return new(
+                    key,
+                    $"{member.Key} replicates from {key} now, which cannot be reached: somebody else, such as another manager, may have promoted that one."
+                );
+            }
         }
 
         return null;
     }
 
-    static ForeignPromotion Of(InstanceKey key) => new(key, $"{key} was a replica and is a primary now: somebody else, such as another manager, has promoted it.");
+    static ForeignPromotion Of(InstanceKey key) =>
+        new(key, $"{key} was a replica and is a primary now: somebody else, such as another manager, has promoted it.");
 }

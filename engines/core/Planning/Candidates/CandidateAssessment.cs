@@ -20,9 +20,13 @@ sealed record CandidateAssessment
     public ClusterMember? Donor { get; init; }
 
     /// <summary>Itself, as it is once it has fetched what <see cref="Donor"/> has received of the old primary's log.</summary>
-    public ClusterMember Reaching => Donor is not { Snapshot.Replication.Read: var read } || Member.Snapshot.Replication is not { } own
-        ? Member
-        : Member with { Snapshot = Member.Snapshot with { Replication = own with { Read = read } } };
+    public ClusterMember Reaching =>
+        Donor is not { Snapshot.Replication.Read: var read } || Member.Snapshot.Replication is not { } own
+            ? Member
+            : Member with
+            {
+                Snapshot = Member.Snapshot with { Replication = own with { Read = read } },
+            };
 
     /// <summary>What is known on reachable instances and it would lack in the end; null without GTIDs.</summary>
     public GtidSet? MissingFromReachable { get; init; }
@@ -52,12 +56,17 @@ sealed record CandidateAssessment
     public IReadOnlyList<PlanBlocker> Objections { get; init; } = [];
 
     /// <summary>Whose filters leave out rows that it would lack in the end: its own, or those of one that it fetches from; null for nobody.</summary>
-    public InstanceKey? FilteredBy => Context.Kind != RecoveryKind.DeadPrimary ? null
+    public InstanceKey? FilteredBy =>
+        Context.Kind != RecoveryKind.DeadPrimary ? null
         : Member.Snapshot.Replication is { HasFilters: true } ? Key
-        : Route?.Stops.Select(s => s.Source).Cast<InstanceKey?>().FirstOrDefault(s => Context.Topology.Members[s!.Value].Snapshot.Replication is { HasFilters: true });
+        : Route
+            ?.Stops.Select(s => s.Source)
+            .Cast<InstanceKey?>()
+            .FirstOrDefault(s => Context.Topology.Members[s!.Value].Snapshot.Replication is { HasFilters: true });
 
     /// <summary>What is left to apply: transactions, or without GTIDs bytes.</summary>
-    public long Backlog => Route is not null ? Transactions.Backlog
+    public long Backlog =>
+        Route is not null ? Transactions.Backlog
         : Member.Snapshot.Replication is not { } status || status.Read.CompareTo(status.Executed) <= 0 ? 0
         : status.Read.File == status.Executed.File ? status.Read.Position - status.Executed.Position
         : long.MaxValue;
@@ -78,22 +87,35 @@ sealed record CandidateAssessment
         get
         {
             var (own, old) = (Member.Snapshot, Context.Old.Snapshot);
-            if (own.DataCenter != old.DataCenter) return own.Region == old.Region ? 2 : 3;
+            if (own.DataCenter != old.DataCenter)
+            {
+                return own.Region == old.Region ? 2 : 3;
+            }
             return own.Environment == old.Environment ? 0 : 1;
         }
     }
 
     public static CandidateAssessment Of(FailoverContext context, ClusterMember member)
     {
-        var assessment = new CandidateAssessment { Context = context, Member = member, Transactions = context.TransactionsOf(member) };
-        assessment = assessment.Transactions.Held is { } held && KnowsWhatItHolds(member.Snapshot) ? assessment.WithGtids(held) : assessment.WithCoordinates();
+        var assessment = new CandidateAssessment
+        {
+            Context = context,
+            Member = member,
+            Transactions = context.TransactionsOf(member),
+        };
+        assessment =
+            assessment.Transactions.Held is { } held && KnowsWhatItHolds(member.Snapshot)
+                ? assessment.WithGtids(held)
+                : assessment.WithCoordinates();
         assessment = assessment.WithFollowers();
         return assessment with { Objections = [.. PolicyObjections.Against(assessment)] };
     }
 
     // A MariaDB replica that goes by position does not tell the GTIDs of what it has received and not applied.
     static bool KnowsWhatItHolds(InstanceSnapshot snapshot) =>
-        snapshot.Replication is { UsesGtid: true } || snapshot.GtidKind == GtidKind.Oracle || snapshot.Replication?.Read == snapshot.Replication?.Executed;
+        snapshot.Replication is { UsesGtid: true }
+        || snapshot.GtidKind == GtidKind.Oracle
+        || snapshot.Replication?.Read == snapshot.Replication?.Executed;
 
     CandidateAssessment WithGtids(GtidSet held)
     {
@@ -102,17 +124,28 @@ sealed record CandidateAssessment
             // The old primary stops writing and gives the candidate all that it has. What others were seen with beyond its last snapshot came from it too.
             var all = Context.Known(held.Kind).Reachable;
             var none = GtidSet.Empty(held.Kind);
-            return this with { Route = new CatchUpRoute([], held.Union(all)), MissingFromReachable = none, MissingFromLost = none, Behind = all.CountBeyond(held) };
+            return this with
+            {
+                Route = new CatchUpRoute([], held.Union(all)),
+                MissingFromReachable = none,
+                MissingFromLost = none,
+                Behind = all.CountBeyond(held),
+            };
         }
 
         var reachable = Context.Known(held.Kind).BesidesThoseBelow(Member);
         var lost = Context.Known(held.Kind).OnLostBefore(Member);
         // A standby of openGauss streams from a primary, or for cascades from a standby: it fetches nothing from a sibling.
-        var route = Key.Engine == DatabaseEngine.OpenGauss ? new CatchUpRoute([], held) : CatchUpRoute.Find(Context, Member, held, reachable);
+        var route =
+            Key.Engine == DatabaseEngine.OpenGauss
+                ? new CatchUpRoute([], held)
+                : CatchUpRoute.Find(Context, Member, held, reachable);
         // One that records GTIDs and replicates by position fetches by position too.
         var donor = UsesPositions ? LogPositions.FindDonor(Context, Member) : null;
         if (donor is not null && Context.TransactionsOf(donor).Sound is { } given && given.Kind == held.Kind)
+        {
             route = new CatchUpRoute(route.Stops, route.Reached.Union(given));
+        }
         return this with
         {
             Route = route,
@@ -126,23 +159,49 @@ sealed record CandidateAssessment
 
     CandidateAssessment WithCoordinates()
     {
-        if (Context.Kind == RecoveryKind.PlannedTakeover) return this;
+        if (Context.Kind == RecoveryKind.PlannedTakeover)
+        {
+            return this;
+        }
         var ahead = LogPositions.CountAhead(Context, Member);
         var fetching = this with { Donor = ahead > 0 ? LogPositions.FindDonor(Context, Member) : null, Behind = ahead };
-        return fetching with { Residue = fetching.Donor is null ? ahead : LogPositions.CountAhead(Context, fetching.Reaching) };
+        return fetching with
+        {
+            Residue = fetching.Donor is null ? ahead : LogPositions.CountAhead(Context, fetching.Reaching),
+        };
     }
 
     CandidateAssessment WithFollowers()
     {
-        var orphans = Context.Orphans.Where(m => m.Key != Key && Context.Topology.SourceOf(m.Key)?.Key != Key)
+        var orphans = Context
+            .Orphans.Where(m => m.Key != Key && Context.Topology.SourceOf(m.Key)?.Key != Key)
             .Select(m => (Member: m, Reason: FollowingRules.WhyNot(Context, m, this)))
             .ToList();
         return this with
         {
             Followers = [.. orphans.Where(o => o.Reason is null).Select(o => o.Member)],
-            Stranded = [.. orphans.Where(o => o.Reason is not null && o.Member.IsLastCheckValid).Select(o => new CandidateVerdict(o.Member.Key, false, false, o.Reason!))],
-            Incompatible = [.. orphans.Where(o => o.Reason is not null && o.Member.IsLastCheckValid && !FollowingRules.IsAhead(Context, o.Member, this)).Select(o => o.Member.Key)],
-            Unreachable = [.. orphans.Where(o => o.Reason is not null && !o.Member.IsLastCheckValid).Select(o => new CandidateVerdict(o.Member.Key, false, false, o.Reason!))],
+            Stranded =
+            [
+                .. orphans
+                    .Where(o => o.Reason is not null && o.Member.IsLastCheckValid)
+                    .Select(o => new CandidateVerdict(o.Member.Key, false, false, o.Reason!)),
+            ],
+            Incompatible =
+            [
+                .. orphans
+                    .Where(o =>
+                        o.Reason is not null
+                        && o.Member.IsLastCheckValid
+                        && !FollowingRules.IsAhead(Context, o.Member, this)
+                    )
+                    .Select(o => o.Member.Key),
+            ],
+            Unreachable =
+            [
+                .. orphans
+                    .Where(o => o.Reason is not null && !o.Member.IsLastCheckValid)
+                    .Select(o => new CandidateVerdict(o.Member.Key, false, false, o.Reason!)),
+            ],
         };
     }
 }

@@ -22,24 +22,50 @@ sealed record CatchUpRoute(IReadOnlyList<(InstanceKey Source, GtidSet Reached)> 
         return new CatchUpRoute(stops, held);
     }
 
-    static (InstanceKey Source, GtidSet Reached)? BestStop(FailoverContext context, ClusterMember candidate, GtidSet held, GtidSet wanted, long unobtainable)
+    static (InstanceKey Source, GtidSet Reached)? BestStop(
+        FailoverContext context,
+        ClusterMember candidate,
+        GtidSet held,
+        GtidSet wanted,
+        long unobtainable
+    )
     {
         var (best, least) = (((InstanceKey Source, GtidSet Reached)?)null, wanted.CountBeyond(held));
-        if (least == unobtainable) return null;
-        foreach (var (member, offer) in context.Offers(held.Kind).Where(o => o.Member.Key != candidate.Key && !held.Contains(o.Offer)))
+        if (least == unobtainable)
+        {
+            return null;
+        }
+        foreach (
+            var (member, offer) in context
+                .Offers(held.Kind)
+                .Where(o => o.Member.Key != candidate.Key && !held.Contains(o.Offer))
+        )
         {
             var reached = held.Union(offer);
             var left = wanted.CountBeyond(reached);
-            if (left >= least || !CanServe(context, candidate, held, member, offer)) continue;
+            if (left >= least || !CanServe(context, candidate, held, member, offer))
+            {
+                continue;
+            }
             (best, least) = ((member.Key, reached), left);
-            if (left == unobtainable) break;
+            if (left == unobtainable)
+            {
+                break;
+            }
         }
 
         return best;
     }
 
-    static bool CanServe(FailoverContext context, ClusterMember candidate, GtidSet held, ClusterMember sibling, GtidSet offer) =>
+    static bool CanServe(
+        FailoverContext context,
+        ClusterMember candidate,
+        GtidSet held,
+        ClusterMember sibling,
+        GtidSet offer
+    ) =>
         candidate.Snapshot.Replication?.UsesGtid == true
         && ReplicationCompatibility.CanReplicateFrom(candidate, sibling, context.Policy).Can
-        && ReplicationCompatibility.WhyNotByGtid(held, sibling.Key, offer, context.TransactionsOf(sibling).Purged) is null;
+        && ReplicationCompatibility.WhyNotByGtid(held, sibling.Key, offer, context.TransactionsOf(sibling).Purged)
+            is null;
 }

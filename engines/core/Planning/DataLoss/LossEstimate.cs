@@ -16,28 +16,56 @@ static class LossEstimate
         var context = candidate.Context;
         var durability = ClusterTopology.DurabilityOf(context.Old.Snapshot);
         if (context.Kind == RecoveryKind.PlannedTakeover)
-            return new DataLoss(durability, "", $"Nothing: {context.Old.Key} stops writes and {candidate.Key} applies all of them before it is promoted.") { Verdict = LossVerdict.None };
+        {
+            return new DataLoss(
+                durability,
+                "",
+                $"Nothing: {context.Old.Key} stops writes and {candidate.Key} applies all of them before it is promoted."
+            )
+            {
+                Verdict = LossVerdict.None,
+            };
+        }
 
         var missing = candidate.MissingFromReachable?.Union(candidate.MissingFromLost!).ToString() ?? "";
         var (unknown, isSafe) = Unknown(candidate, durability);
-        var loss = new DataLoss(durability, missing, $"{Filtered(candidate)}{Known(candidate, missing)} {unknown}") { MissingLog = MissingLog(candidate) };
-        return loss with { Verdict = loss.IsKnown ? LossVerdict.Known : isSafe && candidate.FilteredBy is null ? LossVerdict.None : LossVerdict.Possible };
+        var loss = new DataLoss(durability, missing, $"{Filtered(candidate)}{Known(candidate, missing)} {unknown}")
+        {
+            MissingLog = MissingLog(candidate),
+        };
+        return loss with
+        {
+            Verdict =
+                loss.IsKnown ? LossVerdict.Known
+                : isSafe && candidate.FilteredBy is null ? LossVerdict.None
+                : LossVerdict.Possible,
+        };
     }
 
-    static string Filtered(CandidateAssessment candidate) => candidate.FilteredBy switch
-    {
-        null => "",
-        var by when by == candidate.Key => $"{by} has replication filters: rows of the tables that they leave out are missing there. ",
-        var by => $"{by} has replication filters and is the only source of some transactions: their rows in filtered tables are lost. ",
-    };
+    static string Filtered(CandidateAssessment candidate) =>
+        candidate.FilteredBy switch
+        {
+            null => "",
+            var by when by == candidate.Key =>
+                $"{by} has replication filters: rows of the tables that they leave out are missing there. ",
+            var by =>
+                $"{by} has replication filters and is the only source of some transactions: their rows in filtered tables are lost. ",
+        };
 
     /// <summary>Without GTIDs, the part of the old primary's log that is known and missing; null for none.</summary>
-    public static LogPart? MissingLog(CandidateAssessment candidate) => candidate.UsesPositions ? LogPositions.Missing(candidate.Context, candidate.Reaching) : null;
+    public static LogPart? MissingLog(CandidateAssessment candidate) =>
+        candidate.UsesPositions ? LogPositions.Missing(candidate.Context, candidate.Reaching) : null;
 
     static string Known(CandidateAssessment candidate, string missing)
     {
-        if (candidate.MissingFromReachable is null || (candidate.UsesPositions && missing.Length == 0)) return KnownByPosition(candidate);
-        if (missing.Length == 0) return "No known data loss.";
+        if (candidate.MissingFromReachable is null || (candidate.UsesPositions && missing.Length == 0))
+        {
+            return KnownByPosition(candidate);
+        }
+        if (missing.Length == 0)
+        {
+            return "No known data loss.";
+        }
         return candidate.MissingFromReachable.IsEmpty
             ? $"Data loss: {candidate.MissingFromReachable.Amount(candidate.Residue)}, last seen on instances that cannot be reached: {missing}."
             : $"Data loss: {candidate.MissingFromReachable.Amount(candidate.Residue)}: {missing}.";
@@ -48,8 +76,12 @@ static class LossEstimate
         var (context, member) = (candidate.Context, candidate.Reaching);
         if (LogPositions.Missing(context, member) is { } missing)
         {
-            var size = missing.From.File == missing.To.File ? $" ({missing.To.Position - missing.From.Position} bytes)" : "";
-            var holder = missing.Holder == context.Old.Key ? $"{missing.Holder} had written its binary log" : $"{missing.Holder} has received the binary log of {context.Old.Key}";
+            var size =
+                missing.From.File == missing.To.File ? $" ({missing.To.Position - missing.From.Position} bytes)" : "";
+            var holder =
+                missing.Holder == context.Old.Key
+                    ? $"{missing.Holder} had written its binary log"
+                    : $"{missing.Holder} has received the binary log of {context.Old.Key}";
             return $"{holder} up to {missing.To}; {candidate.Key} has it up to {missing.From}, and the difference is lost{size}.";
         }
 
@@ -65,27 +97,71 @@ static class LossEstimate
     public static string? WhyUncertain(FailoverContext context)
     {
         var old = context.Old;
-        if (ClusterTopology.DurabilityOf(old.Snapshot) == DurabilityClass.Asynchronous || old.Snapshot.GroupName.Length > 0) return null;
+        if (
+            ClusterTopology.DurabilityOf(old.Snapshot) == DurabilityClass.Asynchronous
+            || old.Snapshot.GroupName.Length > 0
+        )
+        {
+            return null;
+        }
         var waited = old.Snapshot.SemiSync.WaitForReplicaCount;
-        var silent = context.Tree
-            .Where(m => context.IsDirect(m) && !m.IsLastCheckValid && m.Snapshot.SemiSync.ReplicaEnabled && m.Snapshot.SeenAt + OneLook >= old.Snapshot.SeenAt)
-            .Select(m => m.Key).ToList();
-        return silent.Count >= waited ? $"{old.Key} waited for {waited} of its replicas, and {string.Join(", ", silent)}, which may hold the only copy, cannot be reached" : null;
+        var silent = context
+            .Tree.Where(m =>
+                context.IsDirect(m)
+                && !m.IsLastCheckValid
+                && m.Snapshot.SemiSync.ReplicaEnabled
+                && m.Snapshot.SeenAt + OneLook >= old.Snapshot.SeenAt
+            )
+            .Select(m => m.Key)
+            .ToList();
+        return silent.Count >= waited
+            ? $"{old.Key} waited for {waited} of its replicas, and {string.Join(", ", silent)}, which may hold the only copy, cannot be reached"
+            : null;
     }
 
     /// <summary>Zero loss is claimed only where a commit waits and somebody whom it waited for can still be asked.</summary>
     static (string Text, bool IsSafe) Unknown(CandidateAssessment candidate, DurabilityClass durability)
     {
         var (old, context) = (candidate.Context.Old, candidate.Context);
-        if (old.IsUnseen) return ($"{old.Key} has never answered here: commits that reached no replica are lost, and their number cannot be known.", false);
-        if (durability == DurabilityClass.Synchronous && old.Snapshot.GroupName.Length > 0) return ($"{old.Key} was a member of a group that keeps what it acknowledged.", true);
+        if (old.IsUnseen)
+        {
+            return (
+                $"{old.Key} has never answered here: commits that reached no replica are lost, and their number cannot be known.",
+                false
+            );
+        }
+        if (durability == DurabilityClass.Synchronous && old.Snapshot.GroupName.Length > 0)
+        {
+            return ($"{old.Key} was a member of a group that keeps what it acknowledged.", true);
+        }
         if (durability == DurabilityClass.Asynchronous)
-            return ($"{old.Key} replicated asynchronously: commits after {old.Snapshot.SeenAt:u} that reached no replica are lost, and their number cannot be known.", false);
-        if (WhyUncertain(context) is { } why) return ($"{why}: acknowledged transactions may be lost.", false);
+        {
+            return (
+                $"{old.Key} replicated asynchronously: commits after {old.Snapshot.SeenAt:u} that reached no replica are lost, and their number cannot be known.",
+                false
+            );
+        }
+        if (WhyUncertain(context) is { } why)
+        {
+            return ($"{why}: acknowledged transactions may be lost.", false);
+        }
         if (old.Snapshot.SemiSync.TimeoutMilliseconds is > 0 and < ShortestSafeTimeout and var timeout)
-            return ($"{old.Key} stops waiting for replicas after {timeout} ms: if it lives on cut off from them, what it acknowledges then is lost.", false);
-        return candidate.MissingFromReachable?.IsEmpty ?? (candidate.Residue == 0 && LogPositions.Received(context, candidate.Member) is not null)
-            ? ($"{old.Key} waited for replicas at its last check ({old.Snapshot.SeenAt:u}): no transaction acknowledged in that mode is lost.", true)
-            : ($"{old.Key} waited for replicas at its last check ({old.Snapshot.SeenAt:u}), but not for {candidate.Key} alone: acknowledged transactions may be lost.", false);
+        {
+            return (
+                $"{old.Key} stops waiting for replicas after {timeout} ms: if it lives on cut off from them, what it acknowledges then is lost.",
+                false
+            );
+        }
+        return
+            candidate.MissingFromReachable?.IsEmpty
+            ?? (candidate.Residue == 0 && LogPositions.Received(context, candidate.Member) is not null)
+            ? (
+                $"{old.Key} waited for replicas at its last check ({old.Snapshot.SeenAt:u}): no transaction acknowledged in that mode is lost.",
+                true
+            )
+            : (
+                $"{old.Key} waited for replicas at its last check ({old.Snapshot.SeenAt:u}), but not for {candidate.Key} alone: acknowledged transactions may be lost.",
+                false
+            );
     }
 }

@@ -31,17 +31,31 @@ sealed record InstanceTransactions
 
     public static InstanceTransactions Of(InstanceSnapshot snapshot, string? errant)
     {
-        if (!GtidSet.TryParse(snapshot.GtidKind, snapshot.ExecutedGtidSet, out var executed)
+        if (
+            !GtidSet.TryParse(snapshot.GtidKind, snapshot.ExecutedGtidSet, out var executed)
             || !GtidSet.TryParse(snapshot.GtidKind, snapshot.Replication?.RetrievedGtidSet ?? "", out var received)
-            || !GtidSet.TryParse(snapshot.GtidKind, errant ?? "", out var stray)) return new InstanceTransactions { Errant = errant };
+            || !GtidSet.TryParse(snapshot.GtidKind, errant ?? "", out var stray)
+        )
+        {
+            return new InstanceTransactions { Errant = errant };
+        }
         var held = executed.Union(received);
-        return new InstanceTransactions { Executed = executed, Held = held, Sound = Without(held, stray), Purged = ReplicationCompatibility.PurgedBy(snapshot), Errant = errant, ErrantCount = stray.CountBeyond(GtidSet.Empty(snapshot.GtidKind)) };
+        return new InstanceTransactions
+        {
+            Executed = executed,
+            Held = held,
+            Sound = Without(held, stray),
+            Purged = ReplicationCompatibility.PurgedBy(snapshot),
+            Errant = errant,
+            ErrantCount = stray.CountBeyond(GtidSet.Empty(snapshot.GtidKind)),
+        };
     }
 
     // A MariaDB position hides what is before it: in a domain with errant transactions nothing is known to be sound.
-    static GtidSet Without(GtidSet held, GtidSet errant) => (held, errant) switch
-    {
-        (MariaDbGtidSet own, MariaDbGtidSet stray) => own.WithoutDomainsOf(stray),
-        _ => held.Subtract(errant),
-    };
+    static GtidSet Without(GtidSet held, GtidSet errant) =>
+        (held, errant) switch
+        {
+            (MariaDbGtidSet own, MariaDbGtidSet stray) => own.WithoutDomainsOf(stray),
+            _ => held.Subtract(errant),
+        };
 }

@@ -18,20 +18,37 @@ sealed class KnownTransactions
     {
         _places = Places(context);
         var none = GtidSet.Empty(kind);
-        GtidSet SoundOf(ClusterMember member) => context.TransactionsOf(member).Sound is { } sound && sound.Kind == kind ? sound : none;
+        GtidSet SoundOf(ClusterMember member) =>
+            context.TransactionsOf(member).Sound is { } sound && sound.Kind == kind ? sound : none;
 
         var walk = new GtidSet[context.Tree.Count];
-        foreach (var member in context.Tree) walk[_places[member.Key].From] = member.IsLastCheckValid ? SoundOf(member) : none;
+        foreach (var member in context.Tree)
+        {
+            walk[_places[member.Key].From] = member.IsLastCheckValid ? SoundOf(member) : none;
+        }
         _before = new GtidSet[walk.Length + 1];
         _from = new GtidSet[walk.Length + 1];
         _before[0] = _from[^1] = none;
-        for (var i = 0; i < walk.Length; i++) _before[i + 1] = _before[i].Union(walk[i]);
-        for (var i = walk.Length - 1; i >= 0; i--) _from[i] = _from[i + 1].Union(walk[i]);
+        for (var i = 0; i < walk.Length; i++)
+        {
+            _before[i + 1] = _before[i].Union(walk[i]);
+        }
+        for (var i = walk.Length - 1; i >= 0; i--)
+        {
+            _from[i] = _from[i + 1].Union(walk[i]);
+        }
 
         Reachable = context.Old.IsLastCheckValid ? _from[0].Union(SoundOf(context.Old)) : _from[0];
         _lost.Add((DateTimeOffset.MinValue, none));
-        foreach (var member in context.Tree.Append(context.Old).Where(m => m.Key == context.Old.Key || !m.IsLastCheckValid).OrderBy(m => m.Snapshot.SeenAt))
+        foreach (
+            var member in context
+                .Tree.Append(context.Old)
+                .Where(m => m.Key == context.Old.Key || !m.IsLastCheckValid)
+                .OrderBy(m => m.Snapshot.SeenAt)
+        )
+        {
             _lost.Add((member.Snapshot.SeenAt, _lost[^1].Set.Union(SoundOf(member))));
+        }
     }
 
     /// <summary>On all reachable instances, the old primary among them.</summary>
@@ -47,7 +64,8 @@ sealed class KnownTransactions
     /// <summary>
     /// On lost instances at their last check. Only what was seen before the (reachable) candidate was: what was seen later it may have received since.
     /// </summary>
-    public GtidSet OnLostBefore(ClusterMember candidate) => _lost.FindLast(l => l.SeenAt <= candidate.Snapshot.SeenAt).Set;
+    public GtidSet OnLostBefore(ClusterMember candidate) =>
+        _lost.FindLast(l => l.SeenAt <= candidate.Snapshot.SeenAt).Set;
 
     // The tree comes nearest tier first, so that a source has its place before its replicas.
     static Dictionary<InstanceKey, (int From, int To)> Places(FailoverContext context)
@@ -56,7 +74,10 @@ sealed class KnownTransactions
 
         var sizes = context.Tree.ToDictionary(m => m.Key, _ => 1);
         sizes[context.Old.Key] = 0;
-        foreach (var member in context.Tree.Reverse()) sizes[SourceOf(member)] += sizes[member.Key];
+        foreach (var member in context.Tree.Reverse())
+        {
+            sizes[SourceOf(member)] += sizes[member.Key];
+        }
         var next = new Dictionary<InstanceKey, int> { [context.Old.Key] = 0 };
         var places = new Dictionary<InstanceKey, (int From, int To)>();
         foreach (var member in context.Tree)

@@ -8,7 +8,10 @@ static class FollowingRules
     /// <summary>The first reason against it, as a sentence; null when it can.</summary>
     public static string? WhyNot(FailoverContext context, ClusterMember replica, CandidateAssessment candidate)
     {
-        if (!replica.IsLastCheckValid) return $"It cannot be reached, so that it stays without a source until it is back.";
+        if (!replica.IsLastCheckValid)
+        {
+            return $"It cannot be reached, so that it stays without a source until it is back.";
+        }
         var reason = WhyNotReachable(context, replica, candidate);
         return reason is null ? null : $"It cannot follow {candidate.Key}: {reason}.";
     }
@@ -17,17 +20,41 @@ static class FollowingRules
     public static bool IsAhead(FailoverContext context, ClusterMember replica, CandidateAssessment candidate) =>
         // By positions, one that is left behind is that whether it has more or less.
         !candidate.UsesPositions
-            && candidate.Route?.Reached is { } offered && context.TransactionsOf(replica).Sound is { } sound && sound.Kind == offered.Kind && !offered.Contains(sound);
+        && candidate.Route?.Reached is { } offered
+        && context.TransactionsOf(replica).Sound is { } sound
+        && sound.Kind == offered.Kind
+        && !offered.Contains(sound);
 
     static string? WhyNotReachable(FailoverContext context, ClusterMember replica, CandidateAssessment candidate)
     {
-        if (ReplicationCompatibility.CanReplicateFrom(replica, candidate.Member, context.Policy) is (false, var reason)) return reason;
-        if (candidate.UsesPositions) return LogPositions.WayOf(context, replica, candidate.Reaching) is (null, var unplaced) ? unplaced : null;
-        if (candidate.Route?.Reached is not { } offered) return null;
-        if (replica.Snapshot.Replication?.UsesGtid != true) return "it does not use GTID";
+        if (ReplicationCompatibility.CanReplicateFrom(replica, candidate.Member, context.Policy) is (false, var reason))
+        {
+            return reason;
+        }
+        if (candidate.UsesPositions)
+        {
+            return LogPositions.WayOf(context, replica, candidate.Reaching) is (null, var unplaced) ? unplaced : null;
+        }
+        if (candidate.Route?.Reached is not { } offered)
+        {
+            return null;
+        }
+        if (replica.Snapshot.Replication?.UsesGtid != true)
+        {
+            return "it does not use GTID";
+        }
         var transactions = context.TransactionsOf(replica);
-        if (transactions is not { Held: { } held, Executed: { } executed, Sound: { } sound } || held.Kind != offered.Kind) return "its GTID set cannot be read";
-        if (!offered.Contains(sound)) return $"it has transactions that {candidate.Key} lacks ({sound.Subtract(offered)})";
+        if (
+            transactions is not { Held: { } held, Executed: { } executed, Sound: { } sound }
+            || held.Kind != offered.Kind
+        )
+        {
+            return "its GTID set cannot be read";
+        }
+        if (!offered.Contains(sound))
+        {
+            return $"it has transactions that {candidate.Key} lacks ({sound.Subtract(offered)})";
+        }
         return ReplicationCompatibility.WhyNotByGtid(held, candidate.Key, offered, candidate.Transactions.Purged)
             ?? ReplicationCompatibility.WhyNotByGtid(executed, candidate.Key, offered, candidate.Transactions.Purged);
     }

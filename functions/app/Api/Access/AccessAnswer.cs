@@ -20,20 +20,29 @@ internal static class AccessAnswer
     }
 
     /// <summary>Who it is, is known, and they may not.</summary>
-    public static Task ForbiddenAsync(HttpContext context, string reason) => WriteAsync(context, StatusCodes.Status403Forbidden, "Forbidden", reason);
+    public static Task ForbiddenAsync(HttpContext context, string reason) =>
+        WriteAsync(context, StatusCodes.Status403Forbidden, "Forbidden", reason);
 
     /// <summary>They ask too often.</summary>
     public static Task TooManyAsync(HttpContext context, TimeSpan pause, string reason)
     {
-        context.Response.Headers.RetryAfter = Math.Max(1, (int)Math.Ceiling(pause.TotalSeconds)).ToString(CultureInfo.InvariantCulture);
+        context.Response.Headers.RetryAfter = Math.Max(1, (int)Math.Ceiling(pause.TotalSeconds))
+            .ToString(CultureInfo.InvariantCulture);
         return WriteAsync(context, StatusCodes.Status429TooManyRequests, "Too many requests", reason);
     }
 
     private static Task WriteAsync(HttpContext context, int status, string word, string reason)
     {
-        if (context.Request.Path.StartsWithSegments(V2)) return V2Problem.WriteAsync(context, status, $"{word}: {reason}");
+        if (context.Request.Path.StartsWithSegments(V2))
+        {
+            return V2Problem.WriteAsync(context, status, $"{word}: {reason}");
+        }
         if (context.Request.Path.StartsWithSegments(Legacy))
-            return LegacyAnswer.Refused(status, $"{(status == StatusCodes.Status403Forbidden ? "Unauthorized" : word)}: {reason}").WriteAsync(context);
+        {
+            return LegacyAnswer
+                .Refused(status, $"{(status == StatusCodes.Status403Forbidden ? "Unauthorized" : word)}: {reason}")
+                .WriteAsync(context);
+        }
         context.Response.StatusCode = status;
         context.Response.ContentType = "text/plain; charset=utf-8";
         return context.Response.WriteAsync($"{word}: {reason}\n", context.RequestAborted);

@@ -7,5 +7,7 @@ namespace Ham4Db.Functions.Api.Access;
 internal sealed record AccessRow(string Path, bool? Changes, AccessRole Role)
 {
     public bool IsAbout(string path, bool changes) =>
-        path.StartsWith(Path, StringComparison.Ordinal) && (path.Length == Path.Length || path[Path.Length] == '/') && (Changes is null || Changes == changes);
+        path.StartsWith(Path, StringComparison.Ordinal)
+        && (path.Length == Path.Length || path[Path.Length] == '/')
+        && (Changes is null || Changes == changes);
 }

@@ -18,12 +18,10 @@ internal static class AccessTable
         new("/api/lb-check", null, AccessRole.None),
         new("/api/leader-check", null, AccessRole.None),
         new("/api/routed-leader-check", null, AccessRole.None),
-
         // The page itself is the same for everybody and tells nothing of the fleet: what it shows it asks of the API, and there a token can be typed into it.
         new("/", false, AccessRole.None),
         new("/ui", false, AccessRole.None),
         new("/web", false, AccessRole.None),
-
         // What holds for all clusters, or takes with it what cannot be had back.
         new("/api/enable-global-recoveries", true, AccessRole.Admin),
         new("/api/disable-global-recoveries", true, AccessRole.Admin),
@@ -31,15 +29,12 @@ internal static class AccessTable
         new("/api/reload-configuration", null, AccessRole.Admin),
         new("/api/v2/settings", true, AccessRole.Admin),
         new("/api/v2/clusters/{id}/forget", true, AccessRole.Admin),
-
         // What agents report. Their credentials are on every database host, and must be good for nothing else.
         new("/api/agent/health", null, AccessRole.Agent),
         new("/api/v2/agents/{agent}", true, AccessRole.Operator),
         new("/api/v2/agents", true, AccessRole.Agent),
-
         // It reads, but connects to whatever host and port the path names.
         new("/api/resolve", null, AccessRole.Operator),
-
         new("/api/v2/me", false, AccessRole.Known),
         new("/metrics", false, AccessRole.Viewer),
         new("/api", false, AccessRole.Viewer),
@@ -55,5 +50,6 @@ internal static class AccessTable
         return Array.Find(Rows, row => row.IsAbout(path, changes)) is { } row ? new(row.Role, changes) : null;
     }
 
-    private static bool IsRead(IHttpMethodMetadata? methods) => methods is { HttpMethods.Count: > 0 } && methods.HttpMethods.All(method => method is "GET" or "HEAD");
+    private static bool IsRead(IHttpMethodMetadata? methods) =>
+        methods is { HttpMethods.Count: > 0 } && methods.HttpMethods.All(method => method is "GET" or "HEAD");
 }

@@ -11,5 +11,6 @@ internal static class AuthenticationMethods
     public const string Oidc = "oidc";
 
     /// <summary>Whether nobody is asked who they are.</summary>
-    public static bool IsNone(string method) => method.Length == 0 || string.Equals(method, None, StringComparison.OrdinalIgnoreCase);
+    public static bool IsNone(string method) =>
+        method.Length == 0 || string.Equals(method, None, StringComparison.OrdinalIgnoreCase);
 }

@@ -23,12 +23,25 @@ internal sealed class Authenticators
             AuthenticationMethods.Proxy => new ProxyAuthenticator(options, roles),
             AuthenticationMethods.Oidc => new OidcAuthenticator(options, roles, keys),
             AuthenticationMethods.Token => null,
-            var other => throw new ConfigurationException([new(ConfigurationNoteLevel.Error, "", nameof(options.AuthenticationMethod), $"AuthenticationMethod \"{other}\" is not supported.")]),
+            var other => throw new ConfigurationException([
+                new(
+                    ConfigurationNoteLevel.Error,
+                    "",
+                    nameof(options.AuthenticationMethod),
+                    $"AuthenticationMethod \"{other}\" is not supported."
+                ),
+            ]),
         };
         // First the tokens: the others judge every credential of their kind.
         var all = new List<IAuthenticator>();
-        if (main is null || options.AccessTokens.Count > 0) all.Add(new TokenAuthenticator(options, roles));
-        if (main is not null) all.Add(main);
+        if (main is null || options.AccessTokens.Count > 0)
+        {
+            all.Add(new TokenAuthenticator(options, roles));
+        }
+        if (main is not null)
+        {
+            all.Add(main);
+        }
         _all = [.. all];
     }
 
@@ -41,11 +54,21 @@ internal sealed class Authenticators
     /// <summary>Who makes a request.</summary>
     public async ValueTask<Authentication> AuthenticateAsync(HttpContext context)
     {
-        if (!AreAsked) return new(CallerIdentity.Anybody);
+        if (!AreAsked)
+        {
+            return new(CallerIdentity.Anybody);
+        }
         foreach (var authenticator in _all)
-            if (await authenticator.AuthenticateAsync(context) is { } outcome) return outcome;
-        return Authentication.Refused(context.Request.Headers.Authorization.Count > 0
-            ? "these credentials are not accepted."
-            : "authentication is required; see the header WWW-Authenticate.");
+        {
+            if (await authenticator.AuthenticateAsync(context) is { } outcome)
+            {
+                return outcome;
+            }
+        }
+        return Authentication.Refused(
+            context.Request.Headers.Authorization.Count > 0
+                ? "these credentials are not accepted."
+                : "authentication is required; see the header WWW-Authenticate."
+        );
     }
 }

@@ -10,7 +10,8 @@ internal static class ClusterVisibility
     public static bool CanViewAll(this HttpContext context) => Identity(context)?.RoleEverywhere >= AccessRole.Viewer;
 
     /// <summary>Whether they may see a cluster.</summary>
-    public static bool CanView(this HttpContext context, ClusterRecord cluster) => Identity(context)?.RoleOn(cluster) >= AccessRole.Viewer;
+    public static bool CanView(this HttpContext context, ClusterRecord cluster) =>
+        Identity(context)?.RoleOn(cluster) >= AccessRole.Viewer;
 
     private static CallerIdentity? Identity(HttpContext context) => context.Features.Get<Authentication>()?.Identity;
 }

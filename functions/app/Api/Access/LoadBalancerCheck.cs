@@ -6,7 +6,5 @@ internal sealed class LoadBalancerCheck
     /// <summary>The mark.</summary>
     public static LoadBalancerCheck Mark { get; } = new();
 
-    private LoadBalancerCheck()
-    {
-    }
+    private LoadBalancerCheck() { }
 }

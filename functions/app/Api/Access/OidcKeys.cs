@@ -12,7 +12,12 @@ internal sealed class OidcKeys(Ham4DbOptions options, TimeProvider time, ILogger
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5) }) { Timeout = TimeSpan.FromSeconds(10) };
+    private readonly HttpClient _http = new(
+        new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5) }
+    )
+    {
+        Timeout = TimeSpan.FromSeconds(10),
+    };
     private readonly Lock _lock = new();
 
     private volatile OpenIdConnectConfiguration? _known;
@@ -24,13 +29,22 @@ internal sealed class OidcKeys(Ham4DbOptions options, TimeProvider time, ILogger
     /// <param name="missed">What the caller has, if a token does not fit to it: something newer is waited for. Null otherwise.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="OidcUnavailableException">Nothing is known, and the provider does not answer.</exception>
-    public async Task<OpenIdConnectConfiguration> GetAsync(OpenIdConnectConfiguration? missed, CancellationToken cancellationToken)
+    public async Task<OpenIdConnectConfiguration> GetAsync(
+        OpenIdConnectConfiguration? missed,
+        CancellationToken cancellationToken
+    )
     {
         var known = _known;
         var reading = Renew(isWanted: known is null || ReferenceEquals(known, missed));
-        if (known is not null && !ReferenceEquals(known, missed)) return known;
+        if (known is not null && !ReferenceEquals(known, missed))
+        {
+            return known;
+        }
         await reading.WaitAsync(cancellationToken);
-        return _known ?? throw new OidcUnavailableException($"The OpenID provider {options.OidcAuthority} cannot be asked for its keys, so that no token can be judged; the log tells more.");
+        return _known
+            ?? throw new OidcUnavailableException(
+                $"The OpenID provider {options.OidcAuthority} cannot be asked for its keys, so that no token can be judged; the log tells more."
+            );
     }
 
     public void Dispose() => _http.Dispose();
@@ -42,7 +56,11 @@ internal sealed class OidcKeys(Ham4DbOptions options, TimeProvider time, ILogger
         lock (_lock)
         {
             var now = time.GetUtcNow();
-            if (_reading.IsCompleted && (isWanted || now - _readAt >= Lifetime) && (_known is null || now - _triedAt >= Pause))
+            if (
+                _reading.IsCompleted
+                && (isWanted || now - _readAt >= Lifetime)
+                && (_known is null || now - _triedAt >= Pause)
+            )
             {
                 _triedAt = now;
                 // Not for this request alone: whoever gives up ends it for nobody else.
@@ -55,11 +73,21 @@ internal sealed class OidcKeys(Ham4DbOptions options, TimeProvider time, ILogger
 
     private async Task ReadAsync()
     {
-        var documents = new HttpDocumentRetriever(_http) { RequireHttps = options.OidcAuthority.StartsWith("https:", StringComparison.OrdinalIgnoreCase) };
+        var documents = new HttpDocumentRetriever(_http)
+        {
+            RequireHttps = options.OidcAuthority.StartsWith("https:", StringComparison.OrdinalIgnoreCase),
+        };
         try
         {
-            var read = await OpenIdConnectConfigurationRetriever.GetAsync(options.OidcAuthority.TrimEnd('/') + Discovery, documents, CancellationToken.None);
-            lock (_lock) (_known, _readAt) = (read, _triedAt);
+            var read = await OpenIdConnectConfigurationRetriever.GetAsync(
+                options.OidcAuthority.TrimEnd('/') + Discovery,
+                documents,
+                CancellationToken.None
+            );
+            lock (_lock)
+            {
+                (_known, _readAt) = (read, _triedAt);
+            }
         }
         catch (Exception exception)
         {

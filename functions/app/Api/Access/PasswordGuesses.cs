@@ -10,8 +10,15 @@ internal sealed class PasswordGuesses
     /// <summary>Time after which one more may be tried.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    private readonly PartitionedRateLimiter<string> _guesses = PartitionedRateLimiter.Create<string, string>(key => RateLimitPartition.GetTokenBucketLimiter(
-        key, _ => new TokenBucketRateLimiterOptions { TokenLimit = AtOnce, TokensPerPeriod = 1, ReplenishmentPeriod = Pause, QueueLimit = 0 }));
+    private readonly PartitionedRateLimiter<string> _guesses = PartitionedRateLimiter.Create<string, string>(key =>
+        RateLimitPartition.GetTokenBucketLimiter(key, _ => new TokenBucketRateLimiterOptions
+        {
+            TokenLimit = AtOnce,
+            TokensPerPeriod = 1,
+            ReplenishmentPeriod = Pause,
+            QueueLimit = 0,
+        })
+    );
 
     /// <summary>Whether none is left.</summary>
     public bool AreSpent(string key) => _guesses.GetStatistics(key) is { CurrentAvailablePermits: 0 };

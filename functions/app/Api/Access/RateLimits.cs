@@ -26,7 +26,10 @@ internal static class RateLimits
             var changes = need is { Changes: true } && !isReport;
             var perSecond = changes ? options.HTTPMaxChangesPerSecond : options.HTTPMaxReadsPerSecond;
             var caller = CallerOf(context);
-            if (isReport && caller is not null) caller += $" at {context.Connection.RemoteIpAddress}";
+            if (isReport && caller is not null)
+            {
+                caller += $" at {context.Connection.RemoteIpAddress}";
+            }
             return perSecond == 0 || caller is null
                 ? RateLimitPartition.GetNoLimiter(("", changes))
                 : RateLimitPartition.GetTokenBucketLimiter((caller, changes), _ => new TokenBucketRateLimiterOptions
@@ -37,10 +40,14 @@ internal static class RateLimits
                     QueueLimit = 0,
                 });
         });
-        limiter.OnRejected = (rejected, _) => new ValueTask(AccessAnswer.TooManyAsync(
-            rejected.HttpContext,
-            rejected.Lease.TryGetMetadata(MetadataName.RetryAfter, out var pause) ? pause : Second,
-            $"one caller may make {options.HTTPMaxReadsPerSecond} requests a second that read and {options.HTTPMaxChangesPerSecond} that change something, and {Burst} times as many at once."));
+        limiter.OnRejected = (rejected, _) =>
+            new ValueTask(
+                AccessAnswer.TooManyAsync(
+                    rejected.HttpContext,
+                    rejected.Lease.TryGetMetadata(MetadataName.RetryAfter, out var pause) ? pause : Second,
+                    $"one caller may make {options.HTTPMaxReadsPerSecond} requests a second that read and {options.HTTPMaxChangesPerSecond} that change something, and {Burst} times as many at once."
+                )
+            );
     }
 
     /// <summary>The name or the address by which a caller is counted; null for one who is not limited.</summary>
@@ -48,9 +55,16 @@ internal static class RateLimits
     public static string? CallerOf(HttpContext context)
     {
         var identity = context.Features.GetRequiredFeature<Authentication>().Identity;
-        if (identity is { IsAuthenticated: true }) return "name " + identity.Name;
+        if (identity is { IsAuthenticated: true })
+        {
+            return "name " + identity.Name;
+        }
         var address = context.Connection.RemoteIpAddress;
-        var isTrusted = identity is not null && address is not null && IPAddress.IsLoopback(address) && !context.Request.Headers.ContainsKey("X-Forwarded-For");
+        var isTrusted =
+            identity is not null
+            && address is not null
+            && IPAddress.IsLoopback(address)
+            && !context.Request.Headers.ContainsKey("X-Forwarded-For");
         return isTrusted ? null : "address " + address;
     }
 }

@@ -35,11 +35,16 @@ internal static class RequestGuard
     /// <summary>Refuses a path that is longer than anything that is meant; it is called once the endpoint is known.</summary>
     public static Task CheckPathAsync(HttpContext context, RequestDelegate next)
     {
-        var longest = context.GetEndpoint()?.Metadata.GetMetadata<LegacyRoute>() is { TakesList: true } ? MaxListPath : MaxPath;
+        var longest = context.GetEndpoint()?.Metadata.GetMetadata<LegacyRoute>() is { TakesList: true }
+            ? MaxListPath
+            : MaxPath;
         var request = context.Request;
         return request.Path.Value!.Length + request.QueryString.Value!.Length <= longest
             ? next(context)
-            : throw new BadHttpRequestException($"The path and its query are longer than {longest} characters.", StatusCodes.Status414UriTooLong);
+            : throw new BadHttpRequestException(
+                $"The path and its query are longer than {longest} characters.",
+                StatusCodes.Status414UriTooLong
+            );
     }
 
     public static async Task InvokeAsync(HttpContext context, RequestDelegate next)
@@ -50,9 +55,18 @@ internal static class RequestGuard
         headers.ContentSecurityPolicy = Policy;
         headers["Referrer-Policy"] = "no-referrer";
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
-        if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBody;
+        if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
+        {
+            size.MaxRequestBodySize = MaxBody;
+        }
         // A host may let more through than it is told to; what is sent in pieces ends when it is read.
-        if (context.Request.ContentLength > MaxBody) throw new BadHttpRequestException($"The body is larger than {MaxBody} bytes.", StatusCodes.Status413PayloadTooLarge);
+        if (context.Request.ContentLength > MaxBody)
+        {
+            throw new BadHttpRequestException(
+                $"The body is larger than {MaxBody} bytes.",
+                StatusCodes.Status413PayloadTooLarge
+            );
+        }
         await next(context);
     }
 }

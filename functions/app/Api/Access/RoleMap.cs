@@ -16,15 +16,29 @@ internal sealed class RoleMap
     public RoleMap(IReadOnlyDictionary<string, string> roles)
     {
         foreach (var (principal, text) in roles)
-            if (RoleGrant.TryParse(text, out var grants, out _)) _grants[principal] = grants;
+        {
+            if (RoleGrant.TryParse(text, out var grants, out _))
+            {
+                _grants[principal] = grants;
+            }
+        }
     }
 
     /// <summary>Whether it names people, and not just tokens.</summary>
     public bool NamesPeople => _grants.Keys.Any(key => !key.StartsWith(Token, StringComparison.Ordinal));
 
     /// <summary>What somebody with these users' names, groups and app roles has.</summary>
-    public IReadOnlyList<RoleGrant> OfPerson(IEnumerable<string> users, IEnumerable<string> groups, IEnumerable<string> appRoles) =>
-        Find([Everybody, .. users.Select(name => User + name), .. groups.Select(name => Group + name), .. appRoles.Select(name => AppRole + name)]);
+    public IReadOnlyList<RoleGrant> OfPerson(
+        IEnumerable<string> users,
+        IEnumerable<string> groups,
+        IEnumerable<string> appRoles
+    ) =>
+        Find([
+            Everybody,
+            .. users.Select(name => User + name),
+            .. groups.Select(name => Group + name),
+            .. appRoles.Select(name => AppRole + name),
+        ]);
 
     /// <summary>What a token has.</summary>
     public IReadOnlyList<RoleGrant> OfToken(string name) => Find([Token + name]);

@@ -19,10 +19,18 @@ internal sealed class SecretHash
     /// <summary>A secret of the configuration, which may be its hash already; null where it looks like a hash and is none.</summary>
     public static SecretHash? Read(string text)
     {
-        if (!text.StartsWith(Prefix, StringComparison.Ordinal)) return Of(text);
+        if (!text.StartsWith(Prefix, StringComparison.Ordinal))
+        {
+            return Of(text);
+        }
         var hash = new byte[SHA256.HashSizeInBytes];
-        return Convert.FromHexString(text.AsSpan(Prefix.Length), hash, out var read, out var written) == System.Buffers.OperationStatus.Done
-            && written == hash.Length && read == text.Length - Prefix.Length ? new(hash) : null;
+        return
+            Convert.FromHexString(text.AsSpan(Prefix.Length), hash, out var read, out var written)
+                == System.Buffers.OperationStatus.Done
+            && written == hash.Length
+            && read == text.Length - Prefix.Length
+            ? new(hash)
+            : null;
     }
 
     /// <summary>Whether both are of the same secret.</summary>

@@ -21,8 +21,14 @@ internal sealed class HealthEndpoints(FleetStore store, TimeProvider time)
     /// <summary>Maps them.</summary>
     public void Map(IEndpointRouteBuilder endpoints)
     {
-        endpoints.MapMethods("/health/live", ["GET", "HEAD"], () => TypedResults.Text("live\n")).WithName("IsLive").WithSummary("The process answers.");
-        endpoints.MapMethods("/health/ready", ["GET", "HEAD"], ReadyAsync).WithName("IsReady").WithSummary("The store can be read, and every cluster is watched.");
+        endpoints
+            .MapMethods("/health/live", ["GET", "HEAD"], () => TypedResults.Text("live\n"))
+            .WithName("IsLive")
+            .WithSummary("The process answers.");
+        endpoints
+            .MapMethods("/health/ready", ["GET", "HEAD"], ReadyAsync)
+            .WithName("IsReady")
+            .WithSummary("The store can be read, and every cluster is watched.");
     }
 
     private async Task<ContentHttpResult> ReadyAsync(CancellationToken cancellationToken)
@@ -31,9 +37,18 @@ internal sealed class HealthEndpoints(FleetStore store, TimeProvider time)
         {
             await store.GlobalSwitch.GetAsync(cancellationToken);
             // Others may do better.
-            if (store.DetachedSince is not null) throw new StoreUnavailableException("The shared store cannot be reached.");
-            if (_asked is not { } asked || time.GetElapsedTime(asked.At) > AskAgain) _asked = asked = (time.GetTimestamp(), AreWatchedAsync());
-            if (await asked.IsWatched.WaitAsync(cancellationToken)) return TypedResults.Text("ready\n");
+            if (store.DetachedSince is not null)
+            {
+                throw new StoreUnavailableException("The shared store cannot be reached.");
+            }
+            if (_asked is not { } asked || time.GetElapsedTime(asked.At) > AskAgain)
+            {
+                _asked = asked = (time.GetTimestamp(), AreWatchedAsync());
+            }
+            if (await asked.IsWatched.WaitAsync(cancellationToken))
+            {
+                return TypedResults.Text("ready\n");
+            }
         }
         catch (StoreUnavailableException)
         {
@@ -47,8 +62,14 @@ internal sealed class HealthEndpoints(FleetStore store, TimeProvider time)
     private async Task<bool> AreWatchedAsync()
     {
         var clusters = (await store.Directory.GetRecentAsync(CancellationToken.None)).ByCluster;
-        if (clusters.Count == 0) return true;
+        if (clusters.Count == 0)
+        {
+            return true;
+        }
         var (beats, now) = (await store.Clusters.GetHeartbeatsAsync(CancellationToken.None), time.GetUtcNow());
-        return clusters.Keys.All(id => beats.TryGetValue(id, out var beat) && now - beat.At < TimeSpan.FromSeconds(beat.IntervalSeconds) + LongestUnwatched);
+        return clusters.Keys.All(id =>
+            beats.TryGetValue(id, out var beat)
+            && now - beat.At < TimeSpan.FromSeconds(beat.IntervalSeconds) + LongestUnwatched
+        );
     }
 }

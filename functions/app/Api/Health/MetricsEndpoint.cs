@@ -12,17 +12,27 @@ internal sealed class MetricsEndpoint(ServiceMetrics metrics, FleetGauges gauges
     private const string NoRoute = "(none)";
 
     /// <summary>Maps it.</summary>
-    public void Map(IEndpointRouteBuilder endpoints) => endpoints.MapMethods("/metrics", ["GET", "HEAD"], ReadAsync).WithName("Metrics").WithSummary("Metrics for Prometheus.");
+    public void Map(IEndpointRouteBuilder endpoints) =>
+        endpoints
+            .MapMethods("/metrics", ["GET", "HEAD"], ReadAsync)
+            .WithName("Metrics")
+            .WithSummary("Metrics for Prometheus.");
 
     /// <summary>Measures a request.</summary>
     public async Task MeasureAsync(HttpContext context, RequestDelegate next)
     {
         var start = time.GetTimestamp();
         await RequestSpans.RunAsync(context, next, RouteOf);
-        metrics.Answered(RouteOf(context), context.Request.Method, context.Response.StatusCode, time.GetElapsedTime(start));
+        metrics.Answered(
+            RouteOf(context),
+            context.Request.Method,
+            context.Response.StatusCode,
+            time.GetElapsedTime(start)
+        );
     }
 
-    private static string RouteOf(HttpContext context) => (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText ?? NoRoute;
+    private static string RouteOf(HttpContext context) =>
+        (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText ?? NoRoute;
 
     private async Task ReadAsync(HttpContext context)
     {

@@ -13,24 +13,59 @@ internal sealed class LegacyBodies(FleetModel model)
     /// <param name="kind">Which list.</param>
     /// <param name="part">What is said of a cluster.</param>
     /// <param name="message">Message of the envelope; null for a list without one.</param>
-    public async Task<LegacyAnswer?> AllAsync<T>(LegacyCall call, string kind, Func<ClusterView, IReadOnlyList<T>> part, string? message = null)
+    public async Task<LegacyAnswer?> AllAsync<T>(
+        LegacyCall call,
+        string kind,
+        Func<ClusterView, IReadOnlyList<T>> part,
+        string? message = null
+    )
     {
-        if (await model.ReadAsync(call.Cancellation) is not { } moment) return null;
-        var body = moment.Body(kind, call.Engine, clusters => Framed(JsonBodies.Join([], [.. clusters.Select(c => Part(c, kind, part))], []), message));
+        if (await model.ReadAsync(call.Cancellation) is not { } moment)
+        {
+            return null;
+        }
+        var body = moment.Body(kind, call.Engine, clusters =>
+            Framed(JsonBodies.Join([], [.. clusters.Select(c => Part(c, kind, part))], []), message)
+        );
         return LegacyAnswer.Made(body, moment.Version);
     }
 
     /// <summary>The same of one cluster.</summary>
-    public async Task<LegacyAnswer?> OneAsync<T>(ClusterView view, LegacyCall call, string kind, Func<ClusterView, IReadOnlyList<T>> part)
+    public async Task<LegacyAnswer?> OneAsync<T>(
+        ClusterView view,
+        LegacyCall call,
+        string kind,
+        Func<ClusterView, IReadOnlyList<T>> part
+    )
     {
-        if (await model.ReadAsync(call.Cancellation) is not { } moment || moment.Find(view.Record.ClusterId) is not { } cluster) return null;
-        return LegacyAnswer.Made(cluster.Body(kind + "-one", _ => JsonBodies.Join("["u8, [Part(cluster, kind, part)], "]"u8)), moment.VersionOf(cluster));
+        if (
+            await model.ReadAsync(call.Cancellation) is not { } moment
+            || moment.Find(view.Record.ClusterId) is not { } cluster
+        )
+        {
+            return null;
+        }
+        return LegacyAnswer.Made(
+            cluster.Body(kind + "-one", _ => JsonBodies.Join("["u8, [Part(cluster, kind, part)], "]"u8)),
+            moment.VersionOf(cluster)
+        );
     }
 
     /// <summary>An answer about one cluster.</summary>
-    public async Task<LegacyAnswer?> OneAsync(ClusterView view, LegacyCall call, string kind, Func<ClusterView, LegacyAnswer> make)
+    public async Task<LegacyAnswer?> OneAsync(
+        ClusterView view,
+        LegacyCall call,
+        string kind,
+        Func<ClusterView, LegacyAnswer> make
+    )
     {
-        if (await model.ReadAsync(call.Cancellation) is not { } moment || moment.Find(view.Record.ClusterId) is not { } cluster) return null;
+        if (
+            await model.ReadAsync(call.Cancellation) is not { } moment
+            || moment.Find(view.Record.ClusterId) is not { } cluster
+        )
+        {
+            return null;
+        }
         return LegacyAnswer.Made(cluster.Body(kind, v => Json(make(v).Body)), moment.VersionOf(cluster));
     }
 
@@ -41,11 +76,15 @@ internal sealed class LegacyBodies(FleetModel model)
         return LegacyAnswer.Made(body, VersionTag.OfBody(body));
     }
 
-    private static byte[] Part<T>(ClusterReadModel cluster, string kind, Func<ClusterView, IReadOnlyList<T>> part) => cluster.Body(kind, v => JsonBodies.Elements(part(v), LegacyJson.Options));
+    private static byte[] Part<T>(ClusterReadModel cluster, string kind, Func<ClusterView, IReadOnlyList<T>> part) =>
+        cluster.Body(kind, v => JsonBodies.Elements(part(v), LegacyJson.Options));
 
     private static byte[] Framed(byte[] elements, string? message)
     {
-        if (message is null) return [.. "["u8, .. elements, .. "]"u8];
+        if (message is null)
+        {
+            return [.. "["u8, .. elements, .. "]"u8];
+        }
         ReadOnlySpan<byte> envelope = Json(LegacyAnswer.Ok(message, Array.Empty<int>()).Body);
         var body = new ArrayBufferWriter<byte>();
         // The result stands there under two names.
@@ -61,5 +100,6 @@ internal sealed class LegacyBodies(FleetModel model)
         return body.WrittenSpan.ToArray();
     }
 
-    private static byte[] Json(object value) => JsonSerializer.SerializeToUtf8Bytes(value, value.GetType(), LegacyJson.Options);
+    private static byte[] Json(object value) =>
+        JsonSerializer.SerializeToUtf8Bytes(value, value.GetType(), LegacyJson.Options);
 }

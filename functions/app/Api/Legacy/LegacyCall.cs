@@ -21,7 +21,8 @@ internal sealed class LegacyCall(HttpContext http)
 
     /// <summary>A value of the path; empty when the path's form does not have it.</summary>
     // Servers leave an encoded slash in a segment as it came, and orchestrator's client script encodes the end of the line with what is on it.
-    public string this[string name] => (http.Request.RouteValues[name] as string ?? "").Replace("%2F", "/", StringComparison.OrdinalIgnoreCase).Trim();
+    public string this[string name] =>
+        (http.Request.RouteValues[name] as string ?? "").Replace("%2F", "/", StringComparison.OrdinalIgnoreCase).Trim();
 
     /// <summary>Whether the path's form has the value.</summary>
     public bool Has(string name) => this[name].Length > 0;
@@ -35,8 +36,13 @@ internal sealed class LegacyCall(HttpContext http)
     {
         get
         {
-            if (!Has("page")) return 0;
-            return int.TryParse(this["page"], NumberStyles.None, CultureInfo.InvariantCulture, out var page) && page <= LegacyEndpoints.MaxPage
+            if (!Has("page"))
+            {
+                return 0;
+            }
+            return
+                int.TryParse(this["page"], NumberStyles.None, CultureInfo.InvariantCulture, out var page)
+                && page <= LegacyEndpoints.MaxPage
                 ? page
                 : throw OperationException.Invalid($"Invalid page: {this["page"]}");
         }

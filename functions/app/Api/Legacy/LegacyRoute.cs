@@ -28,11 +28,16 @@ internal sealed record LegacyRoute(string Path, bool Changes, Func<LegacyCall, T
     public bool IsReport { get; init; }
 
     /// <summary>The HTTP methods that it answers.</summary>
-    public IReadOnlyList<string> Methods => !Changes ? Reads : Verb is null ? ChangesByVerb : [.. ChangesByVerb, Verb];
+    public IReadOnlyList<string> Methods =>
+        !Changes ? Reads
+        : Verb is null ? ChangesByVerb
+        : [.. ChangesByVerb, Verb];
 
     /// <summary>A path that changes nothing.</summary>
-    public static LegacyRoute Read(string path, Func<LegacyCall, Task<LegacyAnswer>> run) => new(path, Changes: false, run);
+    public static LegacyRoute Read(string path, Func<LegacyCall, Task<LegacyAnswer>> run) =>
+        new(path, Changes: false, run);
 
     /// <summary>A path that changes something.</summary>
-    public static LegacyRoute Change(string path, Func<LegacyCall, Task<LegacyAnswer>> run) => new(path, Changes: true, run);
+    public static LegacyRoute Change(string path, Func<LegacyCall, Task<LegacyAnswer>> run) =>
+        new(path, Changes: true, run);
 }

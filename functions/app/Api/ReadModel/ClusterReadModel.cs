@@ -12,5 +12,6 @@ internal sealed record ClusterReadModel(ClusterRows Image, ClusterView View)
     /// <summary>A part of an answer, made once.</summary>
     /// <param name="kind">Which.</param>
     /// <param name="make">Makes it.</param>
-    public byte[] Body(string kind, Func<ClusterView, byte[]> make) => _bodies.GetOrAdd(kind, static (_, made) => made.make(made.View), (make, View));
+    public byte[] Body(string kind, Func<ClusterView, byte[]> make) =>
+        _bodies.GetOrAdd(kind, static (_, made) => made.make(made.View), (make, View));
 }

@@ -10,8 +10,15 @@ namespace Ham4Db.Functions.Api.ReadModel;
 /// <param name="State">Decisions about it.</param>
 /// <param name="Heartbeat">Its heartbeat; null before the first.</param>
 internal sealed record ClusterRows(
-    string ClusterId, long Version, ClusterRecord? Record, IReadOnlyList<ClusterMember> Members, ClusterState State, Heartbeat? Heartbeat)
+    string ClusterId,
+    long Version,
+    ClusterRecord? Record,
+    IReadOnlyList<ClusterMember> Members,
+    ClusterState State,
+    Heartbeat? Heartbeat
+)
 {
     /// <summary>A cluster of which nothing is known.</summary>
-    public static ClusterRows Empty(string clusterId, long version) => new(clusterId, version, null, [], new ClusterState(), null);
+    public static ClusterRows Empty(string clusterId, long version) =>
+        new(clusterId, version, null, [], new ClusterState(), null);
 }

@@ -9,5 +9,6 @@ namespace Ham4Db.Functions.Api.ReadModel;
 /// <param name="Recovery">Rules for choosing a new primary.</param>
 internal sealed record ClusterRules(AnalysisPolicy Analysis, RecoveryPolicy Recovery)
 {
-    public static ClusterRules Of(Ham4DbOptions options, ClusterTopology topology) => new(Policies.ForAnalysis(options, topology), Policies.ForRecovery(options, topology));
+    public static ClusterRules Of(Ham4DbOptions options, ClusterTopology topology) =>
+        new(Policies.ForAnalysis(options, topology), Policies.ForRecovery(options, topology));
 }

@@ -13,7 +13,14 @@ namespace Ham4Db.Functions.Api.ReadModel;
 /// <param name="now">The moment (UTC).</param>
 /// <param name="rules">Rules of analysis and planning; null for those of the configuration.</param>
 internal sealed class ClusterView(
-    ClusterRecord record, ClusterTopology topology, ClusterState state, Heartbeat? heartbeat, Ham4DbOptions options, DateTimeOffset now, ClusterRules? rules = null)
+    ClusterRecord record,
+    ClusterTopology topology,
+    ClusterState state,
+    Heartbeat? heartbeat,
+    Ham4DbOptions options,
+    DateTimeOffset now,
+    ClusterRules? rules = null
+)
 {
     /// <summary>The cluster as a whole.</summary>
     public ClusterRecord Record => record;
@@ -40,11 +47,13 @@ internal sealed class ClusterView(
     public IReadOnlyList<Finding> Findings => field ??= FailureAnalysis.Analyze(topology, Rules.Analysis, now);
 
     /// <summary>All instances.</summary>
-    public IEnumerable<KnownInstance> Instances => topology.Members.Values.Select(member => new KnownInstance(this, member));
+    public IEnumerable<KnownInstance> Instances =>
+        topology.Members.Values.Select(member => new KnownInstance(this, member));
 
     /// <summary>The primary; null when there is none.</summary>
     public KnownInstance? Primary => topology.Primary is { } primary ? new KnownInstance(this, primary) : null;
 
     /// <summary>How old what we know of an instance is.</summary>
-    public Freshness FreshnessOf(ClusterMember member) => Freshness.Of(member, heartbeat, options.InstancePollSeconds, now);
+    public Freshness FreshnessOf(ClusterMember member) =>
+        Freshness.Of(member, heartbeat, options.InstancePollSeconds, now);
 }

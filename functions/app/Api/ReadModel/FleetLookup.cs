@@ -17,17 +17,33 @@ internal sealed class FleetLookup(FleetStore store, FleetReader reader, OwnMachi
 {
     /// <summary>The cluster that a hint means: its id, its name, its alias, or <c>host</c> or <c>host:port</c> of an instance, first as it is and then in part.</summary>
     /// <exception cref="OperationException">None or several are meant.</exception>
-    public async Task<ClusterRecord> FindClusterAsync(string hint, DatabaseEngine? engine, CancellationToken cancellationToken)
+    public async Task<ClusterRecord> FindClusterAsync(
+        string hint,
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    )
     {
         var clusters = await reader.ListAsync(engine, cancellationToken);
-        if (clusters.FirstOrDefault(c => c.ClusterId == hint) is { } byId) return byId;
-        if (Only(clusters, c => c.Name == hint, hint) is { } byName) return byName;
-        if (Only(clusters, c => c.Alias == hint, hint) is { } byAlias) return byAlias;
+        if (clusters.FirstOrDefault(c => c.ClusterId == hint) is { } byId)
+        {
+            return byId;
+        }
+        if (Only(clusters, c => c.Name == hint, hint) is { } byName)
+        {
+            return byName;
+        }
+        if (Only(clusters, c => c.Alias == hint, hint) is { } byAlias)
+        {
+            return byAlias;
+        }
         if (InstanceKey.TryParse(hint, engine ?? DatabaseEngine.MySql, options.DefaultInstancePort, out var address))
         {
             var key = await FigureAsync(address, engine, cancellationToken);
             var entry = await reader.FindInstanceAsync(key, cancellationToken);
-            if (clusters.FirstOrDefault(c => c.ClusterId == entry?.ClusterId) is { } byInstance) return byInstance;
+            if (clusters.FirstOrDefault(c => c.ClusterId == entry?.ClusterId) is { } byInstance)
+            {
+                return byInstance;
+            }
         }
 
         throw OperationException.NotFound($"Unable to determine cluster name. clusterHint={hint}");
@@ -48,8 +64,12 @@ internal sealed class FleetLookup(FleetStore store, FleetReader reader, OwnMachi
     /// <param name="engine">Of this engine; null for any.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="OperationException">It is no address.</exception>
-    public Task<InstanceKey> FigureAsync(string host, string port, DatabaseEngine? engine, CancellationToken cancellationToken) =>
-        FigureAsync(ParseAddress(host, port, engine), engine, cancellationToken);
+    public Task<InstanceKey> FigureAsync(
+        string host,
+        string port,
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    ) => FigureAsync(ParseAddress(host, port, engine), engine, cancellationToken);
 
     /// <summary>The instance that <c>host:port</c> means, as above.</summary>
     /// <exception cref="OperationException">It is no address.</exception>
@@ -60,15 +80,24 @@ internal sealed class FleetLookup(FleetStore store, FleetReader reader, OwnMachi
 
     /// <summary>The known instance at an address, or at another of the same server; else the address as it is.</summary>
     /// <exception cref="OperationException">It is no address.</exception>
-    public async Task<InstanceKey> ExactAsync(string host, string port, DatabaseEngine? engine, CancellationToken cancellationToken)
+    public async Task<InstanceKey> ExactAsync(
+        string host,
+        string port,
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    )
     {
         var address = ParseAddress(host, port, engine);
-        return await SameAsync(await reader.DirectoryAsync(cancellationToken), address, engine, cancellationToken) ?? address;
+        return await SameAsync(await reader.DirectoryAsync(cancellationToken), address, engine, cancellationToken)
+            ?? address;
     }
 
     /// <summary>The instances that addresses mean, each as <see cref="FigureAsync(string, string, DatabaseEngine?, CancellationToken)"/> finds it.</summary>
     public async Task<IReadOnlyList<InstanceKey>> FigureAsync(
-        IReadOnlyCollection<InstanceKey> addresses, DatabaseEngine? engine, CancellationToken cancellationToken)
+        IReadOnlyCollection<InstanceKey> addresses,
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    )
     {
         var directory = await reader.DirectoryAsync(cancellationToken);
         var known = directory.Select(entry => entry.Key).Where(key => IsOf(key, engine)).ToLookup(Spelling);
@@ -76,8 +105,11 @@ internal sealed class FleetLookup(FleetStore store, FleetReader reader, OwnMachi
         foreach (var address in addresses)
         {
             // Only for who gave another address, or a part of a name, the whole fleet is gone through.
-            found.Add(known[Spelling(address)].Select(key => (InstanceKey?)key).Order().FirstOrDefault()
-                ?? await SameAsync(directory, address, engine, cancellationToken) ?? Figure(directory, address, engine));
+            found.Add(
+                known[Spelling(address)].Select(key => (InstanceKey?)key).Order().FirstOrDefault()
+                    ?? await SameAsync(directory, address, engine, cancellationToken)
+                    ?? Figure(directory, address, engine)
+            );
         }
 
         return found;
@@ -96,66 +128,127 @@ internal sealed class FleetLookup(FleetStore store, FleetReader reader, OwnMachi
     public async Task<KnownInstance> ReadInstanceAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         var view = await reader.ReadAsync(await FindClusterAsync(key, cancellationToken), cancellationToken);
-        return view.Topology.Members.TryGetValue(key, out var member) ? new KnownInstance(view, member) : throw Unknown(key);
+        return view.Topology.Members.TryGetValue(key, out var member)
+            ? new KnownInstance(view, member)
+            : throw Unknown(key);
     }
 
-    private static OperationException Unknown(InstanceKey key) => OperationException.NotFound($"Cannot read instance: {key}: it is not known. Discover it first.");
+    private static OperationException Unknown(InstanceKey key) =>
+        OperationException.NotFound($"Cannot read instance: {key}: it is not known. Discover it first.");
 
     private static InstanceKey ParseAddress(string host, string port, DatabaseEngine? engine)
     {
-        if (!int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number is < 1 or > 65535)
+        if (
+            !int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            || number is < 1 or > 65535
+        )
+        {
             throw OperationException.Invalid($"Invalid port: {port}");
+        }
         // Of an address that is not known only its port can tell what speaks there.
         var key = new InstanceKey(engine ?? EngineOf(number), host.Trim('[', ']'), number);
         return key.IsValid ? key : throw OperationException.Invalid($"Invalid host: {host}");
     }
 
-    private async Task<InstanceKey> FigureAsync(InstanceKey address, DatabaseEngine? engine, CancellationToken cancellationToken)
+    private async Task<InstanceKey> FigureAsync(
+        InstanceKey address,
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    )
     {
-        if (IsOf(address, engine) && await reader.FindInstanceAsync(address, cancellationToken) is { } known) return known.Key;
+        if (IsOf(address, engine) && await reader.FindInstanceAsync(address, cancellationToken) is { } known)
+        {
+            return known.Key;
+        }
         var directory = await reader.DirectoryAsync(cancellationToken);
         return await SameAsync(directory, address, engine, cancellationToken) ?? Figure(directory, address, engine);
     }
 
     /// <summary>The known instance that is at an address, whatever it is known by; null where none surely is.</summary>
-    private async Task<InstanceKey?> SameAsync(IReadOnlyList<DirectoryEntry> directory, InstanceKey address, DatabaseEngine? engine, CancellationToken cancellationToken)
+    private async Task<InstanceKey?> SameAsync(
+        IReadOnlyList<DirectoryEntry> directory,
+        InstanceKey address,
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    )
     {
-        if (Exact(directory, address, engine) is { } exact) return exact;
-        if (await store.HostNames.FindAsync(address.Host, cancellationToken) is { } resolved && Exact(directory, address with { Host = resolved.Name }, engine) is { } named)
+        if (Exact(directory, address, engine) is { } exact)
+        {
+            return exact;
+        }
+        if (
+            await store.HostNames.FindAsync(address.Host, cancellationToken) is { } resolved
+            && Exact(directory, address with { Host = resolved.Name }, engine) is { } named
+        )
+        {
             return named;
-        return await machine.FindAsync(address, directory.Select(entry => entry.Key).Where(key => IsOf(key, engine) && key.Port == address.Port), cancellationToken);
+        }
+        return await machine.FindAsync(
+            address,
+            directory.Select(entry => entry.Key).Where(key => IsOf(key, engine) && key.Port == address.Port),
+            cancellationToken
+        );
     }
 
-    private static InstanceKey Figure(IReadOnlyList<DirectoryEntry> directory, InstanceKey address, DatabaseEngine? engine)
+    private static InstanceKey Figure(
+        IReadOnlyList<DirectoryEntry> directory,
+        InstanceKey address,
+        DatabaseEngine? engine
+    )
     {
-        if (IPAddress.TryParse(address.Host, out var ip) && ip.AddressFamily == AddressFamily.InterNetwork) return address;
-        var alike = directory.Select(entry => entry.Key)
-            .Where(key => IsOf(key, engine) && key.Port == address.Port && key.Host.Contains(address.Host, StringComparison.OrdinalIgnoreCase))
-            .Take(2).ToList();
+        if (IPAddress.TryParse(address.Host, out var ip) && ip.AddressFamily == AddressFamily.InterNetwork)
+        {
+            return address;
+        }
+        var alike = directory
+            .Select(entry => entry.Key)
+            .Where(key =>
+                IsOf(key, engine)
+                && key.Port == address.Port
+                && key.Host.Contains(address.Host, StringComparison.OrdinalIgnoreCase)
+            )
+            .Take(2)
+            .ToList();
         return alike.Count == 1 ? alike[0] : address;
     }
 
-    private static InstanceKey? Exact(IReadOnlyList<DirectoryEntry> directory, InstanceKey address, DatabaseEngine? engine) => directory
-        .Where(entry => IsOf(entry.Key, engine) && entry.Key.Port == address.Port && string.Equals(entry.Key.Host, address.Host, StringComparison.OrdinalIgnoreCase))
-        .Select(entry => (InstanceKey?)entry.Key)
-        .Order()
-        .FirstOrDefault();
+    private static InstanceKey? Exact(
+        IReadOnlyList<DirectoryEntry> directory,
+        InstanceKey address,
+        DatabaseEngine? engine
+    ) =>
+        directory
+            .Where(entry =>
+                IsOf(entry.Key, engine)
+                && entry.Key.Port == address.Port
+                && string.Equals(entry.Key.Host, address.Host, StringComparison.OrdinalIgnoreCase)
+            )
+            .Select(entry => (InstanceKey?)entry.Key)
+            .Order()
+            .FirstOrDefault();
 
-    private static DatabaseEngine EngineOf(int port) => port switch
-    {
-        PostgreSqlEngine.StandardPort => DatabaseEngine.PostgreSql,
-        OpenGaussEngine.StandardPort => DatabaseEngine.OpenGauss,
-        _ => DatabaseEngine.MySql,
-    };
+    private static DatabaseEngine EngineOf(int port) =>
+        port switch
+        {
+            PostgreSqlEngine.StandardPort => DatabaseEngine.PostgreSql,
+            OpenGaussEngine.StandardPort => DatabaseEngine.OpenGauss,
+            _ => DatabaseEngine.MySql,
+        };
 
     private static bool IsOf(InstanceKey key, DatabaseEngine? engine) => engine is null || key.Engine == engine;
 
     // A change must never reach a cluster that only shares its alias with the one that was meant.
-    private static ClusterRecord? Only(IReadOnlyList<ClusterRecord> clusters, Func<ClusterRecord, bool> isMeant, string hint)
+    private static ClusterRecord? Only(
+        IReadOnlyList<ClusterRecord> clusters,
+        Func<ClusterRecord, bool> isMeant,
+        string hint
+    )
     {
         var meant = clusters.Where(isMeant).ToList();
         return meant.Count > 1
-            ? throw OperationException.Invalid($"'{hint}' means {meant.Count} clusters: {string.Join(", ", meant.Select(c => c.ClusterId))}. Use one of these ids.")
+            ? throw OperationException.Invalid(
+                $"'{hint}' means {meant.Count} clusters: {string.Join(", ", meant.Select(c => c.ClusterId))}. Use one of these ids."
+            )
             : meant.FirstOrDefault();
     }
 }

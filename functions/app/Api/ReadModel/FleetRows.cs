@@ -10,4 +10,9 @@ namespace Ham4Db.Functions.Api.ReadModel;
 /// <param name="Clusters">Clusters by id, those included that have no address left.</param>
 /// <param name="Switch">The global switch.</param>
 internal sealed record FleetRows(
-    long Position, long Version, AddressRows Addresses, ImmutableDictionary<string, ClusterRows> Clusters, GlobalSwitch Switch);
+    long Position,
+    long Version,
+    AddressRows Addresses,
+    ImmutableDictionary<string, ClusterRows> Clusters,
+    GlobalSwitch Switch
+);

@@ -10,7 +10,13 @@ namespace Ham4Db.Functions.Api.ReadModel;
 /// <param name="IsRecentlyChecked">The same within five.</param>
 /// <param name="SecondsSinceLastSeen">Age of its last answer.</param>
 internal sealed record Freshness(
-    DateTimeOffset CheckedAt, DateTimeOffset SeenAt, bool IsLastCheckValid, bool IsUpToDate, bool IsRecentlyChecked, long SecondsSinceLastSeen)
+    DateTimeOffset CheckedAt,
+    DateTimeOffset SeenAt,
+    bool IsLastCheckValid,
+    bool IsUpToDate,
+    bool IsRecentlyChecked,
+    long SecondsSinceLastSeen
+)
 {
     private const int RecentPeriods = 5;
 
@@ -31,7 +37,8 @@ internal sealed record Freshness(
             member.IsLastCheckValid,
             age <= AllowedSeconds(member, heartbeat, 1, pollSeconds),
             age <= AllowedSeconds(member, heartbeat, RecentPeriods, pollSeconds),
-            Math.Max(0, (long)(now - seenAt).TotalSeconds));
+            Math.Max(0, (long)(now - seenAt).TotalSeconds)
+        );
     }
 
     /// <summary>

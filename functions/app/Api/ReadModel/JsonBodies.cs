@@ -12,12 +12,17 @@ internal static class JsonBodies
     public static byte[] Join(ReadOnlySpan<byte> begin, IReadOnlyList<byte[]> parts, ReadOnlySpan<byte> end)
     {
         var filled = parts.Where(part => part.Length > 0).ToList();
-        var body = new byte[begin.Length + filled.Sum(part => part.Length) + Math.Max(0, filled.Count - 1) + end.Length];
+        var body = new byte[
+            begin.Length + filled.Sum(part => part.Length) + Math.Max(0, filled.Count - 1) + end.Length
+        ];
         begin.CopyTo(body);
         var at = begin.Length;
         foreach (var part in filled)
         {
-            if (at > begin.Length) body[at++] = (byte)',';
+            if (at > begin.Length)
+            {
+                body[at++] = (byte)',';
+            }
             part.CopyTo(body, at);
             at += part.Length;
         }

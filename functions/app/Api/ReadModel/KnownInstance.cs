@@ -24,11 +24,29 @@ internal sealed record KnownInstance(ClusterView Cluster, ClusterMember Member)
 
     private IEnumerable<string> FindProblems()
     {
-        if (!Freshness.IsLastCheckValid) yield return "last_check_invalid";
-        else if (!Freshness.IsRecentlyChecked) yield return "not_recently_checked";
-        else if (IsBroken) yield return "not_replicating";
-        else if (IsLagging) yield return "replication_lag";
-        if (!string.IsNullOrEmpty(Member.ErrantGtidSet)) yield return "errant_gtid";
-        if (Member.Snapshot is { GroupName.Length: > 0, GroupMemberState: not "ONLINE" }) yield return "group_replication_member_not_online";
+        if (!Freshness.IsLastCheckValid)
+        {
+            yield return "last_check_invalid";
+        }
+        else if (!Freshness.IsRecentlyChecked)
+        {
+            yield return "not_recently_checked";
+        }
+        else if (IsBroken)
+        {
+            yield return "not_replicating";
+        }
+        else if (IsLagging)
+        {
+            yield return "replication_lag";
+        }
+        if (!string.IsNullOrEmpty(Member.ErrantGtidSet))
+        {
+            yield return "errant_gtid";
+        }
+        if (Member.Snapshot is { GroupName.Length: > 0, GroupMemberState: not "ONLINE" })
+        {
+            yield return "group_replication_member_not_online";
+        }
     }
 }

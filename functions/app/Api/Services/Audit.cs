@@ -8,5 +8,8 @@ internal sealed class Audit(FleetStore store, TimeProvider time)
 {
     /// <summary>The change is made by now: a caller who hangs up does not keep it out of the log.</summary>
     public Task WriteAsync(string type, string clusterId, InstanceKey? instance, Caller caller, string message) =>
-        store.Audit.AddAsync(new AuditRecord(time.GetUtcNow(), type, clusterId, instance, caller.Actor, message), CancellationToken.None);
+        store.Audit.AddAsync(
+            new AuditRecord(time.GetUtcNow(), type, clusterId, instance, caller.Actor, message),
+            CancellationToken.None
+        );
 }

@@ -21,48 +21,78 @@ internal sealed class DetectionHistory(FleetStore store)
     /// <param name="page">Page, from 0.</param>
     /// <param name="size">Rows of a page.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task<IReadOnlyList<RelatedDetection>> ListAsync(string alias, int page, int size, CancellationToken cancellationToken) => await RelateAsync(
-        await store.Detections.ListAsync(cancellationToken)
-            .Where(d => alias.Length == 0 || d.Detection.ClusterAlias == alias || d.Detection.ClusterName == alias)
-            .Skip(page * size).Take(size).ToListAsync(cancellationToken),
-        cancellationToken);
+    public async Task<IReadOnlyList<RelatedDetection>> ListAsync(
+        string alias,
+        int page,
+        int size,
+        CancellationToken cancellationToken
+    ) =>
+        await RelateAsync(
+            await store
+                .Detections.ListAsync(cancellationToken)
+                .Where(d => alias.Length == 0 || d.Detection.ClusterAlias == alias || d.Detection.ClusterName == alias)
+                .Skip(page * size)
+                .Take(size)
+                .ToListAsync(cancellationToken),
+            cancellationToken
+        );
 
     /// <summary>Findings, newest first.</summary>
-    public IAsyncEnumerable<DetectionRecord> ReadAsync(CancellationToken cancellationToken) => store.Detections.ListAsync(cancellationToken);
+    public IAsyncEnumerable<DetectionRecord> ReadAsync(CancellationToken cancellationToken) =>
+        store.Detections.ListAsync(cancellationToken);
 
     /// <summary>The recoveries that answered findings.</summary>
-    public Task<IReadOnlyList<RelatedDetection>> RelateAsync(IReadOnlyList<DetectionRecord> detections, CancellationToken cancellationToken) =>
-        RelateAsync([.. detections], cancellationToken);
+    public Task<IReadOnlyList<RelatedDetection>> RelateAsync(
+        IReadOnlyList<DetectionRecord> detections,
+        CancellationToken cancellationToken
+    ) => RelateAsync([.. detections], cancellationToken);
 
     /// <summary>The findings of a number: one, unless two were registered at the very same time.</summary>
     public async Task<IReadOnlyList<RelatedDetection>> FindAsync(long id, CancellationToken cancellationToken)
     {
-        if (id > MaxId) return [];
+        if (id > MaxId)
+        {
+            return [];
+        }
         var at = DateTimeOffset.UnixEpoch.AddTicks(id * TimeSpan.TicksPerMicrosecond);
         var found = store.Detections.ListAsync(at, at.AddTicks(TimeSpan.TicksPerMicrosecond - 1), cancellationToken);
         return await RelateAsync(await found.ToListAsync(cancellationToken), cancellationToken);
     }
 
     /// <summary>Changes of what the analysis said, newest first.</summary>
-    public IAsyncEnumerable<AnalysisChange> ReadChangesAsync(CancellationToken cancellationToken) => store.AnalysisChanges.ListAsync(cancellationToken);
+    public IAsyncEnumerable<AnalysisChange> ReadChangesAsync(CancellationToken cancellationToken) =>
+        store.AnalysisChanges.ListAsync(cancellationToken);
 
     /// <summary>Changes of what the analysis said, by instance, oldest first.</summary>
     /// <param name="engine">Of this engine; null for all.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task<IReadOnlyList<IGrouping<InstanceKey, AnalysisChange>>> ChangesAsync(DatabaseEngine? engine, CancellationToken cancellationToken) =>
-    [
-        .. (await store.AnalysisChanges.ListAsync(cancellationToken).Take(MaxChanges).ToListAsync(cancellationToken))
-            .Where(change => engine is null || change.Instance.Engine == engine)
-            .Reverse()
-            .GroupBy(change => change.Instance)
-            .OrderBy(group => group.Key),
-    ];
+    public async Task<IReadOnlyList<IGrouping<InstanceKey, AnalysisChange>>> ChangesAsync(
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            .. (
+                await store.AnalysisChanges.ListAsync(cancellationToken).Take(MaxChanges).ToListAsync(cancellationToken)
+            )
+                .Where(change => engine is null || change.Instance.Engine == engine)
+                .Reverse()
+                .GroupBy(change => change.Instance)
+                .OrderBy(group => group.Key),
+        ];
 
-    private async Task<IReadOnlyList<RelatedDetection>> RelateAsync(List<DetectionRecord> detections, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<RelatedDetection>> RelateAsync(
+        List<DetectionRecord> detections,
+        CancellationToken cancellationToken
+    )
     {
-        if (detections.Count == 0) return [];
+        if (detections.Count == 0)
+        {
+            return [];
+        }
         var (from, until) = (detections.Min(d => d.Detection.At) - Before, detections.Max(d => d.Detection.At) + After);
-        var recoveries = await store.Recoveries.ListAsync(from, until, cancellationToken).ToListAsync(cancellationToken);
+        var recoveries = await store
+            .Recoveries.ListAsync(from, until, cancellationToken)
+            .ToListAsync(cancellationToken);
         return [.. detections.Select(d => RelatedDetection.Of(d, recoveries))];
     }
 }
@@ -81,6 +111,7 @@ internal sealed record RelatedDetection(DetectionRecord Record, RecoveryRecord? 
             recoveries
                 .Where(r => r.ClusterId == record.ClusterId && r.Failed == instance)
                 .Where(r => r.StartedAt >= at - DetectionHistory.Before && r.StartedAt <= at + DetectionHistory.After)
-                .MinBy(r => r.StartedAt));
+                .MinBy(r => r.StartedAt)
+        );
     }
 }

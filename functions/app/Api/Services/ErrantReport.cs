@@ -20,10 +20,15 @@ internal sealed record ErrantReport(
     IReadOnlyList<string> Files,
     IReadOnlyList<BinlogTransaction> Transactions,
     string Note,
-    IReadOnlyList<OperationPlan> WaysOut);
+    IReadOnlyList<OperationPlan> WaysOut
+);
 
 /// <summary>Transactions that were found in binary logs.</summary>
 /// <param name="Files">The files that hold any, oldest first.</param>
 /// <param name="Transactions">What they do, oldest first.</param>
 /// <param name="Note">What is not shown, and why; empty for nothing.</param>
-internal sealed record FoundTransactions(IReadOnlyList<string> Files, IReadOnlyList<BinlogTransaction> Transactions, string Note);
+internal sealed record FoundTransactions(
+    IReadOnlyList<string> Files,
+    IReadOnlyList<BinlogTransaction> Transactions,
+    string Note
+);

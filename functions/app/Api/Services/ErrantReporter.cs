@@ -9,7 +9,12 @@ namespace Ham4Db.Functions.Api.Services;
 /// <summary>Shows the errant transactions of an instance and the ways out.</summary>
 internal sealed class ErrantReporter(FleetLookup lookup, BinlogReader binlogs, TopologyOperations operations)
 {
-    private static readonly string[] WaysOut = ["gtid-errant-inject-empty", "gtid-errant-reset-master", OperationKind.Reclone];
+    private static readonly string[] WaysOut =
+    [
+        "gtid-errant-inject-empty",
+        "gtid-errant-reset-master",
+        OperationKind.Reclone,
+    ];
 
     /// <summary>The report of an instance. Changes nothing.</summary>
     /// <exception cref="OperationException">The instance is not known.</exception>
@@ -17,8 +22,20 @@ internal sealed class ErrantReporter(FleetLookup lookup, BinlogReader binlogs, T
     {
         var instance = await lookup.ReadInstanceAsync(key, cancellationToken);
         var demoted = instance.Cluster.State.Demoted.FirstOrDefault(d => d.Matches(instance.Member.Snapshot));
-        var report = new ErrantReport(key, instance.Member.ErrantGtidSet, demoted is { IsInvalidated: true }, demoted?.Problem ?? "", [], [], "", []);
-        if (Search(instance) is not { } search) return report;
+        var report = new ErrantReport(
+            key,
+            instance.Member.ErrantGtidSet,
+            demoted is { IsInvalidated: true },
+            demoted?.Problem ?? "",
+            [],
+            [],
+            "",
+            []
+        );
+        if (Search(instance) is not { } search)
+        {
+            return report;
+        }
         FoundTransactions found;
         try
         {
@@ -29,9 +46,21 @@ internal sealed class ErrantReporter(FleetLookup lookup, BinlogReader binlogs, T
             found = new FoundTransactions([], [], $"The binary logs cannot be read: {exception.Message}");
         }
 
-        var plans = await Task.WhenAll(WaysOut.Select(async kind =>
-            await operations.PlanAsync(await operations.RequestAsync(kind, key, target: null, "", arguments: null, cancellationToken), cancellationToken)));
-        return report with { Files = found.Files, Transactions = found.Transactions, Note = found.Note, WaysOut = plans };
+        var plans = await Task.WhenAll(
+            WaysOut.Select(async kind =>
+                await operations.PlanAsync(
+                    await operations.RequestAsync(kind, key, target: null, "", arguments: null, cancellationToken),
+                    cancellationToken
+                )
+            )
+        );
+        return report with
+        {
+            Files = found.Files,
+            Transactions = found.Transactions,
+            Note = found.Note,
+            WaysOut = plans,
+        };
     }
 
     /// <summary>Names of the binary logs that hold errant transactions of an instance.</summary>
@@ -39,7 +68,10 @@ internal sealed class ErrantReporter(FleetLookup lookup, BinlogReader binlogs, T
     public async Task<IReadOnlyList<string>> LocateAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         var instance = await lookup.ReadInstanceAsync(key, cancellationToken);
-        if (Search(instance) is not { } search) throw OperationException.Refused($"{key} has no errant transactions.");
+        if (Search(instance) is not { } search)
+        {
+            throw OperationException.Refused($"{key} has no errant transactions.");
+        }
         try
         {
             return await binlogs.LocateAsync(key, search, cancellationToken);
@@ -53,9 +85,18 @@ internal sealed class ErrantReporter(FleetLookup lookup, BinlogReader binlogs, T
     private static TransactionSearch? Search(KnownInstance instance)
     {
         var snapshot = instance.Member.Snapshot;
-        if (instance.Member.ErrantGtidSet is not { Length: > 0 } text || !GtidSet.TryParse(snapshot.GtidKind, text, out var errant)) return null;
+        if (
+            instance.Member.ErrantGtidSet is not { Length: > 0 } text
+            || !GtidSet.TryParse(snapshot.GtidKind, text, out var errant)
+        )
+        {
+            return null;
+        }
         var demoted = instance.Cluster.State.Demoted.FirstOrDefault(d => d.Matches(snapshot));
         var common = demoted?.PromotedAt ?? snapshot.Replication?.AppliedGtidSet ?? "";
-        return new TransactionSearch(errant, GtidSet.TryParse(snapshot.GtidKind, common, out var known) ? known : GtidSet.Empty(snapshot.GtidKind));
+        return new TransactionSearch(
+            errant,
+            GtidSet.TryParse(snapshot.GtidKind, common, out var known) ? known : GtidSet.Empty(snapshot.GtidKind)
+        );
     }
 }

@@ -9,7 +9,15 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Api.Services;
 
 /// <summary>Makes instances known and forgets them.</summary>
-internal sealed class Instances(Discovery discovery, EngineRegistry engines, FleetLookup lookup, FleetStore store, Audit audit, Ham4DbOptions options, TimeProvider time)
+internal sealed class Instances(
+    Discovery discovery,
+    EngineRegistry engines,
+    FleetLookup lookup,
+    FleetStore store,
+    Audit audit,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     // As long as orchestrator's: time enough to stop whatever makes it known.
     private const int ForgottenPolls = 3;
@@ -23,7 +31,13 @@ internal sealed class Instances(Discovery discovery, EngineRegistry engines, Fle
         var known = Answered(outcome).Key;
         var found = await lookup.ReadInstanceAsync(known, cancellationToken);
         var asked = known == key ? "" : $", which is known as {known},";
-        await audit.WriteAsync("discover", found.Cluster.Record.ClusterId, known, caller, $"{key}{asked} was discovered.");
+        await audit.WriteAsync(
+            "discover",
+            found.Cluster.Record.ClusterId,
+            known,
+            caller,
+            $"{key}{asked} was discovered."
+        );
         return found;
     }
 
@@ -35,15 +49,34 @@ internal sealed class Instances(Discovery discovery, EngineRegistry engines, Fle
         var snapshot = Answered(await discovery.CheckAsync(key, cancellationToken));
         var now = time.GetUtcNow();
         var member = new ClusterMember { Snapshot = snapshot, LastChecked = now };
-        var record = new ClusterRecord { ClusterId = "", Name = snapshot.Key.ToString(), Primary = snapshot.Key };
-        return new KnownInstance(new ClusterView(record, new ClusterTopology("", [member]), new ClusterState(), new Heartbeat(now, ""), options, now), member);
+        var record = new ClusterRecord
+        {
+            ClusterId = "",
+            Name = snapshot.Key.ToString(),
+            Primary = snapshot.Key,
+        };
+        return new KnownInstance(
+            new ClusterView(
+                record,
+                new ClusterTopology("", [member]),
+                new ClusterState(),
+                new Heartbeat(now, ""),
+                options,
+                now
+            ),
+            member
+        );
     }
 
     /// <summary>Probes an instance soon and makes it known if it answers.</summary>
     public async Task DiscoverLaterAsync(InstanceKey key, Caller caller, CancellationToken cancellationToken)
     {
         EnsureServed(key);
-        await caller.Client.ScheduleNewOrchestrationInstanceAsync(DurableNames.DiscoverLater, key, cancellation: cancellationToken);
+        await caller.Client.ScheduleNewOrchestrationInstanceAsync(
+            DurableNames.DiscoverLater,
+            key,
+            cancellation: cancellationToken
+        );
         await audit.WriteAsync("async-discover", "", key, caller, $"Discovery of {key} was asked for.");
     }
 
@@ -59,16 +92,31 @@ internal sealed class Instances(Discovery discovery, EngineRegistry engines, Fle
         await RemoveAsync(entry, cancellationToken);
         await audit.WriteAsync("forget", entry.ClusterId, key, caller, $"{key} was forgotten.");
         var left = await store.Directory.GetAsync(cancellationToken);
-        if (left.All(other => other.ClusterId != entry.ClusterId)) await store.Clusters.RemoveAsync(entry.ClusterId, cancellationToken);
+        if (left.All(other => other.ClusterId != entry.ClusterId))
+        {
+            await store.Clusters.RemoveAsync(entry.ClusterId, cancellationToken);
+        }
     }
 
     /// <summary>Forgets all instances of a cluster.</summary>
     public async Task ForgetClusterAsync(ClusterRecord cluster, Caller caller, CancellationToken cancellationToken)
     {
-        foreach (var entry in (await store.Directory.GetAsync(cancellationToken)).Where(entry => entry.ClusterId == cluster.ClusterId))
+        foreach (
+            var entry in (await store.Directory.GetAsync(cancellationToken)).Where(entry =>
+                entry.ClusterId == cluster.ClusterId
+            )
+        )
+        {
             await RemoveAsync(entry, cancellationToken);
+        }
         await store.Clusters.RemoveAsync(cluster.ClusterId, cancellationToken);
-        await audit.WriteAsync("forget-cluster", cluster.ClusterId, instance: null, caller, $"Cluster {cluster.Name} was forgotten.");
+        await audit.WriteAsync(
+            "forget-cluster",
+            cluster.ClusterId,
+            instance: null,
+            caller,
+            $"Cluster {cluster.Name} was forgotten."
+        );
     }
 
     // The mark first: who is discovered between the two is gone after the second.
@@ -79,9 +127,13 @@ internal sealed class Instances(Discovery discovery, EngineRegistry engines, Fle
         await store.Directory.RemoveAsync(entry, cancellationToken);
     }
 
-    private static InstanceSnapshot Answered(ProbeOutcome outcome) => outcome.Failure is { } failure
-        ? throw new OperationException(failure.Kind == ProbeFailureKind.NotAllowed ? OperationError.Refused : OperationError.Unreachable, failure.Message)
-        : outcome.Snapshot!;
+    private static InstanceSnapshot Answered(ProbeOutcome outcome) =>
+        outcome.Failure is { } failure
+            ? throw new OperationException(
+                failure.Kind == ProbeFailureKind.NotAllowed ? OperationError.Refused : OperationError.Unreachable,
+                failure.Message
+            )
+            : outcome.Snapshot!;
 
     private void EnsureServed(InstanceKey key)
     {

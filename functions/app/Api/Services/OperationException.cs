@@ -1,7 +1,8 @@
 namespace Ham4Db.Functions.Api.Services;
 
 /// <summary>An operation was not done. The message is for the caller: one sentence or more, without secrets.</summary>
-internal sealed class OperationException(OperationError error, string message, object? details = null) : Exception(message)
+internal sealed class OperationException(OperationError error, string message, object? details = null)
+    : Exception(message)
 {
     /// <summary>Class of the reason.</summary>
     public OperationError Error { get; } = error;

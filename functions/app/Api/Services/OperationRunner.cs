@@ -28,41 +28,81 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     /// <param name="cancellationToken">Gives up; it may have been started.</param>
     /// <exception cref="OperationException">Another one runs in the cluster.</exception>
     public async Task<AcceptedOperation> StartAsync(
-        AcceptedOperation wanted, string message, Caller caller, Func<Task<string>> describeRunning, CancellationToken cancellationToken)
+        AcceptedOperation wanted,
+        string message,
+        Caller caller,
+        Func<Task<string>> describeRunning,
+        CancellationToken cancellationToken
+    )
     {
         var accepted = await store.Accepted.AddAsync(wanted with { AcceptedAt = time.GetUtcNow() }, cancellationToken);
-        if (accepted is not { OpenedAt: null, RefusedAt: null }) return accepted;
+        if (accepted is not { OpenedAt: null, RefusedAt: null })
+        {
+            return accepted;
+        }
         if (await TryStartAsync(accepted, caller.Client, cancellationToken))
         {
             await audit.WriteAsync(accepted.Kind, accepted.ClusterId, accepted.Instance, caller, message);
             return accepted;
         }
 
-        if (await FindOwnAsync(accepted, caller.Client, cancellationToken) is not null) return accepted;
+        if (await FindOwnAsync(accepted, caller.Client, cancellationToken) is not null)
+        {
+            return accepted;
+        }
         var reason = await describeRunning();
-        await store.Accepted.ChangeAsync(accepted.Uid, a => a is { OpenedAt: null } ? a with { RefusedAt = time.GetUtcNow(), Refusal = reason } : a, CancellationToken.None);
+        await store.Accepted.ChangeAsync(
+            accepted.Uid,
+            a => a is { OpenedAt: null } ? a with { RefusedAt = time.GetUtcNow(), Refusal = reason } : a,
+            CancellationToken.None
+        );
         throw new OperationException(OperationError.Conflict, reason);
     }
 
     /// <summary>Starts what was accepted and perhaps never started.</summary>
     /// <exception cref="OperationException">Another one runs in the cluster.</exception>
-    public Task ResumeAsync(AcceptedOperation accepted, Caller caller, CancellationToken cancellationToken) => StartAsync(
-        accepted,
-        $"{accepted.Kind} of {accepted.Instance} was asked for.",
-        caller,
-        () => Task.FromResult($"{accepted.Kind} was not begun. Another operation of the cluster runs; one at a time per cluster."),
-        cancellationToken);
+    public Task ResumeAsync(AcceptedOperation accepted, Caller caller, CancellationToken cancellationToken) =>
+        StartAsync(
+            accepted,
+            $"{accepted.Kind} of {accepted.Instance} was asked for.",
+            caller,
+            () =>
+                Task.FromResult(
+                    $"{accepted.Kind} was not begun. Another operation of the cluster runs; one at a time per cluster."
+                ),
+            cancellationToken
+        );
 
     /// <summary>What became of something; null when there is nothing with this id.</summary>
-    public async Task<OperationRun?> FindAsync(string uid, DurableTaskClient client, CancellationToken cancellationToken)
+    public async Task<OperationRun?> FindAsync(
+        string uid,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
-        if (await store.Accepted.FindAsync(uid, cancellationToken) is not { } accepted) return await FindUnacceptedAsync(uid, cancellationToken);
-        if (await DescribeAsync(accepted, cancellationToken) is { } known) return known;
+        if (await store.Accepted.FindAsync(uid, cancellationToken) is not { } accepted)
+        {
+            return await FindUnacceptedAsync(uid, cancellationToken);
+        }
+        if (await DescribeAsync(accepted, cancellationToken) is { } known)
+        {
+            return known;
+        }
         var own = await FindOwnAsync(accepted, client, cancellationToken);
         // It may have begun and ended since it was looked at.
         accepted = await store.Accepted.FindAsync(uid, cancellationToken) ?? accepted;
-        if (await DescribeAsync(accepted, cancellationToken) is { } begun) return begun;
-        if (own is { IsCompleted: true }) return new OperationRun(accepted, OperationState.Failed, [own.FailureDetails?.ErrorMessage ?? $"It ended as {own.RuntimeStatus}."]);
+        if (await DescribeAsync(accepted, cancellationToken) is { } begun)
+        {
+            return begun;
+        }
+        if (own is { IsCompleted: true })
+        {
+            return new OperationRun(
+                accepted,
+                OperationState.Failed,
+                [own.FailureDetails?.ErrorMessage ?? $"It ended as {own.RuntimeStatus}."]
+            );
+        }
         return own is null && time.GetUtcNow() - accepted.AcceptedAt > StartTime
             ? new OperationRun(accepted, OperationState.Failed, ["Not started: the manager stopped. Submit it again."])
             : new OperationRun(accepted, OperationState.Accepted, []);
@@ -73,50 +113,93 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     /// <param name="limit">How long; null until it has ended.</param>
     /// <param name="client">The durable client.</param>
     /// <param name="cancellationToken">Gives up; it goes on.</param>
-    public async Task<OperationRun?> WaitAsync(string uid, TimeSpan? limit, DurableTaskClient client, CancellationToken cancellationToken)
+    public async Task<OperationRun?> WaitAsync(
+        string uid,
+        TimeSpan? limit,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         var start = time.GetTimestamp();
         while (true)
         {
             var run = await FindAsync(uid, client, cancellationToken);
-            if (run is null or { HasEnded: true }) return run;
+            if (run is null or { HasEnded: true })
+            {
+                return run;
+            }
             var left = limit - time.GetElapsedTime(start);
-            if (left <= TimeSpan.Zero) return run;
+            if (left <= TimeSpan.Zero)
+            {
+                return run;
+            }
             await WaitForEndAsync(run.Accepted, left, client, cancellationToken);
         }
     }
 
     // Who was told that an operation has ended may ask for the next before its orchestration has let go of the id.
-    private async Task<bool> TryStartAsync(AcceptedOperation accepted, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task<bool> TryStartAsync(
+        AcceptedOperation accepted,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         var start = time.GetTimestamp();
-        while (!await DurableStart.TryAsync(client, NameOf(accepted), (object?)accepted.Order ?? accepted.Recovery!, InstanceOf(accepted), cancellationToken))
+        while (
+            !await DurableStart.TryAsync(
+                client,
+                NameOf(accepted),
+                (object?)accepted.Order ?? accepted.Recovery!,
+                InstanceOf(accepted),
+                cancellationToken
+            )
+        )
         {
             var state = await store.States.GetAsync(accepted.ClusterId, cancellationToken);
-            var runs = accepted.Order is not null ? state.ActiveOperation is not null : state.ActiveRecovery is not null;
-            if (runs || time.GetElapsedTime(start) > LettingGo) return false;
+            var runs = accepted.Order is not null
+                ? state.ActiveOperation is not null
+                : state.ActiveRecovery is not null;
+            if (runs || time.GetElapsedTime(start) > LettingGo)
+            {
+                return false;
+            }
             await Task.Delay(Pause, time, cancellationToken);
         }
 
         return true;
     }
 
-    private static string NameOf(AcceptedOperation accepted) => accepted.Order is not null ? DurableNames.OperateCluster : DurableNames.RecoverCluster;
+    private static string NameOf(AcceptedOperation accepted) =>
+        accepted.Order is not null ? DurableNames.OperateCluster : DurableNames.RecoverCluster;
 
     private static string InstanceOf(AcceptedOperation accepted) =>
-        accepted.Order is not null ? OperateCluster.InstanceId(accepted.ClusterId) : RecoverCluster.InstanceId(accepted.ClusterId);
+        accepted.Order is not null
+            ? OperateCluster.InstanceId(accepted.ClusterId)
+            : RecoverCluster.InstanceId(accepted.ClusterId);
 
-    private async Task WaitForEndAsync(AcceptedOperation accepted, TimeSpan? left, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task WaitForEndAsync(
+        AcceptedOperation accepted,
+        TimeSpan? left,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (left is { } span) limit.CancelAfter(span);
+        if (left is { } span)
+        {
+            limit.CancelAfter(span);
+        }
         try
         {
             // Another one may run under this id by now: then there is nothing to wait for.
             if (await FindOwnAsync(accepted, client, limit.Token) is { IsCompleted: false })
+            {
                 await DurableWait.ForEndAsync(client, InstanceOf(accepted), time, limit.Token);
+            }
             else
+            {
                 await Task.Delay(Pause, time, limit.Token);
+            }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -125,31 +208,67 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     }
 
     // One orchestration of a cluster follows the other under the same id: this is about the one that was started for this.
-    private static async Task<OrchestrationMetadata?> FindOwnAsync(AcceptedOperation accepted, DurableTaskClient client, CancellationToken cancellationToken)
+    private static async Task<OrchestrationMetadata?> FindOwnAsync(
+        AcceptedOperation accepted,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         var found = await client.GetInstanceAsync(InstanceOf(accepted), getInputsAndOutputs: true, cancellationToken);
-        var uid = accepted.Order is not null ? found?.ReadInputAs<OperationOrder>()?.Uid : found?.ReadInputAs<RecoveryRequest>()?.Uid;
+        var uid = accepted.Order is not null
+            ? found?.ReadInputAs<OperationOrder>()?.Uid
+            : found?.ReadInputAs<RecoveryRequest>()?.Uid;
         return uid == accepted.Uid ? found : null;
     }
 
     private async Task<OperationRun?> DescribeAsync(AcceptedOperation accepted, CancellationToken cancellationToken)
     {
-        if (accepted.Refusal.Length > 0) return new OperationRun(accepted, OperationState.Refused, [accepted.Refusal]);
-        if (accepted.OpenedAt is not { } openedAt) return null;
+        if (accepted.Refusal.Length > 0)
+        {
+            return new OperationRun(accepted, OperationState.Refused, [accepted.Refusal]);
+        }
+        if (accepted.OpenedAt is not { } openedAt)
+        {
+            return null;
+        }
         var steps = await store.Steps.ListAsync(accepted.Uid, cancellationToken);
         if (accepted.Order is not null)
-            return await store.Operations.FindAsync(accepted.Uid, openedAt, cancellationToken) is { } operation ? OperationRun.Of(accepted, operation, steps) : null;
-        if (await store.Recoveries.FindAsync(accepted.Uid, openedAt, cancellationToken) is not { } recovery) return null;
-        var active = recovery.EndedAt is null ? (await store.States.GetAsync(accepted.ClusterId, cancellationToken)).ActiveRecovery : null;
+        {
+            return await store.Operations.FindAsync(accepted.Uid, openedAt, cancellationToken) is { } operation
+                ? OperationRun.Of(accepted, operation, steps)
+                : null;
+        }
+        if (await store.Recoveries.FindAsync(accepted.Uid, openedAt, cancellationToken) is not { } recovery)
+        {
+            return null;
+        }
+        var active = recovery.EndedAt is null
+            ? (await store.States.GetAsync(accepted.ClusterId, cancellationToken)).ActiveRecovery
+            : null;
         return OperationRun.Of(accepted, active?.Uid == accepted.Uid ? active : recovery, steps);
     }
 
     private async Task<OperationRun?> FindUnacceptedAsync(string uid, CancellationToken cancellationToken)
     {
-        if (await store.Operations.ListAsync(cancellationToken).FirstOrDefaultAsync(o => o.Uid == uid, cancellationToken) is { } operation)
-            return OperationRun.Of(OperationRun.AcceptanceOf(operation), operation, await store.Steps.ListAsync(uid, cancellationToken));
+        if (
+            await store
+                .Operations.ListAsync(cancellationToken)
+                .FirstOrDefaultAsync(o => o.Uid == uid, cancellationToken) is
+            { } operation
+        )
+        {
+            return OperationRun.Of(
+                OperationRun.AcceptanceOf(operation),
+                operation,
+                await store.Steps.ListAsync(uid, cancellationToken)
+            );
+        }
         return await store.Recoveries.FindAsync(uid, cancellationToken) is { } recovery
-            ? OperationRun.Of(OperationRun.AcceptanceOf(recovery), recovery, await store.Steps.ListAsync(uid, cancellationToken))
+            ? OperationRun.Of(
+                OperationRun.AcceptanceOf(recovery),
+                recovery,
+                await store.Steps.ListAsync(uid, cancellationToken)
+            )
             : null;
     }
 }

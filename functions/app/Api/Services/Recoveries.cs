@@ -19,20 +19,35 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>What is to be asked for.</returns>
     /// <exception cref="OperationException">It is not to be attempted; the message says why.</exception>
-    public async Task<AcceptedOperation> RecoverAsync(InstanceKey failed, InstanceKey? candidate, Caller caller, CancellationToken cancellationToken)
+    public async Task<AcceptedOperation> RecoverAsync(
+        InstanceKey failed,
+        InstanceKey? candidate,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
     {
         var instance = await lookup.ReadInstanceAsync(failed, cancellationToken);
         var finding = instance.Cluster.Findings.FirstOrDefault(f => f.Instance == failed);
         if (finding is null or { Code: AnalysisCode.NoProblem })
-            throw OperationException.Refused($"Recovery not attempted: {failed} is well ({nameof(AnalysisCode.NoProblem)}).");
+        {
+            throw OperationException.Refused(
+                $"Recovery not attempted: {failed} is well ({nameof(AnalysisCode.NoProblem)})."
+            );
+        }
         if (AutoRecoveryPolicy.KindFor(finding.Action) is not { } kind)
         {
             throw OperationException.Refused(
-                $"Recovery not attempted: {failed} is found {FailureAnalysis.LegacyName(finding.Code)} ({finding.Description}), for which no recovery is known.");
+                $"Recovery not attempted: {failed} is found {FailureAnalysis.LegacyName(finding.Code)} ({finding.Description}), for which no recovery is known."
+            );
         }
 
         EnsureMember(instance.Cluster, candidate);
-        var request = Request(instance.Cluster, failed, caller) with { Kind = kind, Code = finding.Code, Designated = candidate };
+        var request = Request(instance.Cluster, failed, caller) with
+        {
+            Kind = kind,
+            Code = finding.Code,
+            Designated = candidate,
+        };
         return Wanted("recover", request);
     }
 
@@ -45,7 +60,12 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
     /// <returns>What is to be asked for.</returns>
     /// <exception cref="OperationException">It is not to be attempted; the message says why.</exception>
     public async Task<AcceptedOperation> TakeOverAsync(
-        ClusterRecord cluster, InstanceKey? designated, bool isAutomatic, Caller caller, CancellationToken cancellationToken)
+        ClusterRecord cluster,
+        InstanceKey? designated,
+        bool isAutomatic,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
     {
         var view = await reader.ReadAsync(cluster, cancellationToken);
         EnsureMember(view, designated);
@@ -66,7 +86,12 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>What is to be asked for.</returns>
     /// <exception cref="OperationException">It is not to be attempted; the message says why.</exception>
-    public async Task<AcceptedOperation> ForceAsync(ClusterRecord cluster, InstanceKey? designated, Caller caller, CancellationToken cancellationToken)
+    public async Task<AcceptedOperation> ForceAsync(
+        ClusterRecord cluster,
+        InstanceKey? designated,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
     {
         var view = await reader.ReadAsync(cluster, cancellationToken);
         EnsureMember(view, designated);
@@ -87,63 +112,85 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
     /// <param name="caller">Who asks.</param>
     /// <param name="cancellationToken">Gives up; it may have been started.</param>
     /// <exception cref="OperationException">Another one runs in the cluster.</exception>
-    public Task<AcceptedOperation> StartAsync(AcceptedOperation wanted, string uid, Caller caller, CancellationToken cancellationToken)
+    public Task<AcceptedOperation> StartAsync(
+        AcceptedOperation wanted,
+        string uid,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
     {
         var request = wanted.Recovery! with { Uid = uid };
         var target = request.Designated is { } designated ? $" in favour of {designated}" : "";
         return runs.StartAsync(
-            wanted with { Uid = uid, Recovery = request },
+            wanted with
+            {
+                Uid = uid,
+                Recovery = request,
+            },
             $"{wanted.Kind} of {request.Primary}{target} was asked for.",
             caller,
             () => DescribeRunningAsync(request, cancellationToken),
-            cancellationToken);
+            cancellationToken
+        );
     }
 
     /// <summary>Starts what one of the others made, and waits for its end.</summary>
     /// <exception cref="OperationException">Another one runs in the cluster.</exception>
-    public async Task<OperationRun> RunAsync(Task<AcceptedOperation> wanted, Caller caller, CancellationToken cancellationToken)
+    public async Task<OperationRun> RunAsync(
+        Task<AcceptedOperation> wanted,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
     {
         var accepted = await StartAsync(await wanted, OperationRunner.NewUid(), caller, cancellationToken);
         return await runs.WaitAsync(accepted.Uid, limit: null, caller.Client, cancellationToken)
             ?? throw OperationException.Refused("The recovery ended without a result.");
     }
 
-    private static AcceptedOperation Wanted(string kind, RecoveryRequest request) => new()
-    {
-        Uid = "",
-        Kind = kind,
-        ClusterId = request.ClusterId,
-        ClusterName = request.ClusterName,
-        Instance = request.Primary,
-        Actor = request.Actor,
-        Recovery = request,
-    };
+    private static AcceptedOperation Wanted(string kind, RecoveryRequest request) =>
+        new()
+        {
+            Uid = "",
+            Kind = kind,
+            ClusterId = request.ClusterId,
+            ClusterName = request.ClusterName,
+            Instance = request.Primary,
+            Actor = request.Actor,
+            Recovery = request,
+        };
 
-    private static InstanceKey PrimaryOf(ClusterView view) => view.Primary?.Key
-        ?? throw OperationException.Refused($"Cluster {view.Record.Name} has no known primary.");
+    private static InstanceKey PrimaryOf(ClusterView view) =>
+        view.Primary?.Key ?? throw OperationException.Refused($"Cluster {view.Record.Name} has no known primary.");
 
     private static void EnsureMember(ClusterView view, InstanceKey? designated)
     {
         if (designated is { } key && !view.Topology.Members.ContainsKey(key))
-            throw OperationException.NotFound($"Instance not found: {key} is not a known instance of cluster {view.Record.Name}.");
+        {
+            throw OperationException.NotFound(
+                $"Instance not found: {key} is not a known instance of cluster {view.Record.Name}."
+            );
+        }
     }
 
-    private static RecoveryRequest Request(ClusterView view, InstanceKey primary, Caller caller) => new()
-    {
-        ClusterId = view.Record.ClusterId,
-        ClusterName = view.Record.Name,
-        ClusterAlias = view.Record.Alias,
-        Primary = primary,
-        Replicas = [.. view.Topology.ReplicasOf(primary).Select(r => r.Key)],
-        IsForced = true,
-        Actor = caller.Actor,
-        NoticedAt = view.State.Detections.FirstOrDefault(d => d.Instance == primary)?.At,
-    };
+    private static RecoveryRequest Request(ClusterView view, InstanceKey primary, Caller caller) =>
+        new()
+        {
+            ClusterId = view.Record.ClusterId,
+            ClusterName = view.Record.Name,
+            ClusterAlias = view.Record.Alias,
+            Primary = primary,
+            Replicas = [.. view.Topology.ReplicasOf(primary).Select(r => r.Key)],
+            IsForced = true,
+            Actor = caller.Actor,
+            NoticedAt = view.State.Detections.FirstOrDefault(d => d.Instance == primary)?.At,
+        };
 
     private async Task<string> DescribeRunningAsync(RecoveryRequest request, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(request.ClusterId, cancellationToken);
-        var since = state.ActiveRecovery is { } active ? $", recovery {active.Uid} of {active.Failed} since {active.StartedAt:u}" : "";
+        var since = state.ActiveRecovery is { } active
+            ? $", recovery {active.Uid} of {active.Failed} since {active.StartedAt:u}"
+            : "";
         return $"Recovery not attempted: a recovery of cluster {request.ClusterName} runs already{since}. Only one may run at a time.";
     }
 }

@@ -11,10 +11,16 @@ internal static class RecoveryPreview
     public static RecoveryPlan Fails(ClusterView view, InstanceKey failed)
     {
         if (!view.Topology.Members.TryGetValue(failed, out var member))
+        {
             throw OperationException.Refused($"{failed} is not an instance of cluster {view.Record.Name}.");
+        }
         var isPrimary = view.Topology.IsPrimary(failed) || view.Topology.IsCoPrimary(failed);
         if (!isPrimary && view.Topology.ReplicasOf(failed).Count == 0)
-            throw OperationException.Refused($"{failed} is not a primary of cluster {view.Record.Name}, and nobody replicates from it: losing it changes nothing for others.");
+        {
+            throw OperationException.Refused(
+                $"{failed} is not a primary of cluster {view.Record.Name}, and nobody replicates from it: losing it changes nothing for others."
+            );
+        }
         var members = view.Topology.Members.Values.Select(m => m == member ? m with { IsLastCheckValid = false } : m);
         var topology = new ClusterTopology(view.Topology.ClusterId, members, view.Topology.Alias);
         // Who is ignored and what may be lost do not depend on who answers.
@@ -33,7 +39,14 @@ internal static class RecoveryPreview
     public static RecoveryPlan TakesOver(ClusterView view, InstanceKey? designated, bool choose = true)
     {
         if (designated is { } key && !view.Topology.Members.ContainsKey(key))
+        {
             throw OperationException.Refused($"{key} is not an instance of cluster {view.Record.Name}.");
-        return RecoveryPlanner.PlanTakeover(view.Topology, view.Rules.Recovery, designated, choose: choose && designated is null);
+        }
+        return RecoveryPlanner.PlanTakeover(
+            view.Topology,
+            view.Rules.Recovery,
+            designated,
+            choose: choose && designated is null
+        );
     }
 }

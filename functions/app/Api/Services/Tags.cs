@@ -18,12 +18,21 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
     /// <param name="engine">Of this engine; null for any.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="OperationException">It is no query; the message says why.</exception>
-    public async Task<IReadOnlyList<InstanceKey>> FindAsync(string query, DatabaseEngine? engine, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<InstanceKey>> FindAsync(
+        string query,
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    )
     {
         var parsed = Parse(TagQuery.Parse, query);
         var tagged = new Dictionary<string, List<InstanceTag>>();
-        foreach (var name in parsed.Names) tagged[name] = await store.Tags.ListByNameAsync(name, cancellationToken);
-        List<InstanceKey> all = parsed.NeedsAll ? [.. (await store.Directory.GetAsync(cancellationToken)).Select(entry => entry.Key)] : [];
+        foreach (var name in parsed.Names)
+        {
+            tagged[name] = await store.Tags.ListByNameAsync(name, cancellationToken);
+        }
+        List<InstanceKey> all = parsed.NeedsAll
+            ? [.. (await store.Directory.GetAsync(cancellationToken)).Select(entry => entry.Key)]
+            : [];
         return [.. parsed.Select(tagged, all).Where(key => engine is null || key.Engine == engine)];
     }
 
@@ -36,9 +45,14 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
     }
 
     /// <summary>Tags of instances of a cluster, by instance; those without any are left out.</summary>
-    public async Task<IReadOnlyDictionary<InstanceKey, List<InstanceTag>>> OfClusterAsync(ClusterView view, CancellationToken cancellationToken)
+    public async Task<IReadOnlyDictionary<InstanceKey, List<InstanceTag>>> OfClusterAsync(
+        ClusterView view,
+        CancellationToken cancellationToken
+    )
     {
-        var tags = await Task.WhenAll(view.Topology.Members.Keys.Select(key => store.Tags.ListAsync(key, cancellationToken)));
+        var tags = await Task.WhenAll(
+            view.Topology.Members.Keys.Select(key => store.Tags.ListAsync(key, cancellationToken))
+        );
         return tags.Where(found => found.Count > 0).ToDictionary(found => found[0].Key);
     }
 
@@ -52,11 +66,20 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
     /// <exception cref="OperationException">The tag is none, or the instance is not known.</exception>
     public async Task PutAsync(InstanceKey key, TagTerm term, Caller caller, CancellationToken cancellationToken)
     {
-        if (term.IsNegated) throw OperationException.Invalid($"Invalid tag: '~{term.Name}': a tag that is set is not negated. Write name or name=value.");
+        if (term.IsNegated)
+        {
+            throw OperationException.Invalid(
+                $"Invalid tag: '~{term.Name}': a tag that is set is not negated. Write name or name=value."
+            );
+        }
         var cluster = await lookup.EnsureKnownAsync(key, cancellationToken);
         var present = await store.Tags.ListAsync(key, cancellationToken);
         if (present.Count >= TagsPerInstance && present.All(tag => tag.Name != term.Name))
-            throw OperationException.Refused($"{key} has {present.Count} tags; an instance may have {TagsPerInstance}.");
+        {
+            throw OperationException.Refused(
+                $"{key} has {present.Count} tags; an instance may have {TagsPerInstance}."
+            );
+        }
         var tag = new InstanceTag(key, term.Name, term.Value ?? "");
         await store.Tags.SaveAsync(tag, cancellationToken);
         await audit.WriteAsync("tag", cluster.ClusterId, key, caller, $"{key} was tagged {tag.Display}.");
@@ -65,7 +88,12 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
     /// <summary>Takes a tag off an instance, with a value only where it has that value.</summary>
     /// <returns>The instance, if it had the tag.</returns>
     /// <exception cref="OperationException">The tag is none.</exception>
-    public async Task<IReadOnlyList<InstanceKey>> RemoveAsync(InstanceKey key, TagTerm term, Caller caller, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<InstanceKey>> RemoveAsync(
+        InstanceKey key,
+        TagTerm term,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
     {
         RefuseNegation(term);
         var found = await store.Tags.FindAsync(key, term.Name, cancellationToken);
@@ -75,17 +103,38 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
     /// <summary>Takes a tag with a value off every instance that has it.</summary>
     /// <returns>Those that had it, in the order of their keys.</returns>
     /// <exception cref="OperationException">The tag is none, or has no value.</exception>
-    public async Task<IReadOnlyList<InstanceKey>> RemoveEverywhereAsync(TagTerm term, Caller caller, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<InstanceKey>> RemoveEverywhereAsync(
+        TagTerm term,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
     {
         RefuseNegation(term);
-        if (term.Value is null) throw OperationException.Invalid($"Untag: either indicate an instance or a tag value; {term.Name} alone would be taken off every instance.");
-        return await RemoveAsync(await store.Tags.ListByNameAsync(term.Name, cancellationToken), term, caller, cancellationToken);
+        if (term.Value is null)
+        {
+            throw OperationException.Invalid(
+                $"Untag: either indicate an instance or a tag value; {term.Name} alone would be taken off every instance."
+            );
+        }
+        return await RemoveAsync(
+            await store.Tags.ListByNameAsync(term.Name, cancellationToken),
+            term,
+            caller,
+            cancellationToken
+        );
     }
 
     private async Task<IReadOnlyList<InstanceKey>> RemoveAsync(
-        IReadOnlyList<InstanceTag> present, TagTerm term, Caller caller, CancellationToken cancellationToken)
+        IReadOnlyList<InstanceTag> present,
+        TagTerm term,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
     {
-        var meant = present.Where(tag => term.Value is null || tag.Value == term.Value).OrderBy(tag => tag.Key).ToList();
+        var meant = present
+            .Where(tag => term.Value is null || tag.Value == term.Value)
+            .OrderBy(tag => tag.Key)
+            .ToList();
         foreach (var tag in meant)
         {
             await store.Tags.RemoveAsync(tag, cancellationToken);
@@ -97,7 +146,12 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
 
     private static void RefuseNegation(TagTerm term)
     {
-        if (term.IsNegated) throw OperationException.Invalid($"Untag does not support negation: '~{term.Name}'. Write name or name=value.");
+        if (term.IsNegated)
+        {
+            throw OperationException.Invalid(
+                $"Untag does not support negation: '~{term.Name}'. Write name or name=value."
+            );
+        }
     }
 
     private static T Parse<T>(Func<string, T> parse, string text)

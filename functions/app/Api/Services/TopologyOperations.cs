@@ -8,7 +8,13 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Api.Services;
 
 /// <summary>Operations on topologies that a person asks for: shown as a dry run, or run and waited for.</summary>
-internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning planning, Discovery discovery, FleetStore store, OperationRunner runs)
+internal sealed class TopologyOperations(
+    FleetLookup lookup,
+    OperationPlanning planning,
+    Discovery discovery,
+    FleetStore store,
+    OperationRunner runs
+)
 {
     /// <summary>A request as the planner wants it.</summary>
     /// <param name="kind">The operation.</param>
@@ -24,11 +30,19 @@ internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning p
         InstanceKey? target,
         string pattern,
         IReadOnlyDictionary<string, string>? arguments,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken
+    )
     {
         if (OperationRules.Find(kind) is not { } rule)
-            throw OperationException.Invalid($"'{kind}' is no operation; there are {string.Join(", ", OperationRules.All.Select(r => r.Kind))}.");
-        if (!Patterns.TryParse(pattern, out _, out var error)) throw OperationException.Invalid($"'{pattern}' is not a regular expression that can be used: {error}.");
+        {
+            throw OperationException.Invalid(
+                $"'{kind}' is no operation; there are {string.Join(", ", OperationRules.All.Select(r => r.Kind))}."
+            );
+        }
+        if (!Patterns.TryParse(pattern, out _, out var error))
+        {
+            throw OperationException.Invalid($"'{pattern}' is not a regular expression that can be used: {error}.");
+        }
         var cluster = await lookup.FindClusterAsync(instance, cancellationToken);
         return new OperationRequest
         {
@@ -42,7 +56,8 @@ internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning p
     }
 
     /// <summary>What the operation would do now. Changes nothing.</summary>
-    public Task<OperationPlan> PlanAsync(OperationRequest request, CancellationToken cancellationToken) => planning.PlanAsync(request, cancellationToken);
+    public Task<OperationPlan> PlanAsync(OperationRequest request, CancellationToken cancellationToken) =>
+        planning.PlanAsync(request, cancellationToken);
 
     /// <summary>Starts an operation.</summary>
     /// <param name="request">What is to be done.</param>
@@ -50,7 +65,12 @@ internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning p
     /// <param name="caller">Who asks.</param>
     /// <param name="cancellationToken">Gives up; it may have been started.</param>
     /// <exception cref="OperationException">Another one runs in the cluster.</exception>
-    public async Task<AcceptedOperation> StartAsync(OperationRequest request, string uid, Caller caller, CancellationToken cancellationToken)
+    public async Task<AcceptedOperation> StartAsync(
+        OperationRequest request,
+        string uid,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
     {
         var cluster = await store.Clusters.FindAsync(request.ClusterId, cancellationToken);
         var accepted = new AcceptedOperation
@@ -63,7 +83,13 @@ internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning p
             Actor = caller.Actor,
             Order = new OperationOrder(uid, request, cluster?.Name ?? "", caller.Actor),
         };
-        return await runs.StartAsync(accepted, Describe(request), caller, () => DescribeRunningAsync(request, cancellationToken), cancellationToken);
+        return await runs.StartAsync(
+            accepted,
+            Describe(request),
+            caller,
+            () => DescribeRunningAsync(request, cancellationToken),
+            cancellationToken
+        );
     }
 
     /// <summary>Runs an operation and waits for its end.</summary>
@@ -72,13 +98,25 @@ internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning p
     /// <param name="cancellationToken">Ends the wait; the operation goes on.</param>
     /// <returns>How it ended: it was done, in whole or in part, or tried and failed.</returns>
     /// <exception cref="OperationException">Nothing was changed; the message says why.</exception>
-    public async Task<OperationRecord> RunAsync(OperationRequest request, Caller caller, CancellationToken cancellationToken)
+    public async Task<OperationRecord> RunAsync(
+        OperationRequest request,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
     {
         var accepted = await StartAsync(request, OperationRunner.NewUid(), caller, cancellationToken);
         var run = await runs.WaitAsync(accepted.Uid, limit: null, caller.Client, cancellationToken);
         if (run?.Operation is not { } record)
-            throw new OperationException(OperationError.Conflict, $"{request.Kind} was not begun. {string.Join(' ', run?.Errors ?? [])}");
-        if (record.Status == OperationStatus.Refused) throw OperationException.Refused(string.Join(' ', record.Errors));
+        {
+            throw new OperationException(
+                OperationError.Conflict,
+                $"{request.Kind} was not begun. {string.Join(' ', run?.Errors ?? [])}"
+            );
+        }
+        if (record.Status == OperationStatus.Refused)
+        {
+            throw OperationException.Refused(string.Join(' ', record.Errors));
+        }
         await RefreshAsync(record, cancellationToken);
         return record;
     }
@@ -91,7 +129,8 @@ internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning p
     }
 
     /// <summary>Operations, newest first.</summary>
-    public IAsyncEnumerable<OperationRecord> ReadAsync(CancellationToken cancellationToken) => store.Operations.ListAsync(cancellationToken);
+    public IAsyncEnumerable<OperationRecord> ReadAsync(CancellationToken cancellationToken) =>
+        store.Operations.ListAsync(cancellationToken);
 
     private static string Describe(OperationRequest request)
     {
@@ -103,7 +142,8 @@ internal sealed class TopologyOperations(FleetLookup lookup, OperationPlanning p
     private async Task<string> DescribeRunningAsync(OperationRequest request, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(request.ClusterId, cancellationToken);
-        var running = OperationGate.Refuse(state) ?? "Another operation of the cluster runs; one at a time per cluster.";
+        var running = OperationGate.Refuse(state)
+            ?? "Another operation of the cluster runs; one at a time per cluster.";
         return $"{request.Kind} was not begun. {running}";
     }
 }

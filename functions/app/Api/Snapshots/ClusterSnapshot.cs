@@ -51,37 +51,52 @@ internal sealed record ClusterSnapshot
     public Heartbeat? Heartbeat { get; init; }
 
     /// <summary>What is known of a cluster, as a snapshot.</summary>
-    public static ClusterSnapshot Of(ClusterView view) => new()
-    {
-        ClusterId = view.Record.ClusterId,
-        Name = view.Record.Name,
-        Alias = view.Record.Alias,
-        Domain = view.Record.Domain,
-        Primary = view.Record.Primary,
-        Outlook = view.Record.Outlook,
-        SuggestedAlias = view.Topology.Alias,
-        At = view.Now,
-        Rules = view.Rules,
-        Members = [.. view.Topology.Members.Values],
-        Maintenance = [.. view.State.Maintenance.Values.Where(m => m.IsActive(view.Now)).OrderBy(m => m.Key)],
-        Demoted = view.State.Demoted,
-        AreRecoveriesDisabled = view.State.AreRecoveriesDisabled,
-        Heartbeat = view.Heartbeat,
-    };
+    public static ClusterSnapshot Of(ClusterView view) =>
+        new()
+        {
+            ClusterId = view.Record.ClusterId,
+            Name = view.Record.Name,
+            Alias = view.Record.Alias,
+            Domain = view.Record.Domain,
+            Primary = view.Record.Primary,
+            Outlook = view.Record.Outlook,
+            SuggestedAlias = view.Topology.Alias,
+            At = view.Now,
+            Rules = view.Rules,
+            Members = [.. view.Topology.Members.Values],
+            Maintenance = [.. view.State.Maintenance.Values.Where(m => m.IsActive(view.Now)).OrderBy(m => m.Key)],
+            Demoted = view.State.Demoted,
+            AreRecoveriesDisabled = view.State.AreRecoveriesDisabled,
+            Heartbeat = view.Heartbeat,
+        };
 
     /// <summary>The snapshot, as what was known.</summary>
     /// <param name="pollSeconds">Seconds between two probes of an instance.</param>
-    public ClusterView ToView(int pollSeconds) => new(
-        new ClusterRecord { ClusterId = ClusterId, Name = Name, Alias = Alias, Domain = Domain, Primary = Primary, Outlook = Outlook },
-        new ClusterTopology(ClusterId, Members, SuggestedAlias),
-        new ClusterState
-        {
-            Maintenance = Maintenance.ToDictionary(m => FleetTables.RowKey(m.Key)),
-            Demoted = Demoted,
-            AreRecoveriesDisabled = AreRecoveriesDisabled,
-        },
-        Heartbeat,
-        new Ham4DbOptions { InstancePollSeconds = pollSeconds, ReasonableReplicationLagSeconds = (int)Rules.Analysis.ReasonableReplicationLagSeconds },
-        At,
-        Rules);
+    public ClusterView ToView(int pollSeconds) =>
+        new(
+            new ClusterRecord
+            {
+                ClusterId = ClusterId,
+                Name = Name,
+                Alias = Alias,
+                Domain = Domain,
+                Primary = Primary,
+                Outlook = Outlook,
+            },
+            new ClusterTopology(ClusterId, Members, SuggestedAlias),
+            new ClusterState
+            {
+                Maintenance = Maintenance.ToDictionary(m => FleetTables.RowKey(m.Key)),
+                Demoted = Demoted,
+                AreRecoveriesDisabled = AreRecoveriesDisabled,
+            },
+            Heartbeat,
+            new Ham4DbOptions
+            {
+                InstancePollSeconds = pollSeconds,
+                ReasonableReplicationLagSeconds = (int)Rules.Analysis.ReasonableReplicationLagSeconds,
+            },
+            At,
+            Rules
+        );
 }

@@ -10,15 +10,25 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.Snapshots;
 
 /// <summary>Gives what analysis and planning know of all clusters, or of one.</summary>
-internal sealed class SnapshotEndpoint(FleetReader reader, FleetLookup lookup, Ham4DbOptions options, TimeProvider time) : IEndpointGroup
+internal sealed class SnapshotEndpoint(FleetReader reader, FleetLookup lookup, Ham4DbOptions options, TimeProvider time)
+    : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group)
     {
-        group.MapGet("/snapshot", GetAsync)
-            .Named("TakeSnapshot", "What analysis and planning know, of all clusters or of one, to be looked at without a service. Holds no credentials.").FilteredByCluster();
+        group
+            .MapGet("/snapshot", GetAsync)
+            .Named(
+                "TakeSnapshot",
+                "What analysis and planning know, of all clusters or of one, to be looked at without a service. Holds no credentials."
+            )
+            .FilteredByCluster();
     }
 
-    public async Task<JsonHttpResult<FleetSnapshot>> GetAsync(string? cluster, HttpContext context, CancellationToken cancellationToken)
+    public async Task<JsonHttpResult<FleetSnapshot>> GetAsync(
+        string? cluster,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
     {
         var views = await V2Scope.ViewsAsync(reader, lookup, cluster, context, cancellationToken);
         return TypedResults.Json(
@@ -30,6 +40,7 @@ internal sealed class SnapshotEndpoint(FleetReader reader, FleetLookup lookup, H
                 InstancePollSeconds = options.InstancePollSeconds,
                 Clusters = [.. views.Select(ClusterSnapshot.Of)],
             },
-            V2Json.Options);
+            V2Json.Options
+        );
     }
 }

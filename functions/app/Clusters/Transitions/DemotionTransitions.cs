@@ -7,8 +7,13 @@ internal static class DemotionTransitions
 {
     /// <summary>Takes back the demotions of a recovery that was abandoned.</summary>
     public static ClusterState ReturnRole(ClusterState state, string uid) =>
-        state is { ActiveRecovery: null, LastRecovery: { IsAbandoned: true } left } && left.Uid == uid && state.Demoted.Any(d => d.RecoveryUid == uid)
-            ? state with { Demoted = [.. state.Demoted.Where(d => d.RecoveryUid != uid)] }
+        state is { ActiveRecovery: null, LastRecovery: { IsAbandoned: true } left }
+        && left.Uid == uid
+        && state.Demoted.Any(d => d.RecoveryUid == uid)
+            ? state with
+            {
+                Demoted = [.. state.Demoted.Where(d => d.RecoveryUid != uid)],
+            }
             : state;
 
     /// <summary>Forgets one that has rejoined, with its downtime, or notes why it has not.</summary>
@@ -16,7 +21,10 @@ internal static class DemotionTransitions
     {
         var rejoined = report.Problem.Length == 0;
         var downtimes = new Dictionary<string, Downtime>(state.Downtimes);
-        if (rejoined) downtimes.Remove(FleetTables.RowKey(report.Key));
+        if (rejoined)
+        {
+            downtimes.Remove(FleetTables.RowKey(report.Key));
+        }
         return state with
         {
             Downtimes = downtimes,
@@ -27,19 +35,26 @@ internal static class DemotionTransitions
     }
 
     /// <summary>Notes that its own transactions may be discarded.</summary>
-    public static ClusterState ApproveRejoin(ClusterState state, ApproveRejoin approval) => state with
-    {
-        Demoted = [.. state.Demoted.Select(d => d.Key == approval.Key ? d with { ApprovalUid = approval.Uid, AwaitsDecision = false } : d)],
-    };
+    public static ClusterState ApproveRejoin(ClusterState state, ApproveRejoin approval) =>
+        state with
+        {
+            Demoted =
+            [
+                .. state.Demoted.Select(d =>
+                    d.Key == approval.Key ? d with { ApprovalUid = approval.Uid, AwaitsDecision = false } : d
+                ),
+            ],
+        };
 
     // A decision is for what was shown: if it came to nothing, the next one is another.
-    private static DemotedInstance Tried(DemotedInstance demoted, RejoinReport report) => demoted with
-    {
-        Problem = report.Problem,
-        ErrantGtidSet = report.ErrantGtidSet,
-        OwnLog = report.OwnLog,
-        IsBegun = report.IsBegun,
-        AwaitsDecision = report.AwaitsDecision,
-        ApprovalUid = report.AwaitsDecision ? "" : demoted.ApprovalUid,
-    };
+    private static DemotedInstance Tried(DemotedInstance demoted, RejoinReport report) =>
+        demoted with
+        {
+            Problem = report.Problem,
+            ErrantGtidSet = report.ErrantGtidSet,
+            OwnLog = report.OwnLog,
+            IsBegun = report.IsBegun,
+            AwaitsDecision = report.AwaitsDecision,
+            ApprovalUid = report.AwaitsDecision ? "" : demoted.ApprovalUid,
+        };
 }

@@ -10,8 +10,17 @@ internal static class InstanceTransitions
     {
         var row = FleetTables.RowKey(begin.Key);
         var running = state.Downtimes.GetValueOrDefault(row);
-        if (begin.IsConditional && running != begin.Instead && running != begin.Downtime) return (state, false);
-        return (state with { Downtimes = new Dictionary<string, Downtime>(state.Downtimes) { [row] = begin.Downtime } }, true);
+        if (begin.IsConditional && running != begin.Instead && running != begin.Downtime)
+        {
+            return (state, false);
+        }
+        return (
+            state with
+            {
+                Downtimes = new Dictionary<string, Downtime>(state.Downtimes) { [row] = begin.Downtime },
+            },
+            true
+        );
     }
 
     /// <summary>Ends a downtime, unless another runs than the one that was meant.</summary>
@@ -19,22 +28,35 @@ internal static class InstanceTransitions
     {
         var downtimes = new Dictionary<string, Downtime>(state.Downtimes);
         var runs = downtimes.Remove(FleetTables.RowKey(end.Key), out var running);
-        if (end.IsConditional && running != end.Meant) return (state, EndedDowntime.Changed);
+        if (end.IsConditional && running != end.Meant)
+        {
+            return (state, EndedDowntime.Changed);
+        }
         return runs ? (state with { Downtimes = downtimes }, EndedDowntime.Ended) : (state, EndedDowntime.None);
     }
 
     /// <summary>Sets a promotion rule.</summary>
-    public static ClusterState RegisterPromotionRule(ClusterState state, RegisterPromotionRule register) => state with
-    {
-        PromotionRules = new Dictionary<string, RegisteredPromotionRule>(state.PromotionRules) { [FleetTables.RowKey(register.Key)] = register.Rule },
-    };
+    public static ClusterState RegisterPromotionRule(ClusterState state, RegisterPromotionRule register) =>
+        state with
+        {
+            PromotionRules = new Dictionary<string, RegisteredPromotionRule>(state.PromotionRules)
+            {
+                [FleetTables.RowKey(register.Key)] = register.Rule,
+            },
+        };
 
     /// <summary>Sets the host under which replicas find an instance; an empty one removes it.</summary>
-    public static (ClusterState State, bool HadOne) RegisterVirtualName(ClusterState state, RegisterVirtualName register)
+    public static (ClusterState State, bool HadOne) RegisterVirtualName(
+        ClusterState state,
+        RegisterVirtualName register
+    )
     {
         var names = new Dictionary<string, string>(state.VirtualNames);
         var hadOne = names.Remove(FleetTables.RowKey(register.Key));
-        if (register.Host.Length > 0) names[FleetTables.RowKey(register.Key)] = register.Host;
+        if (register.Host.Length > 0)
+        {
+            names[FleetTables.RowKey(register.Key)] = register.Host;
+        }
         return (state with { VirtualNames = names }, hadOne);
     }
 
@@ -42,9 +64,17 @@ internal static class InstanceTransitions
     public static ClusterState Move(ClusterState state, MoveInstance move)
     {
         var (from, to) = (FleetTables.RowKey(move.From), FleetTables.RowKey(move.To));
-        var isKnown = state.Downtimes.ContainsKey(from) || state.Maintenance.ContainsKey(from) || state.PromotionRules.ContainsKey(from) || state.VirtualNames.ContainsKey(from)
-            || state.Demoted.Any(d => d.Key == move.From) || state.Detections.Any(d => d.Instance == move.From);
-        if (!isKnown) return state;
+        var isKnown =
+            state.Downtimes.ContainsKey(from)
+            || state.Maintenance.ContainsKey(from)
+            || state.PromotionRules.ContainsKey(from)
+            || state.VirtualNames.ContainsKey(from)
+            || state.Demoted.Any(d => d.Key == move.From)
+            || state.Detections.Any(d => d.Instance == move.From);
+        if (!isKnown)
+        {
+            return state;
+        }
         return state with
         {
             Downtimes = Rekey(state.Downtimes),
@@ -59,7 +89,10 @@ internal static class InstanceTransitions
         Dictionary<string, T> Rekey<T>(IReadOnlyDictionary<string, T> decisions)
         {
             var rekeyed = new Dictionary<string, T>(decisions);
-            if (rekeyed.Remove(from, out var decision)) rekeyed.TryAdd(to, decision);
+            if (rekeyed.Remove(from, out var decision))
+            {
+                rekeyed.TryAdd(to, decision);
+            }
             return rekeyed;
         }
     }

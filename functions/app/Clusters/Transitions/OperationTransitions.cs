@@ -6,13 +6,24 @@ namespace Ham4Db.Functions.Clusters.Transitions;
 internal static class OperationTransitions
 {
     /// <summary>Opens an operation under a new epoch, or says why not; ends one that was left open.</summary>
-    public static (ClusterState State, string? Refusal, OperationRecord? Abandoned) Open(ClusterState state, OpenOperation open, DecidingManager manager, DateTimeOffset now)
+    public static (ClusterState State, string? Refusal, OperationRecord? Abandoned) Open(
+        ClusterState state,
+        OpenOperation open,
+        DecidingManager manager,
+        DateTimeOffset now
+    )
     {
-        if (state.ActiveOperation?.Uid == open.Order.Uid) return (state, null, null);
+        if (state.ActiveOperation?.Uid == open.Order.Uid)
+        {
+            return (state, null, null);
+        }
         var before = state.ActiveOperation;
         state = OperationGate.Abandon(state, manager.Opened.OperationUid, now);
         var abandoned = before is not null && state.ActiveOperation is null ? state.LastOperation : null;
-        if (OperationGate.Refuse(state) is { } refusal) return (state, refusal, abandoned);
+        if (OperationGate.Refuse(state) is { } refusal)
+        {
+            return (state, refusal, abandoned);
+        }
         var opened = state with
         {
             Epoch = state.Epoch + 1,
@@ -23,7 +34,11 @@ internal static class OperationTransitions
     }
 
     /// <summary>Ends the active operation, or adds to the last one how far it came.</summary>
-    public static (ClusterState State, OperationRecord? Ended) Close(ClusterState state, OperationOutcome outcome, DateTimeOffset now)
+    public static (ClusterState State, OperationRecord? Ended) Close(
+        ClusterState state,
+        OperationOutcome outcome,
+        DateTimeOffset now
+    )
     {
         if (state.ActiveOperation is { } active && active.Uid == outcome.Uid)
         {
@@ -31,24 +46,36 @@ internal static class OperationTransitions
             return (state with { ActiveOperation = null, LastOperation = ended }, ended);
         }
 
-        if (state.LastOperation is not { } last || last.Uid != outcome.Uid) return (state, null);
-        var completed = last with { Plan = outcome.Plan ?? last.Plan, Done = outcome.Done, Errors = [.. last.Errors.Union(outcome.Errors)] };
+        if (state.LastOperation is not { } last || last.Uid != outcome.Uid)
+        {
+            return (state, null);
+        }
+        var completed = last with
+        {
+            Plan = outcome.Plan ?? last.Plan,
+            Done = outcome.Done,
+            Errors = [.. last.Errors.Union(outcome.Errors)],
+        };
         return (state with { LastOperation = completed }, completed);
     }
 
     /// <summary>Marks the active operation as cancelled.</summary>
     public static ClusterState Cancel(ClusterState state, CancelOperation cancel) =>
         state.ActiveOperation is { Cancel: null } active && active.Uid == cancel.Uid
-            ? state with { ActiveOperation = active with { Cancel = cancel.Cancel } }
+            ? state with
+            {
+                ActiveOperation = active with { Cancel = cancel.Cancel },
+            }
             : state;
 
-    private static OperationRecord Record(OpenOperation open, long epoch) => new()
-    {
-        Uid = open.Order.Uid,
-        Request = open.Order.Request,
-        ClusterName = open.Order.ClusterName,
-        Epoch = epoch,
-        Actor = open.Order.Actor,
-        StartedAt = open.At,
-    };
+    private static OperationRecord Record(OpenOperation open, long epoch) =>
+        new()
+        {
+            Uid = open.Order.Uid,
+            Request = open.Order.Request,
+            ClusterName = open.Order.ClusterName,
+            Epoch = epoch,
+            Actor = open.Order.Actor,
+            StartedAt = open.At,
+        };
 }

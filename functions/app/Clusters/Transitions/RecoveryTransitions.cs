@@ -11,14 +11,38 @@ namespace Ham4Db.Functions.Clusters.Transitions;
 internal static class RecoveryTransitions
 {
     /// <summary>Opens a recovery under a new epoch, or notes in the state why it is blocked.</summary>
-    public static ClusterState Open(ClusterState state, OpenRecovery open, GlobalSwitch global, DecidingManager manager, Ham4DbOptions options, DateTimeOffset now)
+    public static ClusterState Open(
+        ClusterState state,
+        OpenRecovery open,
+        GlobalSwitch global,
+        DecidingManager manager,
+        Ham4DbOptions options,
+        DateTimeOffset now
+    )
     {
         var request = open.Request;
-        if (request.TakesOverFrom.Length > 0) return TakeOver(state, request, manager, now);
-        if (state.ActiveRecovery?.Uid == open.Uid) return state;
-        state = OperationGate.Abandon(RecoveryGate.Abandon(state, request, IsRunBy(state, manager.Opened.Uid, manager.Name) ? manager.Opened.Uid : "", now), ownUid: "", now);
+        if (request.TakesOverFrom.Length > 0)
+        {
+            return TakeOver(state, request, manager, now);
+        }
+        if (state.ActiveRecovery?.Uid == open.Uid)
+        {
+            return state;
+        }
+        state = OperationGate.Abandon(
+            RecoveryGate.Abandon(
+                state,
+                request,
+                IsRunBy(state, manager.Opened.Uid, manager.Name) ? manager.Opened.Uid : "",
+                now
+            ),
+            ownUid: "",
+            now
+        );
         if (RecoveryGate.Refuse(state, request, global, BlockPeriod(options), now) is { } block)
+        {
             return state with { Block = block };
+        }
         var recovery = new RecoveryRecord
         {
             Uid = open.Uid,
@@ -54,8 +78,14 @@ internal static class RecoveryTransitions
             ActiveRecovery = state.ActiveRecovery! with { Plan = plan },
             Demoted =
             [
-                .. state.Demoted.Where(d => d.Key != plan.OldPrimary && d.Key != plan.Candidate && !begin.FailedCandidates.Contains(d.Key)),
-                Demote(plan.OldPrimary, begin.OldPrimaryServerId) with { WasLossless = begin.WasLossless, FilteredBy = plan.FilteredBy },
+                .. state.Demoted.Where(d =>
+                    d.Key != plan.OldPrimary && d.Key != plan.Candidate && !begin.FailedCandidates.Contains(d.Key)
+                ),
+                Demote(plan.OldPrimary, begin.OldPrimaryServerId) with
+                {
+                    WasLossless = begin.WasLossless,
+                    FilteredBy = plan.FilteredBy,
+                },
                 .. begin.FailedCandidates.Select(key => Demote(key, "")),
             ],
         };
@@ -72,7 +102,12 @@ internal static class RecoveryTransitions
     }
 
     /// <summary>Ends the active recovery.</summary>
-    public static ClusterState Close(ClusterState state, RecoveryOutcome outcome, Ham4DbOptions options, DateTimeOffset now)
+    public static ClusterState Close(
+        ClusterState state,
+        RecoveryOutcome outcome,
+        Ham4DbOptions options,
+        DateTimeOffset now
+    )
     {
         var active = state.ActiveRecovery!;
         var closed = active with
@@ -88,45 +123,102 @@ internal static class RecoveryTransitions
         {
             ActiveRecovery = null,
             LastRecovery = closed,
-            RecentRecoveries = [closed.AsRecent(closed.Status), .. RecoveryGate.Recent(state, BlockPeriod(options), now)],
-            FormerAlias = closed.Kind.ChangesPrimary() && closed.Successor is not null && ClusterAlias.Configured(closed.ClusterName, options) is { Length: > 0 } alias ? alias : state.FormerAlias,
-            LatestPromotion = closed.Kind.ChangesPrimary() && closed.Successor is { } successor ? new LatestPromotion(successor, now) : state.LatestPromotion,
-            Announced = outcome.IsSuccessful ? [.. state.Announced.Where(d => d.Instance != closed.Failed)] : state.Announced,
-            Downtimes = outcome.IsSuccessful && closed.Kind.ChangesPrimary() ? LostInstances.After(state, outcome, options, now) : state.Downtimes,
-            Demoted = outcome.IsSuccessful || outcome.StaysDemoted ? state.Demoted : [.. state.Demoted.Where(d => d.RecoveryUid != active.Uid)],
+            RecentRecoveries =
+            [
+                closed.AsRecent(closed.Status),
+                .. RecoveryGate.Recent(state, BlockPeriod(options), now),
+            ],
+            FormerAlias =
+                closed.Kind.ChangesPrimary()
+                && closed.Successor is not null
+                && ClusterAlias.Configured(closed.ClusterName, options) is { Length: > 0 } alias
+                    ? alias
+                    : state.FormerAlias,
+            LatestPromotion =
+                closed.Kind.ChangesPrimary() && closed.Successor is { } successor
+                    ? new LatestPromotion(successor, now)
+                    : state.LatestPromotion,
+            Announced = outcome.IsSuccessful
+                ? [.. state.Announced.Where(d => d.Instance != closed.Failed)]
+                : state.Announced,
+            Downtimes =
+                outcome.IsSuccessful && closed.Kind.ChangesPrimary()
+                    ? LostInstances.After(state, outcome, options, now)
+                    : state.Downtimes,
+            Demoted =
+                outcome.IsSuccessful || outcome.StaysDemoted
+                    ? state.Demoted
+                    : [.. state.Demoted.Where(d => d.RecoveryUid != active.Uid)],
             Detections = [],
         };
     }
 
     /// <summary>Lifts the block that a recovery put on further automatic ones.</summary>
-    public static ClusterState Acknowledge(ClusterState state, RecoveryRecord acknowledged) => state with
-    {
-        LastRecovery = state.LastRecovery?.Uid == acknowledged.Uid ? acknowledged : state.LastRecovery,
-        RecentRecoveries = [.. state.RecentRecoveries.Where(r => r.Uid != acknowledged.Uid)],
-        Announced = [.. state.Announced.Where(d => d.Instance != acknowledged.Failed)],
-        Block = null,
-    };
+    public static ClusterState Acknowledge(ClusterState state, RecoveryRecord acknowledged) =>
+        state with
+        {
+            LastRecovery = state.LastRecovery?.Uid == acknowledged.Uid ? acknowledged : state.LastRecovery,
+            RecentRecoveries = [.. state.RecentRecoveries.Where(r => r.Uid != acknowledged.Uid)],
+            Announced = [.. state.Announced.Where(d => d.Instance != acknowledged.Failed)],
+            Block = null,
+        };
 
     /// <summary>How far a recovery had come under the manager before; null unless it was taken over with a plan.</summary>
-    public static RecoverySoFar? SoFar(ClusterState state, RecoveryRecord active) => state.Work is { Handovers: > 0 } && active.Plan is { } plan
-        ? new RecoverySoFar(plan, [.. state.Demoted.Where(d => d.RecoveryUid == active.Uid && d.Key != plan.OldPrimary).Select(d => d.Key)], active.IsBeingUndone)
-        : null;
+    public static RecoverySoFar? SoFar(ClusterState state, RecoveryRecord active) =>
+        state.Work is { Handovers: > 0 } && active.Plan is { } plan
+            ? new RecoverySoFar(
+                plan,
+                [
+                    .. state
+                        .Demoted.Where(d => d.RecoveryUid == active.Uid && d.Key != plan.OldPrimary)
+                        .Select(d => d.Key),
+                ],
+                active.IsBeingUndone
+            )
+            : null;
 
     /// <summary>Whether a recovery is active and a manager's: another may have taken it over while that one was thought to be gone.</summary>
     public static bool IsRunBy(ClusterState state, string uid, string manager) =>
         state.ActiveRecovery?.Uid == uid && (state.Work is not { } work || work.Uid != uid || work.IsOf(manager));
 
     // The new epoch stops the other manager before its next change, should it live after all.
-    private static ClusterState TakeOver(ClusterState state, RecoveryRequest request, DecidingManager manager, DateTimeOffset now)
+    private static ClusterState TakeOver(
+        ClusterState state,
+        RecoveryRequest request,
+        DecidingManager manager,
+        DateTimeOffset now
+    )
     {
-        ClusterState Refuse(ClusterState left, string reason) => left with { Block = new BlockedRecovery(request.Primary, request.Code, reason, request.Uid, now, Until: null) };
+        ClusterState Refuse(ClusterState left, string reason) =>
+            left with
+            {
+                Block = new BlockedRecovery(request.Primary, request.Code, reason, request.Uid, now, Until: null),
+            };
 
-        if (state is not { ActiveRecovery: { } active, Work: { } work } || active.Uid != request.Uid || work.Uid != request.Uid) return Refuse(state, $"Recovery {request.Uid} has ended.");
-        if (work.Manager == manager.Name) return state;
-        if (work.Manager != request.TakesOverFrom) return Refuse(state, $"Manager {work.Manager} goes on with recovery {request.Uid}.");
+        if (
+            state is not { ActiveRecovery: { } active, Work: { } work }
+            || active.Uid != request.Uid
+            || work.Uid != request.Uid
+        )
+        {
+            return Refuse(state, $"Recovery {request.Uid} has ended.");
+        }
+        if (work.Manager == manager.Name)
+        {
+            return state;
+        }
+        if (work.Manager != request.TakesOverFrom)
+        {
+            return Refuse(state, $"Manager {work.Manager} goes on with recovery {request.Uid}.");
+        }
         // What is known of it without the store may be long out of date.
         if (work.Handovers == ManagerWork.MostHandovers || manager.IsDetached)
-            return Refuse(RecoveryGate.EndLeft(state, active, now), $"Recovery {request.Uid} was left by its manager and is given up; the next one begins anew.");
+        {
+            return Refuse(
+                RecoveryGate.EndLeft(state, active, now),
+                $"Recovery {request.Uid} was left by its manager and is given up; the next one begins anew."
+            );
+        }
         return state with
         {
             Epoch = state.Epoch + 1,
@@ -135,5 +227,6 @@ internal static class RecoveryTransitions
         };
     }
 
-    private static TimeSpan BlockPeriod(Ham4DbOptions options) => TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds);
+    private static TimeSpan BlockPeriod(Ham4DbOptions options) =>
+        TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds);
 }

@@ -16,17 +16,46 @@ internal sealed partial record ClientCredentials(string User, string Password)
         List<(int, string)> warnings = [];
         foreach (var (index, line) in lines.Select(line => line.Trim()).Index())
         {
-            if (line.StartsWith("!include", StringComparison.Ordinal)) warnings.Add((index + 1, "Included files are not read: user and password must stand in this one."));
-            if (line.StartsWith('[')) isClient = line[1..].Split(']')[0].TrimEnd().Equals("client", StringComparison.OrdinalIgnoreCase);
+            if (line.StartsWith("!include", StringComparison.Ordinal))
+            {
+                warnings.Add((index + 1, "Included files are not read: user and password must stand in this one."));
+            }
+            if (line.StartsWith('['))
+            {
+                isClient = line[1..].Split(']')[0].TrimEnd().Equals("client", StringComparison.OrdinalIgnoreCase);
+            }
             var setting = BeforeComment().Match(line).Value;
-            if (!isClient || setting.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, var value]) continue;
-            if (name.ToLowerInvariant() is "user" or "loose-user") user = Unquote(value);
-            if (name.ToLowerInvariant() is not ("password" or "loose-password")) continue;
+            if (!isClient || setting.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, var value])
+            {
+                continue;
+            }
+            if (name.ToLowerInvariant() is "user" or "loose-user")
+            {
+                user = Unquote(value);
+            }
+            if (name.ToLowerInvariant() is not ("password" or "loose-password"))
+            {
+                continue;
+            }
             password = Unquote(value);
             if (setting.Length < line.Length && (value.Length == 0 || setting[^1] is not (' ' or '\t' or '"' or '\'')))
-                warnings.Add((index + 1, "The password ends before the #, as for MySQL's clients. If the # belongs to it, put the password in quotes."));
+            {
+                warnings.Add(
+                    (
+                        index + 1,
+                        "The password ends before the #, as for MySQL's clients. If the # belongs to it, put the password in quotes."
+                    )
+                );
+            }
             if (Escaped().Matches(value).Any(match => char.IsLetter(match.Value[1])))
-                warnings.Add((index + 1, @"In the password \b, \n, \r, \s and \t are one character each, as for MySQL's clients. If a backslash is meant, write it twice."));
+            {
+                warnings.Add(
+                    (
+                        index + 1,
+                        @"In the password \b, \n, \r, \s and \t are one character each, as for MySQL's clients. If a backslash is meant, write it twice."
+                    )
+                );
+            }
         }
 
         return new ClientCredentials(user, password) { Warnings = warnings };
@@ -35,15 +64,17 @@ internal sealed partial record ClientCredentials(string User, string Password)
     /// <summary>The user alone.</summary>
     public override string ToString() => User;
 
-    private static string Unquote(string value) => Escaped().Replace(value is ['"', .., '"'] or ['\'', .., '\''] ? value[1..^1] : value, match => match.Value[1] switch
-    {
-        'b' => "\b",
-        'n' => "\n",
-        'r' => "\r",
-        's' => " ",
-        't' => "\t",
-        var itself => $"{itself}",
-    });
+    private static string Unquote(string value) =>
+        Escaped()
+            .Replace(value is ['"', .., '"'] or ['\'', .., '\''] ? value[1..^1] : value, match => match.Value[1] switch
+                {
+                    'b' => "\b",
+                    'n' => "\n",
+                    'r' => "\r",
+                    's' => " ",
+                    't' => "\t",
+                    var itself => $"{itself}",
+                });
 
     // A quote that is not closed lasts to the end of the line.
     [GeneratedRegex("""^("(\\.?|[^"\\])*"?|'(\\.?|[^'\\])*'?|[^#"'])*""", RegexOptions.ExplicitCapture, 10_000)]

@@ -7,16 +7,22 @@ internal sealed class ConfigurationReport
 
     public IReadOnlyList<ConfigurationNote> Notes => _notes;
 
-    public void Inform(string place, string key, string text) => _notes.Add(new(ConfigurationNoteLevel.Information, place, key, text));
+    public void Inform(string place, string key, string text) =>
+        _notes.Add(new(ConfigurationNoteLevel.Information, place, key, text));
 
-    public void Warn(string place, string key, string text) => _notes.Add(new(ConfigurationNoteLevel.Warning, place, key, text));
+    public void Warn(string place, string key, string text) =>
+        _notes.Add(new(ConfigurationNoteLevel.Warning, place, key, text));
 
-    public void Fail(string place, string key, string text) => _notes.Add(new(ConfigurationNoteLevel.Error, place, key, text));
+    public void Fail(string place, string key, string text) =>
+        _notes.Add(new(ConfigurationNoteLevel.Error, place, key, text));
 
     /// <exception cref="ConfigurationException">There was an error.</exception>
     public void ThrowIfFailed()
     {
         var errors = _notes.Where(note => note.Level == ConfigurationNoteLevel.Error).ToArray();
-        if (errors.Length > 0) throw new ConfigurationException(errors) { Notes = _notes };
+        if (errors.Length > 0)
+        {
+            throw new ConfigurationException(errors) { Notes = _notes };
+        }
     }
 }

@@ -15,16 +15,30 @@ internal static class ConfigurationSettings
             var place = $"setting {SectionName}__{section.Key}";
             var children = section.GetChildren().ToArray();
             if (children.Length > 0 && !string.IsNullOrEmpty(section.Value))
-                report.Fail(place, section.Key, $"{section.Key} is given both as one text and by its parts ({SectionName}__{section.Key}__{children[0].Key}): keep one of them.");
+            {
+                report.Fail(
+                    place,
+                    section.Key,
+                    $"{section.Key} is given both as one text and by its parts ({SectionName}__{section.Key}__{children[0].Key}): keep one of them."
+                );
+            }
             else if (children.Length > 0)
+            {
                 yield return new(section.Key, Parts(children), place);
+            }
             else
+            {
                 yield return new(section.Key, JsonSerializer.SerializeToElement(section.Value), place);
+            }
         }
     }
 
     private static JsonElement Parts(IConfigurationSection[] children) =>
         children.All(child => int.TryParse(child.Key, out _))
-            ? JsonSerializer.SerializeToElement(children.OrderBy(child => int.Parse(child.Key)).Select(child => child.Value ?? ""))
-            : JsonSerializer.SerializeToElement(children.ToDictionary(child => child.Key, child => child.Value ?? "", StringComparer.Ordinal));
+            ? JsonSerializer.SerializeToElement(
+                children.OrderBy(child => int.Parse(child.Key)).Select(child => child.Value ?? "")
+            )
+            : JsonSerializer.SerializeToElement(
+                children.ToDictionary(child => child.Key, child => child.Value ?? "", StringComparer.Ordinal)
+            );
 }

@@ -11,7 +11,8 @@ public sealed class ConfigurationState
     /// <summary>A configuration that was made in code, and cannot be read again.</summary>
     public ConfigurationState(Ham4DbOptions options) => Options = options;
 
-    private ConfigurationState(LoadedOptions loaded, Func<string?, LoadedOptions> load) => (Options, Notes, _load) = (loaded.Options, loaded.Notes, load);
+    private ConfigurationState(LoadedOptions loaded, Func<string?, LoadedOptions> load) =>
+        (Options, Notes, _load) = (loaded.Options, loaded.Notes, load);
 
     /// <summary>The options in force; the very object that everybody has.</summary>
     public Ham4DbOptions Options { get; }
@@ -32,23 +33,33 @@ public sealed class ConfigurationState
     /// <exception cref="ConfigurationException">Something is wrong; it tells all that is.</exception>
     public ReloadOutcome Reload(string? furtherFile)
     {
-        if (_load is null) throw Error("The configuration of this process was not read from a file, and cannot be read again.");
+        if (_load is null)
+        {
+            throw Error("The configuration of this process was not read from a file, and cannot be read again.");
+        }
         if (furtherFile is not null && !furtherFile.EndsWith(".json", StringComparison.OrdinalIgnoreCase))
+        {
             throw Error($"{furtherFile} is not a file of the configuration; allowed: one whose name ends in .json.");
+        }
         lock (_lock)
         {
             var loaded = _load(furtherFile);
             var changed = OptionKey.All.Where(key => !key.IsSame(Options, loaded.Options)).ToList();
             var live = changed.Where(key => !StartKeys.All.Contains(key.Name)).ToList();
             // Everybody holds this object and reads it when it is needed, so that this is all it takes.
-            foreach (var key in live) key.Set(Options, key.Get(loaded.Options));
+            foreach (var key in live)
+            {
+                key.Set(Options, key.Get(loaded.Options));
+            }
             Notes = loaded.Notes;
             return new ReloadOutcome(
                 [.. live.Select(key => key.Name)],
                 [.. changed.Except(live).Select(key => key.Name)],
-                [.. loaded.Notes.Where(note => note.Level == ConfigurationNoteLevel.Warning)]);
+                [.. loaded.Notes.Where(note => note.Level == ConfigurationNoteLevel.Warning)]
+            );
         }
     }
 
-    private static ConfigurationException Error(string text) => new([new ConfigurationNote(ConfigurationNoteLevel.Error, "", "", text)]);
+    private static ConfigurationException Error(string text) =>
+        new([new ConfigurationNote(ConfigurationNoteLevel.Error, "", "", text)]);
 }

@@ -8,5 +8,9 @@ namespace Ham4Db.Functions.Configuration.Loading;
 public sealed record KnownKey(string Reason, IReadOnlyList<string>? Harmless = null)
 {
     internal bool IsMissed(JsonElement value) =>
-        Harmless is not null && !Harmless.Contains(value.ValueKind == JsonValueKind.String ? value.GetString() : value.GetRawText(), StringComparer.OrdinalIgnoreCase);
+        Harmless is not null
+        && !Harmless.Contains(
+            value.ValueKind == JsonValueKind.String ? value.GetString() : value.GetRawText(),
+            StringComparer.OrdinalIgnoreCase
+        );
 }

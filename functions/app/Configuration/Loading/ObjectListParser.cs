@@ -19,15 +19,26 @@ internal static class ObjectListParser<T>
         AllowTrailingCommas = true,
     };
 
-    private static readonly string Fields = string.Join(", ", typeof(T).GetProperties().Where(property => property.CanWrite).Select(property => property.Name));
+    private static readonly string Fields = string.Join(
+        ", ",
+        typeof(T).GetProperties().Where(property => property.CanWrite).Select(property => property.Name)
+    );
 
     /// <summary>Parses the list; a text is JSON.</summary>
     public static bool TryParse(
-        string key, JsonElement given, Func<string, string> expand, [NotNullWhen(true)] out IReadOnlyList<T>? value, [NotNullWhen(false)] out string? error)
+        string key,
+        JsonElement given,
+        Func<string, string> expand,
+        [NotNullWhen(true)] out IReadOnlyList<T>? value,
+        [NotNullWhen(false)] out string? error
+    )
     {
         try
         {
-            var node = given.ValueKind == JsonValueKind.String ? JsonNode.Parse(given.GetString()!) : JsonSerializer.SerializeToNode(given);
+            var node =
+                given.ValueKind == JsonValueKind.String
+                    ? JsonNode.Parse(given.GetString()!)
+                    : JsonSerializer.SerializeToNode(given);
             value = Expand(node, expand).Deserialize<T[]>(Options);
             error = value is null || value.Any(item => item is null) ? Explain(key, "") : null;
         }
@@ -42,11 +53,16 @@ internal static class ObjectListParser<T>
     private static string Explain(string key, string place) =>
         $"{key} is not right{place} (its value is not shown); allowed: a list of objects with the fields {Fields}.";
 
-    private static JsonNode? Expand(JsonNode? node, Func<string, string> expand) => node switch
-    {
-        JsonArray array => new JsonArray([.. array.Select(item => Expand(item, expand))]),
-        JsonObject item => new JsonObject(item.Select(pair => KeyValuePair.Create(pair.Key, Expand(pair.Value, expand)))),
-        JsonValue text when text.GetValueKind() == JsonValueKind.String => JsonValue.Create(expand(text.GetValue<string>())),
-        _ => node?.DeepClone(),
-    };
+    private static JsonNode? Expand(JsonNode? node, Func<string, string> expand) =>
+        node switch
+        {
+            JsonArray array => new JsonArray([.. array.Select(item => Expand(item, expand))]),
+            JsonObject item => new JsonObject(
+                item.Select(pair => KeyValuePair.Create(pair.Key, Expand(pair.Value, expand)))
+            ),
+            JsonValue text when text.GetValueKind() == JsonValueKind.String => JsonValue.Create(
+                expand(text.GetValue<string>())
+            ),
+            _ => node?.DeepClone(),
+        };
 }

@@ -18,10 +18,13 @@ internal sealed class OptionKey
 
     /// <summary>All of them, by name.</summary>
     public static IReadOnlyList<OptionKey> All { get; } =
-        [.. typeof(Ham4DbOptions).GetProperties(BindingFlags.Public | BindingFlags.Instance)
+    [
+        .. typeof(Ham4DbOptions)
+            .GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(property => property.CanWrite)
             .OrderBy(property => property.Name, StringComparer.Ordinal)
-            .Select(property => new OptionKey(property))];
+            .Select(property => new OptionKey(property)),
+    ];
 
     private static Dictionary<string, OptionKey> ByName { get; } =
         All.Select(key => (Name: key.Name, Key: key))
@@ -45,14 +48,19 @@ internal sealed class OptionKey
     public void Set(Ham4DbOptions options, object value) => _property.SetValue(options, value);
 
     /// <summary>Whether two sets of options agree on it.</summary>
-    public bool IsSame(Ham4DbOptions one, Ham4DbOptions other) => (Get(one), Get(other)) switch
-    {
-        (IReadOnlyList<WebhookEndpoint> left, IReadOnlyList<WebhookEndpoint> right) => JsonSerializer.Serialize(left) == JsonSerializer.Serialize(right),
-        (IReadOnlyList<ProxySqlAdmin> left, IReadOnlyList<ProxySqlAdmin> right) => JsonSerializer.Serialize(left) == JsonSerializer.Serialize(right),
-        (IReadOnlyDictionary<string, string> left, IReadOnlyDictionary<string, string> right) => left.Order().SequenceEqual(right.Order()),
-        (IEnumerable<object> left, IEnumerable<object> right) => left.SequenceEqual(right),
-        var (left, right) => left.Equals(right),
-    };
+    public bool IsSame(Ham4DbOptions one, Ham4DbOptions other) =>
+        (Get(one), Get(other)) switch
+        {
+            (IReadOnlyList<WebhookEndpoint> left, IReadOnlyList<WebhookEndpoint> right) => JsonSerializer.Serialize(
+                left
+            ) == JsonSerializer.Serialize(right),
+            (IReadOnlyList<ProxySqlAdmin> left, IReadOnlyList<ProxySqlAdmin> right) => JsonSerializer.Serialize(left)
+                == JsonSerializer.Serialize(right),
+            (IReadOnlyDictionary<string, string> left, IReadOnlyDictionary<string, string> right) => left.Order()
+                .SequenceEqual(right.Order()),
+            (IEnumerable<object> left, IEnumerable<object> right) => left.SequenceEqual(right),
+            var (left, right) => left.Equals(right),
+        };
 
     /// <summary>The value as text. A secret is shown only where nobody set it.</summary>
     public string Display(Ham4DbOptions options)
@@ -68,7 +76,8 @@ internal sealed class OptionKey
                 IReadOnlyList<ProxySqlAdmin> admins => $"[{string.Join(", ", admins)}]",
                 IReadOnlyList<TopologyCredentials> accounts => $"[{string.Join(", ", accounts)}]",
                 IReadOnlyList<string> list => $"[{string.Join(", ", list)}]",
-                IReadOnlyDictionary<string, string> map => $"{{{string.Join(", ", map.Select(pair => $"{pair.Key}: {pair.Value}"))}}}",
+                IReadOnlyDictionary<string, string> map =>
+                    $"{{{string.Join(", ", map.Select(pair => $"{pair.Key}: {pair.Value}"))}}}",
                 _ => value.ToString()!,
             };
     }

@@ -21,9 +21,22 @@ internal sealed class OptionValues
         if (_assignments.TryGetValue(key, out var before) && before.Source == source)
         {
             if (string.Equals(before.Entry.Key, entry.Key, StringComparison.OrdinalIgnoreCase))
-                report.Warn(entry.Place, key.Name, $"{key.Name} is given twice; this one counts, not the one at {before.Entry.Place}.");
+            {
+                report.Warn(
+                    entry.Place,
+                    key.Name,
+                    $"{key.Name} is given twice; this one counts, not the one at {before.Entry.Place}."
+                );
+            }
             else if (!before.Value.Equals(value))
-                Refuse(key, entry, $"{before.Entry.Key} and {entry.Key} are two names of one key and differ: keep one of them.", report);
+            {
+                Refuse(
+                    key,
+                    entry,
+                    $"{before.Entry.Key} and {entry.Key} are two names of one key and differ: keep one of them.",
+                    report
+                );
+            }
         }
 
         _assignments[key] = new(source, entry, value);
@@ -32,21 +45,33 @@ internal sealed class OptionValues
     /// <summary>Takes note of a wrong value.</summary>
     public void Refuse(OptionKey key, ConfigurationEntry entry, string error, ConfigurationReport report)
     {
-        if (key.Rule.Backend) _backendErrors.Add((entry.Place, key.Name, error));
-        else report.Fail(entry.Place, key.Name, error);
+        if (key.Rule.Backend)
+        {
+            _backendErrors.Add((entry.Place, key.Name, error));
+        }
+        else
+        {
+            report.Fail(entry.Place, key.Name, error);
+        }
     }
 
     /// <summary>Tells what is wrong with the keys of the backend, which is to be used.</summary>
     public void FailBackend(ConfigurationReport report)
     {
-        foreach (var (place, key, text) in _backendErrors) report.Fail(place, key, text);
+        foreach (var (place, key, text) in _backendErrors)
+        {
+            report.Fail(place, key, text);
+        }
     }
 
     /// <summary>Defaults with the values set.</summary>
     public Ham4DbOptions ToOptions()
     {
         var options = new Ham4DbOptions();
-        foreach (var (key, assignment) in _assignments) key.Set(options, assignment.Value);
+        foreach (var (key, assignment) in _assignments)
+        {
+            key.Set(options, assignment.Value);
+        }
         return options;
     }
 

@@ -14,9 +14,7 @@ public sealed class OptionsLoader(Func<string, string?> environment, string work
 
     /// <summary>A loader for this process.</summary>
     public OptionsLoader()
-        : this(Environment.GetEnvironmentVariable, Directory.GetCurrentDirectory())
-    {
-    }
+        : this(Environment.GetEnvironmentVariable, Directory.GetCurrentDirectory()) { }
 
     /// <summary>Loads and checks the options.</summary>
     /// <param name="file">The configuration file; null searches ham4db.conf.json in /etc, ./conf and ., later ones being stronger, and where there is none orchestrator.conf.json in the same places.</param>
@@ -27,13 +25,19 @@ public sealed class OptionsLoader(Func<string, string?> environment, string work
     {
         var report = new ConfigurationReport();
         var values = new OptionValues();
-        foreach (var path in FindFiles(file).Concat(furtherFile is null ? [] : [Path.GetFullPath(furtherFile, workingFolder)]))
+        foreach (
+            var path in FindFiles(file)
+                .Concat(furtherFile is null ? [] : [Path.GetFullPath(furtherFile, workingFolder)])
+        )
         {
             report.Inform(path, "", "Configuration file in use.");
             Assign(ConfigurationFile.Read(path, report), values, report);
         }
 
-        if (settings is not null) Assign(ConfigurationSettings.Read(settings, report), values, report);
+        if (settings is not null)
+        {
+            Assign(ConfigurationSettings.Read(settings, report), values, report);
+        }
         var options = new OptionRules(environment, workingFolder, values, report).Complete(values.ToOptions());
         report.ThrowIfFailed();
         return new(options, report.Notes);
@@ -41,7 +45,10 @@ public sealed class OptionsLoader(Func<string, string?> environment, string work
 
     private string[] FindFiles(string? file)
     {
-        if (file is not null) return [Path.GetFullPath(file, workingFolder)];
+        if (file is not null)
+        {
+            return [Path.GetFullPath(file, workingFolder)];
+        }
         string[] folders = [systemFolder, Path.Combine(workingFolder, "conf"), workingFolder];
         string[] Existing(string name) => [.. folders.Select(folder => Path.Combine(folder, name)).Where(File.Exists)];
         return Existing("ham4db.conf.json") is { Length: > 0 } own ? own : Existing("orchestrator.conf.json");
@@ -52,13 +59,22 @@ public sealed class OptionsLoader(Func<string, string?> environment, string work
         var source = values.BeginSource();
         foreach (var entry in entries)
         {
-            if (entry.Value.ValueKind is JsonValueKind.Null) continue;
+            if (entry.Value.ValueKind is JsonValueKind.Null)
+            {
+                continue;
+            }
             if (OptionKey.Find(entry.Key) is not { } key)
+            {
                 KnownKeys.Report(entry, report);
+            }
             else if (!_parser.TryParse(key, entry.Value, out var value, out var error))
+            {
                 values.Refuse(key, entry, error, report);
+            }
             else
+            {
                 values.Set(source, key, entry, value, report);
+            }
         }
     }
 }

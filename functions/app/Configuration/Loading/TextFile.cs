@@ -11,10 +11,21 @@ internal static class TextFile
     public static string Read(string path)
     {
         var bytes = File.ReadAllBytes(path);
-        using var reader = new StreamReader(new MemoryStream(bytes), Encoding.UTF8, detectEncodingFromByteOrderMarks: true);
+        using var reader = new StreamReader(
+            new MemoryStream(bytes),
+            Encoding.UTF8,
+            detectEncodingFromByteOrderMarks: true
+        );
         var text = reader.ReadToEnd();
         // UTF-16 without its mark has zeros.
-        var unknown = text.IndexOf(reader.CurrentEncoding is UTF8Encoding && !Utf8.IsValid(bytes) ? '\uFFFD' : '\0', StringComparison.Ordinal);
-        return unknown < 0 ? text : throw new IOException($"line {text.AsSpan(0, unknown).Count('\n') + 1} is not encoded as UTF-8. Save the file as UTF-8.");
+        var unknown = text.IndexOf(
+            reader.CurrentEncoding is UTF8Encoding && !Utf8.IsValid(bytes) ? '\uFFFD' : '\0',
+            StringComparison.Ordinal
+        );
+        return unknown < 0
+            ? text
+            : throw new IOException(
+                $"line {text.AsSpan(0, unknown).Count('\n') + 1} is not encoded as UTF-8. Save the file as UTF-8."
+            );
     }
 }

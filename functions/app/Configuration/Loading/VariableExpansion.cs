@@ -7,15 +7,25 @@ internal sealed partial class VariableExpansion(Func<string, string?> environmen
 {
     /// <summary>The text with its variables replaced; adds the names of those that are not set to <paramref name="unset"/>.</summary>
     public string Expand(string text, ICollection<string> unset) =>
-        Variable().Replace(text, match =>
-        {
-            if (match.Value.StartsWith("$$", StringComparison.Ordinal)) return match.Value[1..];
-            var name = match.Groups["name"].Value;
-            if (environment(name) is { } value) return value;
-            unset.Add(name);
-            return "";
-        });
+        Variable()
+            .Replace(text, match =>
+            {
+                if (match.Value.StartsWith("$$", StringComparison.Ordinal))
+                {
+                    return match.Value[1..];
+                }
+                var name = match.Groups["name"].Value;
+                if (environment(name) is { } value)
+                {
+                    return value;
+                }
+                unset.Add(name);
+                return "";
+            });
 
-    [GeneratedRegex(@"\$?\$\{(?<name>[A-Za-z_][A-Za-z0-9_]*)\}", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    [GeneratedRegex(
+        @"\$?\$\{(?<name>[A-Za-z_][A-Za-z0-9_]*)\}",
+        RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking
+    )]
     private static partial Regex Variable();
 }

@@ -19,19 +19,57 @@ namespace Ham4Db.Functions.Hosting.Warmup;
 /// A failover runs code that has never run in this process, and would spend most of its time on compiling it: even packages, which are compiled ahead,
 /// lack what async methods and JSON need. That is done here, once, soon after the start. It calls no server.
 /// </summary>
-public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider time, ILogger<RecoveryWarmup> logger) : BackgroundService
+public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider time, ILogger<RecoveryWarmup> logger)
+    : BackgroundService
 {
     // Discovery, and a recovery that was interrupted, come first.
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(2);
 
-    private static readonly Type[] OfAssemblies = [typeof(RecoverCluster), typeof(RecoveryPlanner), typeof(MySqlEngine), typeof(PostgreSqlEngine)];
-    private static readonly string[] Folders = ["Recovery", "Monitoring", "Clusters", "Planning", "Inventory", "Engines", "Store", "Services"];
-    private static readonly Type[] Callers = [typeof(RecoveryCalls), typeof(CallTargets), typeof(FleetLookup), typeof(RecoveryMapper), typeof(AnalysisMapper)];
+    private static readonly Type[] OfAssemblies =
+    [
+        typeof(RecoverCluster),
+        typeof(RecoveryPlanner),
+        typeof(MySqlEngine),
+        typeof(PostgreSqlEngine),
+    ];
+    private static readonly string[] Folders =
+    [
+        "Recovery",
+        "Monitoring",
+        "Clusters",
+        "Planning",
+        "Inventory",
+        "Engines",
+        "Store",
+        "Services",
+    ];
+    private static readonly Type[] Callers =
+    [
+        typeof(RecoveryCalls),
+        typeof(CallTargets),
+        typeof(FleetLookup),
+        typeof(RecoveryMapper),
+        typeof(AnalysisMapper),
+    ];
 
     private static readonly Type[] Messages =
-        [typeof(RecoveryStepInput), typeof(PreparedRecovery), typeof(BeginPromotion), typeof(PromotionResult), typeof(RecoveryOutcome), typeof(RejoinReport), typeof(List<Detection>)];
+    [
+        typeof(RecoveryStepInput),
+        typeof(PreparedRecovery),
+        typeof(BeginPromotion),
+        typeof(PromotionResult),
+        typeof(RecoveryOutcome),
+        typeof(RejoinReport),
+        typeof(List<Detection>),
+    ];
 
-    private static readonly Type[] Rows = [typeof(ClusterState), typeof(ClusterRecord), typeof(ClusterMember), typeof(RecoveryStepRecord)];
+    private static readonly Type[] Rows =
+    [
+        typeof(ClusterState),
+        typeof(ClusterRecord),
+        typeof(ClusterMember),
+        typeof(RecoveryStepRecord),
+    ];
 
     // What is compiled is so for every host of this process.
     private static bool _isDone;
@@ -39,8 +77,14 @@ public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider t
     /// <summary>Does it now.</summary>
     public static void Run(CancellationToken cancellationToken)
     {
-        foreach (var type in Messages) JsonDataConverter.Default.Deserialize(JsonDataConverter.Default.Serialize(Samples.Of(type)), type);
-        foreach (var type in Rows) System.Text.Json.JsonSerializer.Deserialize(FleetJson.Write(Samples.Of(type)), type, FleetJson.Options);
+        foreach (var type in Messages)
+        {
+            JsonDataConverter.Default.Deserialize(JsonDataConverter.Default.Serialize(Samples.Of(type)), type);
+        }
+        foreach (var type in Rows)
+        {
+            System.Text.Json.JsonSerializer.Deserialize(FleetJson.Write(Samples.Of(type)), type, FleetJson.Options);
+        }
         System.Text.Json.JsonSerializer.Serialize(Samples.Of(typeof(LegacyRecovery)), LegacyJson.Options);
         foreach (var type in OfAssemblies.SelectMany(one => one.Assembly.GetTypes()).Where(IsNeeded))
         {
@@ -52,12 +96,23 @@ public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider t
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (!options.PrecompileRecoveries) return;
+        if (!options.PrecompileRecoveries)
+        {
+            return;
+        }
         try
         {
             await Task.Delay(Delay, time, stoppingToken);
-            if (Interlocked.Exchange(ref _isDone, true)) return;
-            await Task.Factory.StartNew(() => Run(stoppingToken), stoppingToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            if (Interlocked.Exchange(ref _isDone, true))
+            {
+                return;
+            }
+            await Task.Factory.StartNew(
+                () => Run(stoppingToken),
+                stoppingToken,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -65,8 +120,13 @@ public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider t
         }
     }
 
-    private static bool IsNeeded(Type type) => type.Namespace?.Split('.').Any(Folders.Contains) == true || Callers.Contains(type.DeclaringType ?? type);
+    private static bool IsNeeded(Type type) =>
+        type.Namespace?.Split('.').Any(Folders.Contains) == true || Callers.Contains(type.DeclaringType ?? type);
 
-    [LoggerMessage(1013, LogLevel.Warning, "Recovery code could not be compiled in advance; the first failover takes some tenths of a second longer")]
+    [LoggerMessage(
+        1013,
+        LogLevel.Warning,
+        "Recovery code could not be compiled in advance; the first failover takes some tenths of a second longer"
+    )]
     private static partial void Failed(ILogger logger, Exception exception);
 }

@@ -9,20 +9,43 @@ internal static class Samples
     public static object? Of(Type type)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
-        if (type == typeof(string)) return "";
-        if (type == typeof(InstanceKey)) return new InstanceKey(DatabaseEngine.MySql, "sample", 1);
-        if (type.GenericTypeArguments is [var item] && typeof(List<>).MakeGenericType(item) is var list && list.IsAssignableTo(type))
+        if (type == typeof(string))
+        {
+            return "";
+        }
+        if (type == typeof(InstanceKey))
+        {
+            return new InstanceKey(DatabaseEngine.MySql, "sample", 1);
+        }
+        if (
+            type.GenericTypeArguments is [var item]
+            && typeof(List<>).MakeGenericType(item) is var list
+            && list.IsAssignableTo(type)
+        )
         {
             var items = (IList)Activator.CreateInstance(list)!;
             items.Add(Of(item));
             return items;
         }
 
-        if (type.IsEnum || type.Namespace?.StartsWith(nameof(Ham4Db), StringComparison.Ordinal) != true || type.GetConstructors() is not [var constructor, ..])
+        if (
+            type.IsEnum
+            || type.Namespace?.StartsWith(nameof(Ham4Db), StringComparison.Ordinal) != true
+            || type.GetConstructors() is not [var constructor, ..]
+        )
+        {
             return type.IsValueType ? Activator.CreateInstance(type) : null;
-        var sample = constructor.Invoke([.. constructor.GetParameters().Select(parameter => Of(parameter.ParameterType))]);
+        }
+        var sample = constructor.Invoke([
+            .. constructor.GetParameters().Select(parameter => Of(parameter.ParameterType)),
+        ]);
         foreach (var property in type.GetProperties().Where(p => p.CanWrite))
-            if (Of(property.PropertyType) is { } value) property.SetValue(sample, value);
+        {
+            if (Of(property.PropertyType) is { } value)
+            {
+                property.SetValue(sample, value);
+            }
+        }
         return sample;
     }
 }

@@ -27,12 +27,26 @@ public sealed class AllowList
     /// <returns>Why the host is refused; null when it is not, or when its addresses decide.</returns>
     public string? Refuse(string host, int port)
     {
-        if (port is < 1 or > 65535) return $"{port} is not a port; allowed: 1 to 65535.";
+        if (port is < 1 or > 65535)
+        {
+            return $"{port} is not a port; allowed: 1 to 65535.";
+        }
         var name = Normalize(host);
-        if (name.Length == 0) return "The host is empty.";
-        if (IPAddress.TryParse(name, out var address)) return Refuse(name, address, port);
-        if (Uri.CheckHostName(name) is UriHostNameType.Unknown) return $"{name} is not a host name.";
-        return AllowsName(name, port) || _items.Any(item => item.IsByAddress && item.AllowsPort(port)) ? null : Outside(name, port);
+        if (name.Length == 0)
+        {
+            return "The host is empty.";
+        }
+        if (IPAddress.TryParse(name, out var address))
+        {
+            return Refuse(name, address, port);
+        }
+        if (Uri.CheckHostName(name) is UriHostNameType.Unknown)
+        {
+            return $"{name} is not a host name.";
+        }
+        return AllowsName(name, port) || _items.Any(item => item.IsByAddress && item.AllowsPort(port))
+            ? null
+            : Outside(name, port);
     }
 
     /// <summary>Looks the host up and checks each of its addresses.</summary>
@@ -41,13 +55,24 @@ public sealed class AllowList
     /// <exception cref="System.Net.Sockets.SocketException">The name cannot be resolved.</exception>
     public async ValueTask<IPAddress[]> ResolveAllowedAsync(string host, int port, CancellationToken cancellationToken)
     {
-        if (Refuse(host, port) is { } reason) throw new HostNotAllowedException(reason);
+        if (Refuse(host, port) is { } reason)
+        {
+            throw new HostNotAllowedException(reason);
+        }
         var name = Normalize(host);
-        if (IPAddress.TryParse(name, out var literal)) return [literal];
+        if (IPAddress.TryParse(name, out var literal))
+        {
+            return [literal];
+        }
         var addresses = await _resolve(name, cancellationToken);
         var allowed = addresses.Where(address => Refuse(name, address, port) is null).ToArray();
-        if (allowed.Length > 0) return allowed;
-        throw new HostNotAllowedException(addresses.Length == 0 ? $"{name} has no address." : Refuse(name, addresses[0], port)!);
+        if (allowed.Length > 0)
+        {
+            return allowed;
+        }
+        throw new HostNotAllowedException(
+            addresses.Length == 0 ? $"{name} has no address." : Refuse(name, addresses[0], port)!
+        );
     }
 
     /// <summary>The same for an instance, as engines ask it.</summary>
@@ -67,12 +92,18 @@ public sealed class AllowList
     private string? Refuse(string name, IPAddress address, int port)
     {
         var shown = name == address.ToString() ? name : $"{name} ({address})";
-        if (ForbiddenAddresses.KindOf(address) is { } kind) return $"{shown} is {kind}, which is never connected to.";
+        if (ForbiddenAddresses.KindOf(address) is { } kind)
+        {
+            return $"{shown} is {kind}, which is never connected to.";
+        }
         var plain = ForbiddenAddresses.Unwrap(address);
-        return AllowsName(name, port) || _items.Any(item => item.AllowsPort(port) && item.AllowsAddress(plain)) ? null : Outside(shown, port);
+        return AllowsName(name, port) || _items.Any(item => item.AllowsPort(port) && item.AllowsAddress(plain))
+            ? null
+            : Outside(shown, port);
     }
 
-    private bool AllowsName(string name, int port) => _items.Length == 0 || _items.Any(item => item.AllowsPort(port) && item.AllowsName(name));
+    private bool AllowsName(string name, int port) =>
+        _items.Length == 0 || _items.Any(item => item.AllowsPort(port) && item.AllowsName(name));
 
     private static string Outside(string shown, int port) => $"{shown}, port {port}, is outside DiscoveryAllowedHosts.";
 

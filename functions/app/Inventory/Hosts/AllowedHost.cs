@@ -21,7 +21,8 @@ internal sealed partial class AllowedHost
     public static string? Explain(string text) => Parse(text).Error;
 
     /// <exception cref="FormatException">The text is not an item.</exception>
-    public static AllowedHost Create(string text) => Parse(text) is { Item: { } item } ? item : throw new FormatException($"\"{text}\": {Explain(text)}.");
+    public static AllowedHost Create(string text) =>
+        Parse(text) is { Item: { } item } ? item : throw new FormatException($"\"{text}\": {Explain(text)}.");
 
     public bool AllowsPort(int port) => _port is null || _port == port;
 
@@ -31,19 +32,54 @@ internal sealed partial class AllowedHost
 
     private static (AllowedHost? Item, string? Error) Parse(string text)
     {
-        if (!TrySplitPort(text.Trim(), out var host, out var port)) return (null, "its port is not a number from 1 to 65535");
-        if (IPNetwork.TryParse(host, out var network)) return (new(network, null, port), null);
-        if (host.Contains('/')) return (null, "it is not a CIDR range such as 10.0.0.0/24");
-        if (HostFilters.IsAddress(host)) return (new(SingleAddress(ForbiddenAddresses.Unwrap(IPAddress.Parse(host))), null, port), null);
-        if (host == "*") return (new(null, AnyName(), port), null);
-        if (!HostPattern().IsMatch(host)) return (null, "allowed: a host name with * for parts of a label, an address or a CIDR range, each with an optional :port");
+        if (!TrySplitPort(text.Trim(), out var host, out var port))
+        {
+            return (null, "its port is not a number from 1 to 65535");
+        }
+        if (IPNetwork.TryParse(host, out var network))
+        {
+            return (new(network, null, port), null);
+        }
+        if (host.Contains('/'))
+        {
+            return (null, "it is not a CIDR range such as 10.0.0.0/24");
+        }
+        if (HostFilters.IsAddress(host))
+        {
+            return (new(SingleAddress(ForbiddenAddresses.Unwrap(IPAddress.Parse(host))), null, port), null);
+        }
+        if (host == "*")
+        {
+            return (new(null, AnyName(), port), null);
+        }
+        if (!HostPattern().IsMatch(host))
+        {
+            return (
+                null,
+                "allowed: a host name with * for parts of a label, an address or a CIDR range, each with an optional :port"
+            );
+        }
         // "10.0.*" would also match the name 10.0.example, which anybody may own.
-        if (!host.Any(char.IsAsciiLetter)) return (null, "ranges of addresses are written as CIDR, such as 10.0.0.0/24");
+        if (!host.Any(char.IsAsciiLetter))
+        {
+            return (null, "ranges of addresses are written as CIDR, such as 10.0.0.0/24");
+        }
         var pattern = "^" + Regex.Escape(host.TrimEnd('.')).Replace("\\*", "[^.:]*", StringComparison.Ordinal) + "$";
-        return (new(null, new Regex(pattern, RegexOptions.NonBacktracking | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant), port), null);
+        return (
+            new(
+                null,
+                new Regex(
+                    pattern,
+                    RegexOptions.NonBacktracking | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+                ),
+                port
+            ),
+            null
+        );
     }
 
-    private static IPNetwork SingleAddress(IPAddress address) => new(address, address.AddressFamily == AddressFamily.InterNetwork ? 32 : 128);
+    private static IPNetwork SingleAddress(IPAddress address) =>
+        new(address, address.AddressFamily == AddressFamily.InterNetwork ? 32 : 128);
 
     private static bool TrySplitPort(string text, out string host, out int? port)
     {
@@ -53,11 +89,17 @@ internal sealed partial class AllowedHost
         var hasPort = closing >= 0 ? colon > closing : colon >= 0 && text.IndexOf(':') == colon;
         if (hasPort)
         {
-            if (!ushort.TryParse(text.AsSpan(colon + 1), out var number) || number == 0) return false;
+            if (!ushort.TryParse(text.AsSpan(colon + 1), out var number) || number == 0)
+            {
+                return false;
+            }
             (host, port) = (text[..colon], number);
         }
 
-        if (host is ['[', .., ']']) host = host[1..^1];
+        if (host is ['[', .., ']'])
+        {
+            host = host[1..^1];
+        }
         return true;
     }
 

@@ -27,7 +27,12 @@ internal static class ForbiddenAddresses
     {
         var plain = Unwrap(address);
         foreach (var (network, kind) in Networks)
-            if (network.Contains(plain)) return kind;
+        {
+            if (network.Contains(plain))
+            {
+                return kind;
+            }
+        }
 
         return null;
     }
@@ -35,12 +40,24 @@ internal static class ForbiddenAddresses
     /// <summary>The IPv4 address inside an IPv6 address that stands for one: mapped, compatible, NAT64 or 6to4.</summary>
     public static IPAddress Unwrap(IPAddress address)
     {
-        if (address.AddressFamily != AddressFamily.InterNetworkV6) return address;
-        if (address.IsIPv4MappedToIPv6) return address.MapToIPv4();
+        if (address.AddressFamily != AddressFamily.InterNetworkV6)
+        {
+            return address;
+        }
+        if (address.IsIPv4MappedToIPv6)
+        {
+            return address.MapToIPv4();
+        }
         var bytes = address.GetAddressBytes();
-        if (bytes is [0x20, 0x02, ..]) return new IPAddress(bytes.AsSpan(2, 4));
-        var isNat64 = bytes.AsSpan(0, 12).SequenceEqual((ReadOnlySpan<byte>)[0, 0x64, 0xff, 0x9b, 0, 0, 0, 0, 0, 0, 0, 0]);
-        var isCompatible = bytes.AsSpan(0, 12).IndexOfAnyExcept((byte)0) < 0 && bytes.AsSpan(12, 2).IndexOfAnyExcept((byte)0) >= 0;
+        if (bytes is [0x20, 0x02, ..])
+        {
+            return new IPAddress(bytes.AsSpan(2, 4));
+        }
+        var isNat64 = bytes
+            .AsSpan(0, 12)
+            .SequenceEqual((ReadOnlySpan<byte>)[0, 0x64, 0xff, 0x9b, 0, 0, 0, 0, 0, 0, 0, 0]);
+        var isCompatible =
+            bytes.AsSpan(0, 12).IndexOfAnyExcept((byte)0) < 0 && bytes.AsSpan(12, 2).IndexOfAnyExcept((byte)0) >= 0;
         return isNat64 || isCompatible ? new IPAddress(bytes.AsSpan(12, 4)) : address;
     }
 }

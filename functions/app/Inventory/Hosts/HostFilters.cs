@@ -13,11 +13,17 @@ public static class HostFilters
     public static bool Matches(IReadOnlyList<string> filters, string host, int port)
     {
         foreach (var filter in filters)
-            if (IsAddress(filter) ? filter == host : Patterns.IsMatch(filter, $"{host}:{port}")) return true;
+        {
+            if (IsAddress(filter) ? filter == host : Patterns.IsMatch(filter, $"{host}:{port}"))
+            {
+                return true;
+            }
+        }
 
         return false;
     }
 
     /// <summary>Only complete addresses: <see cref="IPAddress"/> takes <c>10.1</c> for one too, which is meant as a pattern.</summary>
-    internal static bool IsAddress(string filter) => IPAddress.TryParse(filter, out var address) && (filter.Contains(':') || filter == address.ToString());
+    internal static bool IsAddress(string filter) =>
+        IPAddress.TryParse(filter, out var address) && (filter.Contains(':') || filter == address.ToString());
 }

@@ -18,8 +18,17 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
     /// <summary>The address under which the instance at an address is known.</summary>
     public async Task<InstanceKey> ResolveAsync(InstanceKey key, CancellationToken cancellationToken)
     {
-        if (await store.HostNames.FindAsync(key.Host, cancellationToken) is { } known && known.ExpiresAt > time.GetUtcNow()) return key with { Host = known.Name };
-        if (options.HostnameResolveMethod is "none" or "default") return key;
+        if (
+            await store.HostNames.FindAsync(key.Host, cancellationToken) is { } known
+            && known.ExpiresAt > time.GetUtcNow()
+        )
+        {
+            return key with { Host = known.Name };
+        }
+        if (options.HostnameResolveMethod is "none" or "default")
+        {
+            return key;
+        }
         string name;
         var expiry = Expiry;
         try
@@ -31,7 +40,10 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
             (name, expiry) = (key.Host, FailureExpiry);
         }
 
-        if (!IsAccepted(name)) name = key.Host;
+        if (!IsAccepted(name))
+        {
+            name = key.Host;
+        }
         await store.HostNames.SaveAsync(new ResolvedName(key.Host, name, time.GetUtcNow() + expiry), cancellationToken);
         return key with { Host = name };
     }
@@ -44,8 +56,16 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
     {
         var (key, reported) = (snapshot.Key, snapshot.ReportedHost);
         var isOther = reported.Length > 0 && !string.Equals(reported, key.Host, StringComparison.OrdinalIgnoreCase);
-        return isOther && !IsLoopback(key.Host) && !IsLoopback(reported) && Uri.CheckHostName(reported) is not UriHostNameType.Unknown && IsAccepted(reported)
-            ? key with { Host = reported }
+        return
+            isOther
+            && !IsLoopback(key.Host)
+            && !IsLoopback(reported)
+            && Uri.CheckHostName(reported) is not UriHostNameType.Unknown
+            && IsAccepted(reported)
+            ? key with
+            {
+                Host = reported,
+            }
             : null;
     }
 
@@ -53,25 +73,33 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
     public Task RememberAsync(string host, string name, CancellationToken cancellationToken) =>
         store.HostNames.SaveAsync(new ResolvedName(host, name, time.GetUtcNow() + Expiry), cancellationToken);
 
-    private bool IsAccepted(string name) => options.RejectHostnameResolvePattern.Length == 0 || !Patterns.IsMatch(options.RejectHostnameResolvePattern, name);
+    private bool IsAccepted(string name) =>
+        options.RejectHostnameResolvePattern.Length == 0
+        || !Patterns.IsMatch(options.RejectHostnameResolvePattern, name);
 
-    private Task<string> LookUpAsync(string host, CancellationToken cancellationToken) => options.HostnameResolveMethod switch
-    {
-        "cname" => names.GetCanonicalNameAsync(host, cancellationToken),
-        "addr" when IPAddress.TryParse(host, out var address) => names.GetNameAsync(address, cancellationToken),
-        "addr" => names.GetCanonicalNameAsync(host, cancellationToken),
-        _ => AddressAsync(host, cancellationToken),
-    };
+    private Task<string> LookUpAsync(string host, CancellationToken cancellationToken) =>
+        options.HostnameResolveMethod switch
+        {
+            "cname" => names.GetCanonicalNameAsync(host, cancellationToken),
+            "addr" when IPAddress.TryParse(host, out var address) => names.GetNameAsync(address, cancellationToken),
+            "addr" => names.GetCanonicalNameAsync(host, cancellationToken),
+            _ => AddressAsync(host, cancellationToken),
+        };
 
     private async Task<string> AddressAsync(string host, CancellationToken cancellationToken)
     {
-        if (IPAddress.TryParse(host, out _)) return host;
+        if (IPAddress.TryParse(host, out _))
+        {
+            return host;
+        }
         var addresses = await names.GetAddressesAsync(host, cancellationToken);
-        var chosen = addresses.FirstOrDefault(a => a.AddressFamily == AddressFamily.InterNetwork) ?? addresses.FirstOrDefault();
+        var chosen = addresses.FirstOrDefault(a => a.AddressFamily == AddressFamily.InterNetwork)
+            ?? addresses.FirstOrDefault();
         return chosen?.ToString() ?? throw new SocketException((int)SocketError.NoData);
     }
 
     private static bool IsLoopback(string host) =>
-        host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || host.StartsWith("localhost.", StringComparison.OrdinalIgnoreCase)
+        host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+        || host.StartsWith("localhost.", StringComparison.OrdinalIgnoreCase)
         || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
 }

@@ -13,22 +13,33 @@ public sealed class OwnMachine(INameService names, Func<IEnumerable<IPEndPoint>>
 {
     private const string LocalHost = "localhost";
 
-    private readonly Func<IEnumerable<IPEndPoint>> _listeners = listeners ?? IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners;
+    private readonly Func<IEnumerable<IPEndPoint>> _listeners = listeners
+        ?? IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners;
 
     /// <summary>The one of the known instances that is surely the server at an address; null where none is.</summary>
     /// <param name="address">The address.</param>
     /// <param name="known">Instances with its port.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task<InstanceKey?> FindAsync(InstanceKey address, IEnumerable<InstanceKey> known, CancellationToken cancellationToken)
+    public async Task<InstanceKey?> FindAsync(
+        InstanceKey address,
+        IEnumerable<InstanceKey> known,
+        CancellationToken cancellationToken
+    )
     {
         var own = new Lazy<HashSet<IPAddress>>(OwnAddresses);
         var meant = await AddressesAsync(address.Host, own, cancellationToken);
-        if (meant.Count == 0) return null;
+        if (meant.Count == 0)
+        {
+            return null;
+        }
         List<InstanceKey> found = [];
         foreach (var key in known)
         {
             var there = await AddressesAsync(key.Host, own, cancellationToken);
-            if (there.Count > 0 && (there.Intersect(meant).Any() || IsOnAll(address.Port))) found.Add(key);
+            if (there.Count > 0 && (there.Intersect(meant).Any() || IsOnAll(address.Port)))
+            {
+                found.Add(key);
+            }
         }
 
         return found is [var only] ? only : null;
@@ -40,19 +51,33 @@ public sealed class OwnMachine(INameService names, Func<IEnumerable<IPEndPoint>>
         try
         {
             var there = _listeners().Where(listener => listener.Port == port).ToList();
-            return there.Count > 0 && there.All(listener => listener.Address.Equals(IPAddress.Any) || listener.Address.Equals(IPAddress.IPv6Any));
+            return there.Count > 0
+                && there.All(listener =>
+                    listener.Address.Equals(IPAddress.Any) || listener.Address.Equals(IPAddress.IPv6Any)
+                );
         }
-        catch (Exception exception) when (exception is NetworkInformationException or PlatformNotSupportedException or IOException)
+        catch (Exception exception)
+            when (exception is NetworkInformationException or PlatformNotSupportedException or IOException)
         {
             return false;
         }
     }
 
     // None for another machine.
-    private async Task<IReadOnlyCollection<IPAddress>> AddressesAsync(string host, Lazy<HashSet<IPAddress>> own, CancellationToken cancellationToken)
+    private async Task<IReadOnlyCollection<IPAddress>> AddressesAsync(
+        string host,
+        Lazy<HashSet<IPAddress>> own,
+        CancellationToken cancellationToken
+    )
     {
-        if (IPAddress.TryParse(host, out var address)) return IsOwn(address) ? [address] : [];
-        if (!IsOwnName(host)) return [];
+        if (IPAddress.TryParse(host, out var address))
+        {
+            return IsOwn(address) ? [address] : [];
+        }
+        if (!IsOwnName(host))
+        {
+            return [];
+        }
         try
         {
             var found = await names.GetAddressesAsync(host, cancellationToken);
@@ -67,7 +92,8 @@ public sealed class OwnMachine(INameService names, Func<IEnumerable<IPEndPoint>>
     }
 
     private static bool IsOwnName(string host) =>
-        host.Equals(LocalHost, StringComparison.OrdinalIgnoreCase) || FirstPart(host).Equals(FirstPart(Dns.GetHostName()), StringComparison.OrdinalIgnoreCase);
+        host.Equals(LocalHost, StringComparison.OrdinalIgnoreCase)
+        || FirstPart(host).Equals(FirstPart(Dns.GetHostName()), StringComparison.OrdinalIgnoreCase);
 
     private static string FirstPart(string host) => host.Split('.')[0];
 
@@ -75,7 +101,11 @@ public sealed class OwnMachine(INameService names, Func<IEnumerable<IPEndPoint>>
     {
         try
         {
-            return NetworkInterface.GetAllNetworkInterfaces().SelectMany(one => one.GetIPProperties().UnicastAddresses).Select(one => one.Address).ToHashSet();
+            return NetworkInterface
+                .GetAllNetworkInterfaces()
+                .SelectMany(one => one.GetIPProperties().UnicastAddresses)
+                .Select(one => one.Address)
+                .ToHashSet();
         }
         catch (Exception exception) when (exception is NetworkInformationException or PlatformNotSupportedException)
         {

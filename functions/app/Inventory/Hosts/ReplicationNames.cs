@@ -13,24 +13,37 @@ public sealed class ReplicationNames(FleetStore store, EngineRegistry engines, H
     /// <exception cref="InstanceOperationException">The registered name leads nowhere, or elsewhere.</exception>
     public async ValueTask<InstanceKey> ForReplicasAsync(InstanceKey source, CancellationToken cancellationToken)
     {
-        if (await store.Directory.FindAsync(source, cancellationToken) is not { } entry) return source;
+        if (await store.Directory.FindAsync(source, cancellationToken) is not { } entry)
+        {
+            return source;
+        }
         var state = await store.States.GetAsync(entry.ClusterId, cancellationToken);
-        if (!state.VirtualNames.TryGetValue(FleetTables.RowKey(source), out var name)) return source;
+        if (!state.VirtualNames.TryGetValue(FleetTables.RowKey(source), out var name))
+        {
+            return source;
+        }
         var member = (await store.Members.ListAsync(entry.ClusterId, cancellationToken)).Find(m => m.Key == source);
         return member is not null && await WhyNotAsync(member.Snapshot, name, cancellationToken) is { } reason
             ? throw new InstanceOperationException(reason)
-            : source with { Host = name };
+            : source with
+            {
+                Host = name,
+            };
     }
 
     /// <summary>Why a host is no other name of an instance; null when it is one, or need not be checked (SkipBinlogServerUnresolveCheck).</summary>
     public async Task<string?> WhyNotAsync(InstanceSnapshot source, string name, CancellationToken cancellationToken)
     {
-        if (source.IsBinlogServer && options.SkipBinlogServerUnresolveCheck) return null;
+        if (source.IsBinlogServer && options.SkipBinlogServerUnresolveCheck)
+        {
+            return null;
+        }
         var address = source.Key with { Host = name };
         var outcome = await engines.For(address).ProbeAsync(address, Timeout, cancellationToken);
         return outcome.Snapshot switch
         {
-            null => $"{address} is to be the name of {source.Key} for its replicas, and cannot be checked: {outcome.Failure!.Message}",
+            null =>
+                $"{address} is to be the name of {source.Key} for its replicas, and cannot be checked: {outcome.Failure!.Message}",
             { } found when SameServer.Is(found, source) => null,
             _ => $"{address} is to be the name of {source.Key} for its replicas, and leads to another server.",
         };

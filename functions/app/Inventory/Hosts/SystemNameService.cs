@@ -11,7 +11,8 @@ public sealed class SystemNameService : INameService
         (await Dns.GetHostEntryAsync(host, cancellationToken)).HostName;
 
     /// <inheritdoc/>
-    public Task<IPAddress[]> GetAddressesAsync(string host, CancellationToken cancellationToken) => Dns.GetHostAddressesAsync(host, cancellationToken);
+    public Task<IPAddress[]> GetAddressesAsync(string host, CancellationToken cancellationToken) =>
+        Dns.GetHostAddressesAsync(host, cancellationToken);
 
     /// <inheritdoc/>
     public async Task<string> GetNameAsync(IPAddress address, CancellationToken cancellationToken)

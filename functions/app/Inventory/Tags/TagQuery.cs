@@ -17,10 +17,14 @@ public sealed record TagQuery(IReadOnlyList<TagTerm> Terms)
     /// <summary>The instances that meet every term, in the order of their keys. Pure.</summary>
     /// <param name="tagged">The tags of each name that is asked about.</param>
     /// <param name="all">All instances; only read where <see cref="NeedsAll"/>.</param>
-    public IReadOnlyList<InstanceKey> Select(IReadOnlyDictionary<string, List<InstanceTag>> tagged, IReadOnlyCollection<InstanceKey> all) =>
-    [
-        .. Terms.Select(term => term.Select(tagged[term.Name], all))
-            .Aggregate((chosen, next) => chosen.Intersect(next))
-            .Order(),
-    ];
+    public IReadOnlyList<InstanceKey> Select(
+        IReadOnlyDictionary<string, List<InstanceTag>> tagged,
+        IReadOnlyCollection<InstanceKey> all
+    ) =>
+        [
+            .. Terms
+                .Select(term => term.Select(tagged[term.Name], all))
+                .Aggregate((chosen, next) => chosen.Intersect(next))
+                .Order(),
+        ];
 }

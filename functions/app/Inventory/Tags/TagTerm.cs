@@ -21,26 +21,37 @@ public sealed record TagTerm(string Name, string? Value, bool IsNegated)
         var value = parts.Length == 2 ? parts[1] : null;
         Check("name", parts[0], text);
         Check("value", value ?? "", text);
-        return parts[0].Length > 0 && parts[0][0] != Negation ? new TagTerm(parts[0], value, isNegated) : throw Invalid(text, "its name is missing");
+        return parts[0].Length > 0 && parts[0][0] != Negation
+            ? new TagTerm(parts[0], value, isNegated)
+            : throw Invalid(text, "its name is missing");
     }
 
     /// <summary>Chooses among the instances that have a tag of this name.</summary>
     /// <param name="tagged">The tags of this name.</param>
     /// <param name="all">All instances, for those that lack it.</param>
-    public IEnumerable<InstanceKey> Select(IReadOnlyCollection<InstanceTag> tagged, IEnumerable<InstanceKey> all) => (IsNegated, Value) switch
-    {
-        (true, null) => all.Except(tagged.Select(tag => tag.Key)),
-        (true, _) => tagged.Where(tag => tag.Value != Value).Select(tag => tag.Key),
-        (false, null) => tagged.Select(tag => tag.Key),
-        _ => tagged.Where(tag => tag.Value == Value).Select(tag => tag.Key),
-    };
+    public IEnumerable<InstanceKey> Select(IReadOnlyCollection<InstanceTag> tagged, IEnumerable<InstanceKey> all) =>
+        (IsNegated, Value) switch
+        {
+            (true, null) => all.Except(tagged.Select(tag => tag.Key)),
+            (true, _) => tagged.Where(tag => tag.Value != Value).Select(tag => tag.Key),
+            (false, null) => tagged.Select(tag => tag.Key),
+            _ => tagged.Where(tag => tag.Value == Value).Select(tag => tag.Key),
+        };
 
     private static void Check(string what, string part, string text)
     {
         // In a key of the store everything beyond ASCII takes several characters.
         if (part.Length > MaxLength || (part.Length > MaxForeignLength && !part.All(char.IsAscii)))
-            throw Invalid(text, $"its {what} has more than {MaxLength} characters, or more than {MaxForeignLength} some of which are not ASCII");
-        if (part.Contains(',') || part.Any(char.IsControl)) throw Invalid(text, $"its {what} has a comma or a control character");
+        {
+            throw Invalid(
+                text,
+                $"its {what} has more than {MaxLength} characters, or more than {MaxForeignLength} some of which are not ASCII"
+            );
+        }
+        if (part.Contains(',') || part.Any(char.IsControl))
+        {
+            throw Invalid(text, $"its {what} has a comma or a control character");
+        }
     }
 
     private static FormatException Invalid(string text, string why) =>

@@ -4,5 +4,7 @@ namespace Ham4Db.Functions.Managers.Leases;
 internal sealed class NoShardQueue : IShardQueue
 {
     public Task SendAsync(ShardMessage message, TimeSpan after, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("ProbeShards is more than 1, and this host has no queue over which shards could be given to processes.");
+        throw new NotSupportedException(
+            "ProbeShards is more than 1, and this host has no queue over which shards could be given to processes."
+        );
 }

@@ -14,7 +14,11 @@ public sealed class ProbeShard(ShardCoordinator probing, ILogger<ProbeShard> log
 
     /// <summary>Takes a shard, if it is still free, and probes it until another process has it or this one ends.</summary>
     [Function(Name)]
-    public async Task RunAsync([QueueTrigger(IShardQueue.Name)] string text, [DurableClient] DurableTaskClient client, FunctionContext context)
+    public async Task RunAsync(
+        [QueueTrigger(IShardQueue.Name)] string text,
+        [DurableClient] DurableTaskClient client,
+        FunctionContext context
+    )
     {
         ShardMessage message;
         try

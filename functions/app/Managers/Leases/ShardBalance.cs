@@ -14,13 +14,30 @@ public static class ShardBalance
     /// <param name="process">The process.</param>
     /// <param name="message">The message that it has.</param>
     /// <param name="living">How many processes there are; null where nobody knows, and those that have shards are counted.</param>
-    public static bool Takes(IReadOnlyCollection<ShardLease> leases, string process, ShardMessage message, int? living = null)
+    public static bool Takes(
+        IReadOnlyCollection<ShardLease> leases,
+        string process,
+        ShardMessage message,
+        int? living = null
+    )
     {
         var (held, owner) = (Count(process), leases.FirstOrDefault(lease => lease.Shard == message.Shard)?.Owner ?? "");
         // A shard that moves costs its connections: only where it makes things more even.
-        if (message.IsOffer) return owner == process ? message.Passes >= PassesForOthers : held + 1 < Count(owner);
-        if (owner == process || message.Passes >= MostPasses) return true;
-        var processes = living ?? leases.Select(lease => lease.Owner).Where(other => other.Length > 0 && other != owner).Append(process).Distinct(StringComparer.Ordinal).Count();
+        if (message.IsOffer)
+        {
+            return owner == process ? message.Passes >= PassesForOthers : held + 1 < Count(owner);
+        }
+        if (owner == process || message.Passes >= MostPasses)
+        {
+            return true;
+        }
+        var processes = living
+            ?? leases
+                .Select(lease => lease.Owner)
+                .Where(other => other.Length > 0 && other != owner)
+                .Append(process)
+                .Distinct(StringComparer.Ordinal)
+                .Count();
         return held < Share(message.Of, processes);
 
         int Count(string who) => leases.Count(lease => lease.Owner == who);

@@ -15,7 +15,8 @@ public sealed class ShardCoordinator(
     ManagerHeartbeats managers,
     IHostApplicationLifetime lifetime,
     TimeProvider time,
-    ILogger<ShardCoordinator> logger) : IDisposable
+    ILogger<ShardCoordinator> logger
+) : IDisposable
 {
     private static readonly TimeSpan BalanceEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PassAfter = TimeSpan.FromMilliseconds(300);
@@ -30,8 +31,14 @@ public sealed class ShardCoordinator(
     /// <summary>Takes a shard if a message is not void and this process has no more than others. Ends when the process does not have it any more, or has it by a later message.</summary>
     public async Task RunAsync(ShardMessage message, DurableTaskClient client, CancellationToken cancellationToken)
     {
-        if (message.Of != board.Count || message.Shard < 0 || message.Shard >= message.Of) return;
-        if (await TakeAsync(message, client, cancellationToken) is not { } run) return;
+        if (message.Of != board.Count || message.Shard < 0 || message.Shard >= message.Of)
+        {
+            return;
+        }
+        if (await TakeAsync(message, client, cancellationToken) is not { } run)
+        {
+            return;
+        }
         await run.FollowAsync(cancellationToken);
     }
 
@@ -41,7 +48,10 @@ public sealed class ShardCoordinator(
     /// <summary>Among managers that know each other: gives back what others are to have, because they have less, or because nothing of it can be reached from here.</summary>
     public void GiveBack()
     {
-        if (!managers.IsShared || !managers.IsInTouch) return;
+        if (!managers.IsShared || !managers.IsInTouch)
+        {
+            return;
+        }
         var held = _runs.Values.Where(run => !run.Ended.IsCompleted).OrderBy(run => run.Index).ToList();
         foreach (var run in held.Where(run => run.SeesNothing && managers.MayOthersReach(run.Index)))
         {
@@ -50,36 +60,71 @@ public sealed class ShardCoordinator(
             run.Release();
         }
 
-        if (_balancedAt is { } last && time.GetElapsedTime(last) < BalanceEvery) return;
+        if (_balancedAt is { } last && time.GetElapsedTime(last) < BalanceEvery)
+        {
+            return;
+        }
         _balancedAt = time.GetTimestamp();
         // The first ones are kept: who has the very first is in charge, and that is not to change without need. What others could not reach would come back.
-        foreach (var run in held.Where(run => !managers.IsLeftByOthers(run.Index)).Skip(ShardBalance.Share(board.Count, managers.Living.Count))) run.Release();
+        foreach (
+            var run in held.Where(run => !managers.IsLeftByOthers(run.Index))
+                .Skip(ShardBalance.Share(board.Count, managers.Living.Count))
+        )
+        {
+            run.Release();
+        }
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
         _taking.Dispose();
-        foreach (var run in _runs.Values) run.Dispose();
+        foreach (var run in _runs.Values)
+        {
+            run.Dispose();
+        }
     }
 
     // One at a time: two messages at once would each see too few shards here.
-    private async Task<ShardWorker?> TakeAsync(ShardMessage message, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task<ShardWorker?> TakeAsync(
+        ShardMessage message,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         await _taking.WaitAsync(cancellationToken);
         try
         {
             var found = await store.ShardLeases.ListAsync(board.Count, cancellationToken);
-            var (lease, version) = found.Where(row => row.Lease.Shard == message.Shard).DefaultIfEmpty((ShardLease.Unowned(message.Shard), null)).First();
-            if (!message.Fits(lease) || managers.IsForOthers(message.Shard)) return null;
-            if (!ShardBalance.Takes([.. found.Select(row => row.Lease)], ThisProcess, message, managers.IsShared ? managers.Living.Count(manager => manager.Name != lease.Owner) : null))
+            var (lease, version) = found
+                .Where(row => row.Lease.Shard == message.Shard)
+                .DefaultIfEmpty((ShardLease.Unowned(message.Shard), null))
+                .First();
+            if (!message.Fits(lease) || managers.IsForOthers(message.Shard))
             {
-                if (!message.IsOffer || message.Passes < ShardBalance.MostPasses) await queue.SendAsync(message with { Passes = message.Passes + 1 }, PassAfter, cancellationToken);
+                return null;
+            }
+            if (
+                !ShardBalance.Takes(
+                    [.. found.Select(row => row.Lease)],
+                    ThisProcess,
+                    message,
+                    managers.IsShared ? managers.Living.Count(manager => manager.Name != lease.Owner) : null
+                )
+            )
+            {
+                if (!message.IsOffer || message.Passes < ShardBalance.MostPasses)
+                {
+                    await queue.SendAsync(message with { Passes = message.Passes + 1 }, PassAfter, cancellationToken);
+                }
                 return null;
             }
 
             // Nobody has less: this process goes on with what it has.
-            if (_runs.TryGetValue(message.Shard, out var kept) && !kept.Ended.IsCompleted) return kept;
+            if (_runs.TryGetValue(message.Shard, out var kept) && !kept.Ended.IsCompleted)
+            {
+                return kept;
+            }
             kept?.Dispose();
             return await TakeAsync(lease, version, client, cancellationToken);
         }
@@ -89,7 +134,12 @@ public sealed class ShardCoordinator(
         }
     }
 
-    private async Task<ShardWorker?> TakeAsync(ShardLease lease, string? version, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task<ShardWorker?> TakeAsync(
+        ShardLease lease,
+        string? version,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         var (before, term) = (lease.Owner, lease.Term);
         while (true)
@@ -107,7 +157,10 @@ public sealed class ShardCoordinator(
 
             // An owner that offers a shard goes on giving signs of life.
             (lease, version) = await store.ShardLeases.GetAsync(board.Count, lease.Shard, cancellationToken);
-            if (lease.Term != term || lease.Owner != before) return null;
+            if (lease.Term != term || lease.Owner != before)
+            {
+                return null;
+            }
         }
     }
 }

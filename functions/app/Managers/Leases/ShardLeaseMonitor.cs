@@ -7,7 +7,14 @@ namespace Ham4Db.Functions.Managers.Leases;
 /// Watches the leases and sends for somebody where one has no owner, or where its owner gives no sign of life any more. Every process that probes does so: whichever dies,
 /// others see it.
 /// </summary>
-public sealed class ShardLeaseMonitor(FleetStore store, IShardQueue queue, ThisManager self, Ham4DbOptions options, TimeProvider time, ILogger<ShardLeaseMonitor> logger)
+public sealed class ShardLeaseMonitor(
+    FleetStore store,
+    IShardQueue queue,
+    ThisManager self,
+    Ham4DbOptions options,
+    TimeProvider time,
+    ILogger<ShardLeaseMonitor> logger
+)
 {
     /// <summary>An owner that is not heard for so long is taken for dead. With what a message takes on its way, and the five seconds between two probes, nobody is unprobed for more than ten.</summary>
     public static readonly TimeSpan Dead = TimeSpan.FromSeconds(3);
@@ -32,7 +39,10 @@ public sealed class ShardLeaseMonitor(FleetStore store, IShardQueue queue, ThisM
     {
         get
         {
-            lock (_lock) return _looking;
+            lock (_lock)
+            {
+                return _looking;
+            }
         }
     }
 
@@ -41,7 +51,10 @@ public sealed class ShardLeaseMonitor(FleetStore store, IShardQueue queue, ThisM
     {
         lock (_lock)
         {
-            if (!_looking.IsCompleted || (_lookedAt is { } last && time.GetElapsedTime(last) < LookEvery)) return;
+            if (!_looking.IsCompleted || (_lookedAt is { } last && time.GetElapsedTime(last) < LookEvery))
+            {
+                return;
+            }
             _lookedAt = time.GetTimestamp();
             _looking = Task.Run(() => LookAsync(cancellationToken), cancellationToken);
         }
@@ -51,10 +64,14 @@ public sealed class ShardLeaseMonitor(FleetStore store, IShardQueue queue, ThisM
     {
         try
         {
-            var leases = (await store.ShardLeases.ListAsync(Count, cancellationToken)).Select(found => found.Lease).ToDictionary(lease => lease.Shard);
+            var leases = (await store.ShardLeases.ListAsync(Count, cancellationToken))
+                .Select(found => found.Lease)
+                .ToDictionary(lease => lease.Shard);
             _lead = leases.GetValueOrDefault(0)?.Owner ?? "";
             for (var shard = 0; shard < Count; shard++)
+            {
                 await LookAtAsync(leases.GetValueOrDefault(shard) ?? ShardLease.Unowned(shard), cancellationToken);
+            }
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -65,16 +82,32 @@ public sealed class ShardLeaseMonitor(FleetStore store, IShardQueue queue, ThisM
     private async Task LookAtAsync(ShardLease lease, CancellationToken cancellationToken)
     {
         if (!_seen.TryGetValue(lease.Shard, out var seen) || seen.Term != lease.Term || seen.Beat != lease.Beat)
+        {
             seen = _seen[lease.Shard] = new Seen(lease.Term, lease.Beat, time.GetTimestamp(), AskedAt: null);
+        }
         // The lead may have been handed to this manager.
-        var isNewHere = self.IsOneOfSeveral && lease.Beat == 0 && lease.Owner == ThisManager.Name && seen.AskedAt is null;
+        var isNewHere =
+            self.IsOneOfSeveral && lease.Beat == 0 && lease.Owner == ThisManager.Name && seen.AskedAt is null;
         var left = lease.Owner.Length == 0 || isNewHere ? TimeSpan.Zero : Dead - time.GetElapsedTime(seen.Since);
         // A look that comes a moment early would cost a second: its message waits instead, and a sign of life makes it void. Azure's queues count whole seconds.
-        if (left > (self.IsOneOfSeveral ? LookEvery / 2 : TimeSpan.Zero)) return;
-        if (seen.AskedAt is { } asked && time.GetElapsedTime(asked) < AskAgain) return;
-        if (lease.Owner.Length > 0 && !isNewHere && seen.AskedAt is null) ShardLog.OwnerSilent(logger, lease.Shard, lease.Owner, Dead.TotalSeconds);
+        if (left > (self.IsOneOfSeveral ? LookEvery / 2 : TimeSpan.Zero))
+        {
+            return;
+        }
+        if (seen.AskedAt is { } asked && time.GetElapsedTime(asked) < AskAgain)
+        {
+            return;
+        }
+        if (lease.Owner.Length > 0 && !isNewHere && seen.AskedAt is null)
+        {
+            ShardLog.OwnerSilent(logger, lease.Shard, lease.Owner, Dead.TotalSeconds);
+        }
         _seen[lease.Shard] = seen with { AskedAt = time.GetTimestamp() };
-        await queue.SendAsync(new ShardMessage(lease.Shard, Count, lease.Term, lease.Beat), left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken);
+        await queue.SendAsync(
+            new ShardMessage(lease.Shard, Count, lease.Term, lease.Beat),
+            left > TimeSpan.Zero ? left : TimeSpan.Zero,
+            cancellationToken
+        );
     }
 
     private sealed record Seen(long Term, long Beat, long Since, long? AskedAt);

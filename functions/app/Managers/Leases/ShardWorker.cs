@@ -8,8 +8,16 @@ namespace Ham4Db.Functions.Managers.Leases;
 /// what two processes find at once is decided once, by the store.
 /// </summary>
 internal sealed class ShardWorker(
-    Shard shard, ShardLease lease, string version, Prober prober, FleetStore store, ShardLeaseMonitor board, IShardQueue queue, TimeProvider time, ILogger logger)
-    : IDisposable
+    Shard shard,
+    ShardLease lease,
+    string version,
+    Prober prober,
+    FleetStore store,
+    ShardLeaseMonitor board,
+    IShardQueue queue,
+    TimeProvider time,
+    ILogger logger
+) : IDisposable
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan OfferEvery = TimeSpan.FromSeconds(30);
@@ -51,10 +59,15 @@ internal sealed class ShardWorker(
     {
         var follower = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Interlocked.Exchange(ref _follower, follower).TrySetResult();
-        await using (cancellationToken.Register(() =>
-        {
-            if (_follower == follower) _stop.Cancel();
-        }))
+        await using (
+            cancellationToken.Register(() =>
+            {
+                if (_follower == follower)
+                {
+                    _stop.Cancel();
+                }
+            })
+        )
         {
             await Task.WhenAny(Ended, follower.Task);
         }
@@ -73,17 +86,30 @@ internal sealed class ShardWorker(
                 var next = NextSecond();
                 board.Look(_stop.Token);
                 var isOffer = time.GetElapsedTime(offered) > OfferEvery;
-                if (isOffer) offered = time.GetTimestamp();
-                if (_renewing.IsCompleted) _renewing = RenewAsync(isOffer);
+                if (isOffer)
+                {
+                    offered = time.GetTimestamp();
+                }
+                if (_renewing.IsCompleted)
+                {
+                    _renewing = RenewAsync(isOffer);
+                }
                 await ProbeAsync(client);
                 // A clock that was put back meanwhile must not make it wait for longer than a round.
-                if (next - time.GetUtcNow() is { Ticks: > 0 } wait) await Task.Delay(wait < Second ? wait : Second, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (next - time.GetUtcNow() is { Ticks: > 0 } wait)
+                {
+                    await Task.Delay(wait < Second ? wait : Second, time, _stop.Token)
+                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                }
             }
         }
 
         await _renewing;
         await prober.StopAsync();
-        if (!_isLost) await ReleaseAsync();
+        if (!_isLost)
+        {
+            await ReleaseAsync();
+        }
         ShardLog.Ended(logger, shard.Index, _isLost ? "another one has it" : "it stops");
         _ended.SetResult();
     }
@@ -117,10 +143,26 @@ internal sealed class ShardWorker(
         try
         {
             var (began, renewed) = (time.GetTimestamp(), _lease with { Beat = _lease.Beat + 1, At = time.GetUtcNow() });
-            if (await store.ShardLeases.TrySaveAsync(shard.Of, renewed, _version, _stop.Token) is { } saved) (_lease, _version) = (renewed, saved);
-            else await LookWhoHasItAsync();
-            if (!_isLost) Volatile.Write(ref _renewedAt, began);
-            if (isOffer && !_isLost) await queue.SendAsync(new ShardMessage(shard.Index, shard.Of, _lease.Term, Beat: null), TimeSpan.Zero, _stop.Token);
+            if (await store.ShardLeases.TrySaveAsync(shard.Of, renewed, _version, _stop.Token) is { } saved)
+            {
+                (_lease, _version) = (renewed, saved);
+            }
+            else
+            {
+                await LookWhoHasItAsync();
+            }
+            if (!_isLost)
+            {
+                Volatile.Write(ref _renewedAt, began);
+            }
+            if (isOffer && !_isLost)
+            {
+                await queue.SendAsync(
+                    new ShardMessage(shard.Index, shard.Of, _lease.Term, Beat: null),
+                    TimeSpan.Zero,
+                    _stop.Token
+                );
+            }
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
@@ -156,10 +198,20 @@ internal sealed class ShardWorker(
             {
                 // The last sign of life was cut off, and may be written yet.
                 var (found, version) = await store.ShardLeases.GetAsync(shard.Of, shard.Index, limit.Token);
-                if (found.Owner != _lease.Owner || found.Term != _lease.Term) return;
+                if (found.Owner != _lease.Owner || found.Term != _lease.Term)
+                {
+                    return;
+                }
                 var free = found with { Owner = "", Beat = found.Beat + 1, At = time.GetUtcNow() };
-                if (await store.ShardLeases.TrySaveAsync(shard.Of, free, version, limit.Token) is null) continue;
-                await queue.SendAsync(new ShardMessage(shard.Index, shard.Of, free.Term, free.Beat), TimeSpan.Zero, limit.Token);
+                if (await store.ShardLeases.TrySaveAsync(shard.Of, free, version, limit.Token) is null)
+                {
+                    continue;
+                }
+                await queue.SendAsync(
+                    new ShardMessage(shard.Index, shard.Of, free.Term, free.Beat),
+                    TimeSpan.Zero,
+                    limit.Token
+                );
                 return;
             }
         }

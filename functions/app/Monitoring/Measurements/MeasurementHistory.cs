@@ -33,19 +33,30 @@ public sealed class MeasurementHistory(TimeProvider time)
     public void Add(InstanceKey instance, TimeSpan duration, long? lagSeconds, bool answered)
     {
         var now = Now;
-        _rings.GetOrAdd(instance, static _ => new MeasurementRing(Spans)).Add(now, (float)duration.TotalMilliseconds, lagSeconds, answered);
+        _rings
+            .GetOrAdd(instance, static _ => new MeasurementRing(Spans))
+            .Add(now, (float)duration.TotalMilliseconds, lagSeconds, answered);
         Sweep(now);
     }
 
     /// <summary>What is kept of an instance, the oldest first; nothing where this process has not probed it within the hour.</summary>
-    public IReadOnlyList<MeasuredSpan> Of(InstanceKey instance) => _rings.TryGetValue(instance, out var ring) ? ring.Read(Now, Span) : [];
+    public IReadOnlyList<MeasuredSpan> Of(InstanceKey instance) =>
+        _rings.TryGetValue(instance, out var ring) ? ring.Read(Now, Span) : [];
 
     // Who is probed no more, because it was forgotten or another process probes it, gives its memory back.
     private void Sweep(long now)
     {
         var swept = Volatile.Read(ref _swept);
-        if (now - swept < SweepEvery || Interlocked.CompareExchange(ref _swept, now, swept) != swept) return;
+        if (now - swept < SweepEvery || Interlocked.CompareExchange(ref _swept, now, swept) != swept)
+        {
+            return;
+        }
         foreach (var (instance, ring) in _rings)
-            if (ring.Latest <= now - Spans) _rings.TryRemove(instance, out _);
+        {
+            if (ring.Latest <= now - Spans)
+            {
+                _rings.TryRemove(instance, out _);
+            }
+        }
     }
 }

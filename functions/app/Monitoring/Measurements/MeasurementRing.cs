@@ -19,12 +19,24 @@ internal sealed class MeasurementRing(int spans)
     {
         lock (_spans)
         {
-            if (span <= _latest - spans) return;
-            for (var skipped = Math.Max(_latest + 1, span - spans + 1); skipped <= span; skipped++) _spans[skipped % spans] = default;
-            if (span > _latest) _latest = span;
+            if (span <= _latest - spans)
+            {
+                return;
+            }
+            for (var skipped = Math.Max(_latest + 1, span - spans + 1); skipped <= span; skipped++)
+            {
+                _spans[skipped % spans] = default;
+            }
+            if (span > _latest)
+            {
+                _latest = span;
+            }
             ref var measured = ref _spans[span % spans];
             measured.Probe = Math.Max(measured.Probe, probe);
-            measured.LagAndOne = Math.Max(measured.LagAndOne, lag is { } seconds ? (ushort)Math.Clamp(seconds + 1, 1, ushort.MaxValue) : (ushort)0);
+            measured.LagAndOne = Math.Max(
+                measured.LagAndOne,
+                lag is { } seconds ? (ushort)Math.Clamp(seconds + 1, 1, ushort.MaxValue) : (ushort)0
+            );
             measured.IsUnanswered |= !answered;
             measured.IsThere = true;
         }
@@ -39,7 +51,16 @@ internal sealed class MeasurementRing(int spans)
             for (var span = Math.Max(_latest, until) - spans + 1; span <= _latest; span++)
             {
                 if (_spans[span % spans] is { IsThere: true } measured)
-                    found.Add(new MeasuredSpan(new DateTimeOffset(span * length.Ticks, TimeSpan.Zero), Math.Round(measured.Probe, 1), measured.LagAndOne > 0 ? measured.LagAndOne - 1 : null, measured.IsUnanswered));
+                {
+                    found.Add(
+                        new MeasuredSpan(
+                            new DateTimeOffset(span * length.Ticks, TimeSpan.Zero),
+                            Math.Round(measured.Probe, 1),
+                            measured.LagAndOne > 0 ? measured.LagAndOne - 1 : null,
+                            measured.IsUnanswered
+                        )
+                    );
+                }
             }
         }
 

@@ -22,7 +22,10 @@ public sealed class ProbeMeasurements(Ham4DbOptions options, TimeProvider time)
         History.Add(instance, duration, lagSeconds, answered: error.Length == 0);
         _kept.Enqueue(new ProbeMeasurement(now, instance, duration, error));
         var oldest = now.AddSeconds(-options.DiscoveryCollectionRetentionSeconds);
-        while (_kept.TryPeek(out var first) && first.At < oldest) _kept.TryDequeue(out _);
+        while (_kept.TryPeek(out var first) && first.At < oldest)
+        {
+            _kept.TryDequeue(out _);
+        }
     }
 
     /// <summary>Those of the last seconds, oldest first.</summary>

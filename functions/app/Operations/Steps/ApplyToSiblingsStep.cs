@@ -11,16 +11,29 @@ internal sealed class ApplyToSiblingsStep : IOperationStep
     public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var target = await run.ProbeTargetAsync(cancellationToken);
-        if (run.HasMoved(target)) return;
+        if (run.HasMoved(target))
+        {
+            return;
+        }
         var siblings = await Task.WhenAll(run.Step.Others.Select(key => TryProbeAsync(run, key, cancellationToken)));
         // One that follows the target already has been moved by an earlier run, and one that does not answer is not moved.
-        var waiting = siblings.OfType<InstanceSnapshot>().Where(s => s.Replication is { } status && status.Source != run.Step.Target).ToList();
-        if (waiting.Count == 0) return;
+        var waiting = siblings
+            .OfType<InstanceSnapshot>()
+            .Where(s => s.Replication is { } status && status.Source != run.Step.Target)
+            .ToList();
+        if (waiting.Count == 0)
+        {
+            return;
+        }
         var furthest = waiting.MaxBy(s => s.Replication!.Executed)!;
         await run.ApplyUntilAsync(furthest.Replication!.Executed, furthest.Key, cancellationToken);
     }
 
-    private static async Task<InstanceSnapshot?> TryProbeAsync(StepRun run, InstanceKey key, CancellationToken cancellationToken)
+    private static async Task<InstanceSnapshot?> TryProbeAsync(
+        StepRun run,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

@@ -10,7 +10,10 @@ internal sealed class ApplyToSourceStep : IOperationStep
     public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var target = await run.ProbeTargetAsync(cancellationToken);
-        if (run.HasMoved(target)) return;
+        if (run.HasMoved(target))
+        {
+            return;
+        }
         var source = await run.ProbeStandingAsync(run.Step.Others[0], cancellationToken);
         await run.ApplyUntilAsync(source.BinlogPosition, source.Key, cancellationToken);
     }

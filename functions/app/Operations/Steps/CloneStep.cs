@@ -14,7 +14,12 @@ namespace Ham4Db.Functions.Operations.Steps;
 /// Replaces everything on a server by a copy of another one, waits until it is back, and lets it follow the primary. What the donor had at the beginning is
 /// written to the timeline, so that a run after a died process can tell a finished copy from none. A demoted primary is left to its rejoin.
 /// </summary>
-internal sealed class CloneStep(FleetStore store, TopologyReader reader, ReplicationCredentialSource credentials, TimeProvider time) : IOperationStep
+internal sealed class CloneStep(
+    FleetStore store,
+    TopologyReader reader,
+    ReplicationCredentialSource credentials,
+    TimeProvider time
+) : IOperationStep
 {
     private const string Begun = "clone-begun";
 
@@ -28,7 +33,9 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
     public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var donor = run.Step.Source!.Value;
-        var begun = (await store.Steps.ListAsync(run.Ticket.Uid, cancellationToken)).FirstOrDefault(s => s.Step == Begun && s.Target == run.Step.Target);
+        var begun = (await store.Steps.ListAsync(run.Ticket.Uid, cancellationToken)).FirstOrDefault(s =>
+            s.Step == Begun && s.Target == run.Step.Target
+        );
         if (begun is null)
         {
             var (offered, now) = ((await run.ProbeAsync(donor, cancellationToken)).ExecutedGtidSet, time.GetUtcNow());
@@ -36,7 +43,10 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
             await store.Steps.SaveAsync(begun, cancellationToken);
             await CopyAsync(run, donor, cancellationToken);
         }
-        else if (!await run.Session.Binlog.IsCloningAsync(cancellationToken) && !await IsCopyAsync(run, await run.Session.ProbeAsync(cancellationToken), begun, cancellationToken))
+        else if (
+            !await run.Session.Binlog.IsCloningAsync(cancellationToken)
+            && !await IsCopyAsync(run, await run.Session.ProbeAsync(cancellationToken), begun, cancellationToken)
+        )
         {
             await CopyAsync(run, donor, cancellationToken);
         }
@@ -68,12 +78,25 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
     {
         await using var session = await ReturnedAsync(run, begun, cancellationToken);
         if (!await session.TryLockAsync(run.Ticket.LockName, ConnectTimeout, cancellationToken))
-            throw new RecoverySupersededException($"Another operator holds the lock '{run.Ticket.LockName}' on {run.Step.Target}. Nothing was changed there.");
+        {
+            throw new RecoverySupersededException(
+                $"Another operator holds the lock '{run.Ticket.LockName}' on {run.Step.Target}. Nothing was changed there."
+            );
+        }
         var snapshot = await session.ProbeAsync(cancellationToken);
         if (!await IsCopyAsync(run, snapshot, begun, cancellationToken))
-            throw new InstanceOperationException($"{run.Step.Target} is not a copy of {run.Step.Source}: the copy failed, and its error log says why");
+        {
+            throw new InstanceOperationException(
+                $"{run.Step.Target} is not a copy of {run.Step.Source}: the copy failed, and its error log says why"
+            );
+        }
         await session.SetReadOnlyAsync(readOnly: true, cancellationToken);
-        if ((await store.States.GetAsync(run.Ticket.ClusterId, cancellationToken)).Demoted.Any(d => d.Matches(snapshot))) return;
+        if (
+            (await store.States.GetAsync(run.Ticket.ClusterId, cancellationToken)).Demoted.Any(d => d.Matches(snapshot))
+        )
+        {
+            return;
+        }
         var primary = run.Step.Others[0];
         if (snapshot.Replication?.Source != primary)
         {
@@ -87,7 +110,11 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
     }
 
     /// <summary>Waits until the server has copied everything and has started again since.</summary>
-    private async Task<IInstanceSession> ReturnedAsync(StepRun run, RecoveryStepRecord begun, CancellationToken cancellationToken)
+    private async Task<IInstanceSession> ReturnedAsync(
+        StepRun run,
+        RecoveryStepRecord begun,
+        CancellationToken cancellationToken
+    )
     {
         var (away, last) = (Stopwatch.StartNew(), "");
         while (away.Elapsed < LongestRestart)
@@ -95,9 +122,20 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
             IInstanceSession? session = null;
             try
             {
-                session = await run.Engines.For(run.Step.Target).OpenSessionAsync(run.Step.Target, ConnectTimeout, cancellationToken);
-                if (await session.Binlog.IsCloningAsync(cancellationToken)) away.Restart();
-                else if ((await session.ProbeAsync(cancellationToken)).UptimeSeconds <= (time.GetUtcNow() - begun.StartedAt).TotalSeconds + 1) return session;
+                session = await run
+                    .Engines.For(run.Step.Target)
+                    .OpenSessionAsync(run.Step.Target, ConnectTimeout, cancellationToken);
+                if (await session.Binlog.IsCloningAsync(cancellationToken))
+                {
+                    away.Restart();
+                }
+                else if (
+                    (await session.ProbeAsync(cancellationToken)).UptimeSeconds
+                    <= (time.GetUtcNow() - begun.StartedAt).TotalSeconds + 1
+                )
+                {
+                    return session;
+                }
                 last = "It has not started again.";
             }
             catch (InstanceUnreachableException exception)
@@ -105,19 +143,29 @@ internal sealed class CloneStep(FleetStore store, TopologyReader reader, Replica
                 last = exception.Message;
             }
 
-            if (session is not null) await session.DisposeAsync();
+            if (session is not null)
+            {
+                await session.DisposeAsync();
+            }
             await Task.Delay(Pause, time, cancellationToken);
         }
 
         throw new InstanceOperationException(
-            $"{run.Step.Target} has not come back within {LongestRestart.TotalMinutes:F0} minutes ({last.TrimEnd('.')}): start it, see whether it has the data of {run.Step.Source}, and ask again");
+            $"{run.Step.Target} has not come back within {LongestRestart.TotalMinutes:F0} minutes ({last.TrimEnd('.')}): start it, see whether it has the data of {run.Step.Source}, and ask again"
+        );
     }
 
     /// <summary>Whether it has all that the donor had, and nothing that the primary lacks.</summary>
-    private static async Task<bool> IsCopyAsync(StepRun run, InstanceSnapshot own, RecoveryStepRecord begun, CancellationToken cancellationToken)
+    private static async Task<bool> IsCopyAsync(
+        StepRun run,
+        InstanceSnapshot own,
+        RecoveryStepRecord begun,
+        CancellationToken cancellationToken
+    )
     {
         var primary = await run.ProbeAsync(run.Step.Others[0], cancellationToken);
         var executed = GtidSet.Parse(own.GtidKind, own.ExecutedGtidSet);
-        return executed.Contains(GtidSet.Parse(own.GtidKind, begun.Message)) && GtidSet.Parse(primary.GtidKind, primary.ExecutedGtidSet).Contains(executed);
+        return executed.Contains(GtidSet.Parse(own.GtidKind, begun.Message))
+            && GtidSet.Parse(primary.GtidKind, primary.ExecutedGtidSet).Contains(executed);
     }
 }

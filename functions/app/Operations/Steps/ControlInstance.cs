@@ -13,9 +13,15 @@ public sealed class ControlInstance(EngineRegistry engines, AgentDirectory agent
     {
         var words = step.Value.Split(':');
         var (command, role) = (Enum.Parse<InstanceCommand>(words[0]), Enum.Parse<StartRole>(words[1]));
-        var control = engines.For(step.Target).Control ?? throw new InstanceOperationException($"{step.Target} has no agent that could do that.");
+        var control = engines.For(step.Target).Control
+            ?? throw new InstanceOperationException($"{step.Target} has no agent that could do that.");
         // What is known of agents may be some seconds old, or nothing in a process that has just begun.
         await agents.RefreshAsync(cancellationToken);
-        await control.RunAsync(step.Target, command, new ControlOrder(ticket.Uid, ticket.Epoch, role, step.Others.Count > 0 ? step.Others[0] : null), cancellationToken);
+        await control.RunAsync(
+            step.Target,
+            command,
+            new ControlOrder(ticket.Uid, ticket.Epoch, role, step.Others.Count > 0 ? step.Others[0] : null),
+            cancellationToken
+        );
     }
 }

@@ -13,7 +13,13 @@ internal sealed class DrainAndStopStep : IOperationStep
     public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var session = run.Session;
-        if ((await session.ProbeAsync(cancellationToken)).Replication is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }) return;
+        if (
+            (await session.ProbeAsync(cancellationToken)).Replication is
+            { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }
+        )
+        {
+            return;
+        }
         await session.StopReceiverAsync(cancellationToken);
         if (await WhyNotAppliedAsync(run, cancellationToken) is { } reason)
         {

@@ -21,9 +21,16 @@ internal sealed class EnableGtidStep : IOperationStep
         }
         catch (InstanceOperationException exception) when (!before.UsesGtid && !before.Executed.IsEmpty)
         {
-            await session.RepointAsync(before.Source, new RepointOptions { Position = before.Executed }, cancellationToken);
+            await session.RepointAsync(
+                before.Source,
+                new RepointOptions { Position = before.Executed },
+                cancellationToken
+            );
             await session.StartReplicationAsync(cancellationToken);
-            throw new InstanceOperationException($"{run.Step.Target} cannot replicate by GTID and uses coordinates again: {exception.Message}", exception);
+            throw new InstanceOperationException(
+                $"{run.Step.Target} cannot replicate by GTID and uses coordinates again: {exception.Message}",
+                exception
+            );
         }
     }
 }

@@ -24,11 +24,21 @@ internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time
     public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var snapshot = await run.ProbeTargetAsync(cancellationToken);
-        var begun = (await store.Steps.ListAsync(run.Ticket.Uid, cancellationToken)).FirstOrDefault(s => s.Step == Remembered && s.Target == run.Step.Target);
+        var begun = (await store.Steps.ListAsync(run.Ticket.Uid, cancellationToken)).FirstOrDefault(s =>
+            s.Step == Remembered && s.Target == run.Step.Target
+        );
         if (begun is null)
         {
             var now = time.GetUtcNow();
-            begun = new RecoveryStepRecord(run.Ticket.Uid, Remembered, run.Step.Target, await ComputeAsync(run, snapshot, cancellationToken), now, now, Error: "");
+            begun = new RecoveryStepRecord(
+                run.Ticket.Uid,
+                Remembered,
+                run.Step.Target,
+                await ComputeAsync(run, snapshot, cancellationToken),
+                now,
+                now,
+                Error: ""
+            );
             await store.Steps.SaveAsync(begun, cancellationToken);
         }
 
@@ -42,8 +52,14 @@ internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time
         {
             try
             {
-                if (attempt == 1) await run.Session.Binlog.ReplaceGtidHistoryAsync(history, cancellationToken);
-                else await ReplaceAnewAsync(run, history, cancellationToken);
+                if (attempt == 1)
+                {
+                    await run.Session.Binlog.ReplaceGtidHistoryAsync(history, cancellationToken);
+                }
+                else
+                {
+                    await ReplaceAnewAsync(run, history, cancellationToken);
+                }
                 return;
             }
             catch (InstanceUnreachableException) when (attempt < Attempts)
@@ -53,16 +69,24 @@ internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time
             catch (InstanceUnreachableException exception)
             {
                 throw new InstanceOperationException(
-                    $"{run.Step.Target} may have forgotten all its transactions, and cannot be told what it has: set {(IsMariaDb(history) ? "gtid_slave_pos" : "gtid_purged")} there to '{history}' before it replicates again. {exception.Message}", exception);
+                    $"{run.Step.Target} may have forgotten all its transactions, and cannot be told what it has: set {(IsMariaDb(history) ? "gtid_slave_pos" : "gtid_purged")} there to '{history}' before it replicates again. {exception.Message}",
+                    exception
+                );
             }
         }
     }
 
     private static async Task ReplaceAnewAsync(StepRun run, string history, CancellationToken cancellationToken)
     {
-        await using var session = await run.Engines.For(run.Step.Target).OpenSessionAsync(run.Step.Target, ConnectTimeout, cancellationToken);
+        await using var session = await run
+            .Engines.For(run.Step.Target)
+            .OpenSessionAsync(run.Step.Target, ConnectTimeout, cancellationToken);
         if (!await session.TryLockAsync(run.Ticket.LockName, ConnectTimeout, cancellationToken))
-            throw new RecoverySupersededException($"Another operator holds the lock '{run.Ticket.LockName}' on {run.Step.Target}. Nothing more was changed there.");
+        {
+            throw new RecoverySupersededException(
+                $"Another operator holds the lock '{run.Ticket.LockName}' on {run.Step.Target}. Nothing more was changed there."
+            );
+        }
         await session.StopReplicationAsync(cancellationToken);
         await session.Binlog.ReplaceGtidHistoryAsync(history, cancellationToken);
     }
@@ -71,13 +95,23 @@ internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time
 
     private async Task<string> ComputeAsync(StepRun run, InstanceSnapshot snapshot, CancellationToken cancellationToken)
     {
-        var (executed, errant) = (GtidSet.Parse(snapshot.GtidKind, snapshot.ExecutedGtidSet), GtidSet.Parse(snapshot.GtidKind, run.Step.Value));
-        if (snapshot.GtidKind == GtidKind.Oracle) return $"{executed.Subtract(errant)}";
+        var (executed, errant) = (
+            GtidSet.Parse(snapshot.GtidKind, snapshot.ExecutedGtidSet),
+            GtidSet.Parse(snapshot.GtidKind, run.Step.Value)
+        );
+        if (snapshot.GtidKind == GtidKind.Oracle)
+        {
+            return $"{executed.Subtract(errant)}";
+        }
         // MariaDB's positions hide what came before the errant transactions: it is what the source had, or the successor when it was promoted.
         var state = await store.States.GetAsync(run.Ticket.ClusterId, cancellationToken);
-        var common = state.Demoted.FirstOrDefault(d => d.Matches(snapshot)) is { } demoted ? demoted.PromotedAt : snapshot.Replication?.AppliedGtidSet ?? "";
+        var common = state.Demoted.FirstOrDefault(d => d.Matches(snapshot)) is { } demoted
+            ? demoted.PromotedAt
+            : snapshot.Replication?.AppliedGtidSet ?? "";
         return common.Length > 0
             ? common
-            : throw new InstanceOperationException($"The last transaction that {run.Step.Target} shares with its cluster is not known. Nothing was changed: copy its data anew");
+            : throw new InstanceOperationException(
+                $"The last transaction that {run.Step.Target} shares with its cluster is not known. Nothing was changed: copy its data anew"
+            );
     }
 }

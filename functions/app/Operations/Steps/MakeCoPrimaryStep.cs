@@ -16,30 +16,65 @@ internal sealed class MakeCoPrimaryStep(TopologyReader reader, ReplicationCreden
     {
         var (session, key) = (run.Session, run.Step.Source!.Value);
         var primary = await run.ProbeTargetAsync(cancellationToken);
-        if (primary.Replication is { IsRunning: true } status && status.Source == key) return;
+        if (primary.Replication is { IsRunning: true } status && status.Source == key)
+        {
+            return;
+        }
         var replica = await run.ProbeAsync(key, cancellationToken);
-        if (!replica.IsReadOnly) throw new InstanceOperationException($"{key} accepts writes by now: {primary.Key} was left as it is.");
+        if (!replica.IsReadOnly)
+        {
+            throw new InstanceOperationException($"{key} accepts writes by now: {primary.Key} was left as it is.");
+        }
         await session.StopReplicationAsync(cancellationToken);
         try
         {
-            await session.RepointAsync(key, await OptionsAsync(run, primary, replica, cancellationToken), cancellationToken);
-            if (replica.Replication is { UsesGtid: true } && GtidMoves.MustWait(replica)) await WaitAsync(run, cancellationToken);
+            await session.RepointAsync(
+                key,
+                await OptionsAsync(run, primary, replica, cancellationToken),
+                cancellationToken
+            );
+            if (replica.Replication is { UsesGtid: true } && GtidMoves.MustWait(replica))
+            {
+                await WaitAsync(run, cancellationToken);
+            }
             await session.StartReplicationAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {
-            if (run.Step.From is null) await session.ResetReplicationAsync(cancellationToken);
+            if (run.Step.From is null)
+            {
+                await session.ResetReplicationAsync(cancellationToken);
+            }
             throw;
         }
     }
 
     // What the replica logs of the primary's own transactions the primary skips, so that any position will do from which on the replica's own are seen.
-    private async Task<RepointOptions> OptionsAsync(StepRun run, InstanceSnapshot primary, InstanceSnapshot replica, CancellationToken cancellationToken)
+    private async Task<RepointOptions> OptionsAsync(
+        StepRun run,
+        InstanceSnapshot primary,
+        InstanceSnapshot replica,
+        CancellationToken cancellationToken
+    )
     {
         var byGtid = replica.Replication is { UsesGtid: true };
-        var account = primary.IsReplica ? null : await credentials.FindAsync(await reader.ReadAsync(run.Ticket.ClusterId, cancellationToken), cancellationToken);
-        if (account is null && !primary.IsReplica) throw new InstanceOperationException($"{primary.Key} has no account to replicate with and nobody's can be read; it was left as it is.");
-        return new RepointOptions(account, Tls: primary.IsReplica ? null : account?.Tls ?? replica.Replication?.Tls, WasPrimary: byGtid && !primary.IsReplica)
+        var account = primary.IsReplica
+            ? null
+            : await credentials.FindAsync(
+                await reader.ReadAsync(run.Ticket.ClusterId, cancellationToken),
+                cancellationToken
+            );
+        if (account is null && !primary.IsReplica)
+        {
+            throw new InstanceOperationException(
+                $"{primary.Key} has no account to replicate with and nobody's can be read; it was left as it is."
+            );
+        }
+        return new RepointOptions(
+            account,
+            Tls: primary.IsReplica ? null : account?.Tls ?? replica.Replication?.Tls,
+            WasPrimary: byGtid && !primary.IsReplica
+        )
         {
             Position = byGtid ? null : replica.BinlogPosition,
         };
@@ -52,6 +87,10 @@ internal sealed class MakeCoPrimaryStep(TopologyReader reader, ReplicationCreden
         var key = run.Step.Source!.Value;
         await using var waiting = await run.Engines.For(key).OpenSessionAsync(key, CatchUpTimeout, cancellationToken);
         if (!await waiting.WaitForGtidSetAsync(goal, CatchUpTimeout, cancellationToken))
-            throw new InstanceOperationException($"{key} did not get what {run.Step.Target} has within {CatchUpTimeout.TotalSeconds:F0} s.");
+        {
+            throw new InstanceOperationException(
+                $"{key} did not get what {run.Step.Target} has within {CatchUpTimeout.TotalSeconds:F0} s."
+            );
+        }
     }
 }

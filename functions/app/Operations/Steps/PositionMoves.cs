@@ -12,11 +12,27 @@ internal sealed class PositionMoves(FleetStore store, TimeProvider time)
     /// <param name="executed">Where the target stands in the log of its present source.</param>
     /// <param name="position">The same place in the log of the new one.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task RepointAsync(StepRun run, BinlogCoordinates executed, BinlogCoordinates position, CancellationToken cancellationToken)
+    public async Task RepointAsync(
+        StepRun run,
+        BinlogCoordinates executed,
+        BinlogCoordinates position,
+        CancellationToken cancellationToken
+    )
     {
-        await run.Session.RepointAsync(run.Step.Source!.Value, new RepointOptions { Position = position }, cancellationToken);
-        if (run.Step.From is not { } from) return;
+        await run.Session.RepointAsync(
+            run.Step.Source!.Value,
+            new RepointOptions { Position = position },
+            cancellationToken
+        );
+        if (run.Step.From is not { } from)
+        {
+            return;
+        }
         await store.Equivalences.SaveAsync(
-            run.Ticket.ClusterId, new PositionEquivalence(from, executed, run.Step.Source.Value, position), time.GetUtcNow(), cancellationToken);
+            run.Ticket.ClusterId,
+            new PositionEquivalence(from, executed, run.Step.Source.Value, position),
+            time.GetUtcNow(),
+            cancellationToken
+        );
     }
 }

@@ -21,7 +21,12 @@ internal sealed class ReattachStep : IOperationStep
         catch (InstanceOperationException exception)
         {
             if ((await run.Engines.For(source).PingAsync(source, PingTimeout, cancellationToken)).IsAlive)
-                throw new InstanceOperationException($"{run.Step.Target} is attached to {source} again, but: {exception.Message}", exception);
+            {
+                throw new InstanceOperationException(
+                    $"{run.Step.Target} is attached to {source} again, but: {exception.Message}",
+                    exception
+                );
+            }
         }
     }
 }

@@ -14,7 +14,10 @@ internal sealed class RepointByGtidStep : IOperationStep
     {
         var (session, source, from) = (run.Session, run.Step.Source!.Value, run.Step.From);
         var before = await run.ProbeTargetAsync(cancellationToken);
-        if (before.Replication!.Source == source && before.Replication is { UsesGtid: true, IsRunning: true }) return;
+        if (before.Replication!.Source == source && before.Replication is { UsesGtid: true, IsRunning: true })
+        {
+            return;
+        }
 
         await session.StopReplicationAsync(cancellationToken);
         try
@@ -26,33 +29,62 @@ internal sealed class RepointByGtidStep : IOperationStep
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {
             await ReturnAsync(run, from, exception, cancellationToken);
-            throw new InstanceOperationException($"{run.Step.Target} was not moved below {source}: {exception.Message.TrimEnd('.')}.", exception);
+            throw new InstanceOperationException(
+                $"{run.Step.Target} was not moved below {source}: {exception.Message.TrimEnd('.')}.",
+                exception
+            );
         }
     }
 
     // Stopped, it has its last word: what it can follow is known for sure.
     private static async Task EnsureFollowsAsync(StepRun run, InstanceKey source, CancellationToken cancellationToken)
     {
-        var (replica, offered) = (await run.Session.ProbeAsync(cancellationToken), await run.ProbeAsync(source, cancellationToken));
-        if (GtidMoves.WhyNot(replica, offered) is { } reason) throw new InstanceOperationException(reason);
+        var (replica, offered) = (
+            await run.Session.ProbeAsync(cancellationToken),
+            await run.ProbeAsync(source, cancellationToken)
+        );
+        if (GtidMoves.WhyNot(replica, offered) is { } reason)
+        {
+            throw new InstanceOperationException(reason);
+        }
         // A primary is asked after its replica and has it; waiting for a position there would never end.
-        if (!GtidMoves.MustWait(replica) || GtidMoves.HasAll(offered, replica)) return;
-        await using var waiting = await run.Engines.For(source).OpenSessionAsync(source, SourceTimeout, cancellationToken);
+        if (!GtidMoves.MustWait(replica) || GtidMoves.HasAll(offered, replica))
+        {
+            return;
+        }
+        await using var waiting = await run
+            .Engines.For(source)
+            .OpenSessionAsync(source, SourceTimeout, cancellationToken);
         if (!await waiting.WaitForGtidSetAsync(replica.ExecutedGtidSet, SourceTimeout, cancellationToken))
-            throw new InstanceOperationException($"{source} did not get what {replica.Key} has ({replica.ExecutedGtidSet}) within {SourceTimeout.TotalSeconds:F0} s");
+        {
+            throw new InstanceOperationException(
+                $"{source} did not get what {replica.Key} has ({replica.ExecutedGtidSet}) within {SourceTimeout.TotalSeconds:F0} s"
+            );
+        }
     }
 
-    private static async Task ReturnAsync(StepRun run, InstanceKey? from, Exception cause, CancellationToken cancellationToken)
+    private static async Task ReturnAsync(
+        StepRun run,
+        InstanceKey? from,
+        Exception cause,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             var now = (await run.Session.ProbeAsync(cancellationToken)).Replication?.Source;
-            if (from is { IsValid: true } old && now != old) await run.Session.RepointAsync(old, new RepointOptions(), cancellationToken);
+            if (from is { IsValid: true } old && now != old)
+            {
+                await run.Session.RepointAsync(old, new RepointOptions(), cancellationToken);
+            }
             await run.Session.StartReplicationAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {
-            throw new InstanceOperationException($"{run.Step.Target} was not moved below {run.Step.Source}: {cause.Message.TrimEnd('.')}. It is pointed back at {from}, but: {exception.Message}", exception);
+            throw new InstanceOperationException(
+                $"{run.Step.Target} was not moved below {run.Step.Source}: {cause.Message.TrimEnd('.')}. It is pointed back at {from}, but: {exception.Message}",
+                exception
+            );
         }
     }
 }

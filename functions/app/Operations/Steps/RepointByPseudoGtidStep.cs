@@ -24,7 +24,10 @@ internal sealed class RepointByPseudoGtidStep(PseudoGtidMatching matching) : IOp
         }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {
-            throw new InstanceOperationException($"{run.Step.Target} was not moved below {source}: {exception.Message.TrimEnd('.')}.{await GoOnAsync(session, cancellationToken)}", exception);
+            throw new InstanceOperationException(
+                $"{run.Step.Target} was not moved below {source}: {exception.Message.TrimEnd('.')}.{await GoOnAsync(session, cancellationToken)}",
+                exception
+            );
         }
 
         await session.StartReplicationAsync(cancellationToken);

@@ -14,7 +14,11 @@ internal sealed class RepointInPlaceStep : IOperationStep
         await run.ProbeTargetAsync(cancellationToken);
         await run.Session.StopReplicationAsync(cancellationToken);
         var status = (await run.ProbeTargetAsync(cancellationToken)).Replication!;
-        await run.Session.RepointAsync(source, new RepointOptions { Position = status.UsesGtid ? null : status.Executed }, cancellationToken);
+        await run.Session.RepointAsync(
+            source,
+            new RepointOptions { Position = status.UsesGtid ? null : status.Executed },
+            cancellationToken
+        );
         try
         {
             await run.Session.StartReplicationAsync(cancellationToken);
@@ -22,7 +26,13 @@ internal sealed class RepointInPlaceStep : IOperationStep
         catch (InstanceOperationException exception)
         {
             var answer = await run.Engines.For(source).PingAsync(source, TimeSpan.FromSeconds(1), cancellationToken);
-            if (answer.IsAlive) throw new InstanceOperationException($"{run.Step.Target} is pointed at {source}, but: {exception.Message}", exception);
+            if (answer.IsAlive)
+            {
+                throw new InstanceOperationException(
+                    $"{run.Step.Target} is pointed at {source}, but: {exception.Message}",
+                    exception
+                );
+            }
         }
     }
 }

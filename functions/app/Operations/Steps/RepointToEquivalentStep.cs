@@ -11,10 +11,17 @@ internal sealed class RepointToEquivalentStep(PositionMoves moves) : IOperationS
     public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var target = await run.ProbeTargetAsync(cancellationToken);
-        if (run.HasMoved(target)) return;
+        if (run.HasMoved(target))
+        {
+            return;
+        }
         var executed = target.Replication!.Executed;
         if (executed != run.Step.At)
-            throw new InstanceOperationException($"{target.Key} has applied up to {executed} meanwhile, and the known position is for {run.Step.At}: it was left where it is.");
+        {
+            throw new InstanceOperationException(
+                $"{target.Key} has applied up to {executed} meanwhile, and the known position is for {run.Step.At}: it was left where it is."
+            );
+        }
         await moves.RepointAsync(run, executed, run.Step.Position!.Value, cancellationToken);
     }
 }

@@ -11,11 +11,18 @@ internal sealed class RepointToSiblingStep(PositionMoves moves) : IOperationStep
     public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var target = await run.ProbeTargetAsync(cancellationToken);
-        if (run.HasMoved(target)) return;
+        if (run.HasMoved(target))
+        {
+            return;
+        }
         var sibling = await run.ProbeStandingAsync(run.Step.Others[0], cancellationToken);
         var (own, other) = (target.Replication!.Executed, sibling.Replication!.Executed);
         if (own != other)
-            throw new InstanceOperationException($"{target.Key} stands at {own} of their common source and {sibling.Key} at {other}: {target.Key} was left where it is.");
+        {
+            throw new InstanceOperationException(
+                $"{target.Key} stands at {own} of their common source and {sibling.Key} at {other}: {target.Key} was left where it is."
+            );
+        }
         await moves.RepointAsync(run, own, sibling.BinlogPosition, cancellationToken);
     }
 }

@@ -11,7 +11,10 @@ internal sealed class SkipEventsStep : IOperationStep
     public Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var colon = run.Step.Value.LastIndexOf(':');
-        var at = new BinlogCoordinates(run.Step.Value[..colon], long.Parse(run.Step.Value.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture));
+        var at = new BinlogCoordinates(
+            run.Step.Value[..colon],
+            long.Parse(run.Step.Value.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture)
+        );
         return run.Session.Binlog.SkipEventGroupAsync(at, cancellationToken);
     }
 }

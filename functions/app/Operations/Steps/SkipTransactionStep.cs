@@ -13,10 +13,23 @@ internal sealed class SkipTransactionStep : IOperationStep
     {
         var snapshot = await run.ProbeTargetAsync(cancellationToken);
         // It has moved on: what was asked for is done.
-        if (snapshot.Replication!.ApplierErrorNumber == 0 || $"{snapshot.Replication.Executed}" != run.Step.Value) return;
+        if (snapshot.Replication!.ApplierErrorNumber == 0 || $"{snapshot.Replication.Executed}" != run.Step.Value)
+        {
+            return;
+        }
         if (await run.Session.Binlog.FindFailedTransactionAsync(cancellationToken) is not { } failed)
-            throw new InstanceOperationException($"Which transaction the applier of {run.Step.Target} stopped at can be seen neither in its error nor in its relay log. Nothing was changed");
-        if (GtidSet.TryParse(snapshot.GtidKind, failed, out var set) && GtidSet.Parse(snapshot.GtidKind, snapshot.ExecutedGtidSet).Contains(set)) return;
+        {
+            throw new InstanceOperationException(
+                $"Which transaction the applier of {run.Step.Target} stopped at can be seen neither in its error nor in its relay log. Nothing was changed"
+            );
+        }
+        if (
+            GtidSet.TryParse(snapshot.GtidKind, failed, out var set)
+            && GtidSet.Parse(snapshot.GtidKind, snapshot.ExecutedGtidSet).Contains(set)
+        )
+        {
+            return;
+        }
         await run.Session.Binlog.InjectEmptyTransactionsAsync([failed], cancellationToken);
     }
 }

@@ -7,5 +7,6 @@ internal sealed class StartStep : IOperationStep
 {
     public string Action => StepAction.Start;
 
-    public Task RunAsync(StepRun run, CancellationToken cancellationToken) => run.Session.StartReplicationAsync(cancellationToken);
+    public Task RunAsync(StepRun run, CancellationToken cancellationToken) =>
+        run.Session.StartReplicationAsync(cancellationToken);
 }

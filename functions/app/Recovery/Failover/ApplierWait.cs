@@ -20,52 +20,101 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     /// <param name="isAnotherReady">Somebody else could be promoted at once.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="InstanceOperationException">It is not, and is not going to be in time.</exception>
-    public Task ForReceivedAsync(IInstanceSession session, bool isAnotherReady, CancellationToken cancellationToken) => WaitAsync(
-        session,
-        $"{session.Key} has not applied everything that it received",
-        isAnotherReady,
-        limit => session.WaitForRelayLogAppliedAsync(limit, cancellationToken),
-        cancellationToken);
+    public Task ForReceivedAsync(IInstanceSession session, bool isAnotherReady, CancellationToken cancellationToken) =>
+        WaitAsync(
+            session,
+            $"{session.Key} has not applied everything that it received",
+            isAnotherReady,
+            limit => session.WaitForRelayLogAppliedAsync(limit, cancellationToken),
+            cancellationToken
+        );
 
     /// <summary>Waits until a set of transactions is executed, which the instance still receives.</summary>
     /// <exception cref="InstanceOperationException">It is not, and is not going to be in time.</exception>
-    public Task ForGtidSetAsync(IInstanceSession session, string gtidSet, InstanceKey source, bool isAnotherReady, CancellationToken cancellationToken) => WaitAsync(
-        session,
-        $"{session.Key} did not catch up with {source}",
-        isAnotherReady,
-        limit => session.WaitForGtidSetAsync(gtidSet, limit, cancellationToken),
-        cancellationToken);
+    public Task ForGtidSetAsync(
+        IInstanceSession session,
+        string gtidSet,
+        InstanceKey source,
+        bool isAnotherReady,
+        CancellationToken cancellationToken
+    ) =>
+        WaitAsync(
+            session,
+            $"{session.Key} did not catch up with {source}",
+            isAnotherReady,
+            limit => session.WaitForGtidSetAsync(gtidSet, limit, cancellationToken),
+            cancellationToken
+        );
 
     /// <summary>Waits until the log of an instance's source is executed up to a position.</summary>
     /// <exception cref="InstanceOperationException">It is not, and is not going to be in time.</exception>
-    public Task ForPositionAsync(IInstanceSession session, BinlogCoordinates position, InstanceKey source, bool isAnotherReady, CancellationToken cancellationToken) => WaitAsync(
-        session,
-        $"{session.Key} did not catch up with {source}",
-        isAnotherReady,
-        limit => session.WaitForPositionAsync(position, limit, cancellationToken),
-        cancellationToken);
+    public Task ForPositionAsync(
+        IInstanceSession session,
+        BinlogCoordinates position,
+        InstanceKey source,
+        bool isAnotherReady,
+        CancellationToken cancellationToken
+    ) =>
+        WaitAsync(
+            session,
+            $"{session.Key} did not catch up with {source}",
+            isAnotherReady,
+            limit => session.WaitForPositionAsync(position, limit, cancellationToken),
+            cancellationToken
+        );
 
     /// <summary>Waits for as long as writes may stand still. Clients whose locks may hold the applier up are ended after a moment.</summary>
     /// <returns>Whether it is reached.</returns>
-    public static async Task<bool> ForTakeoverAsync(IInstanceSession session, Func<TimeSpan, Task<bool>> waitAsync, TimeSpan limit, CancellationToken cancellationToken)
+    public static async Task<bool> ForTakeoverAsync(
+        IInstanceSession session,
+        Func<TimeSpan, Task<bool>> waitAsync,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
     {
-        if (await waitAsync(limit < Slice ? limit : Slice)) return true;
-        if (limit <= Slice) return false;
+        if (await waitAsync(limit < Slice ? limit : Slice))
+        {
+            return true;
+        }
+        if (limit <= Slice)
+        {
+            return false;
+        }
         await session.KillClientConnectionsAsync(cancellationToken);
         return await waitAsync(limit - Slice);
     }
 
-    private async Task WaitAsync(IInstanceSession session, string problem, bool isAnotherReady, Func<TimeSpan, Task<bool>> waitAsync, CancellationToken cancellationToken)
+    private async Task WaitAsync(
+        IInstanceSession session,
+        string problem,
+        bool isAnotherReady,
+        Func<TimeSpan, Task<bool>> waitAsync,
+        CancellationToken cancellationToken
+    )
     {
         var isPatient = options.DelayMasterPromotionIfSQLThreadNotUpToDate;
-        var limit = isPatient ? PatientLimit : isAnotherReady ? LimitWhereAnotherIsReady : Limit;
+        var limit =
+            isPatient ? PatientLimit
+            : isAnotherReady ? LimitWhereAnotherIsReady
+            : Limit;
         var standstill = isPatient ? TimeSpan.FromSeconds(options.ReasonableReplicationLagSeconds) : limit;
-        if (await waitAsync(Slice)) return;
-        var (started, movedAt, before, areEnded) = (time.GetTimestamp(), time.GetTimestamp(), await PlaceAsync(session, cancellationToken), false);
+        if (await waitAsync(Slice))
+        {
+            return;
+        }
+        var (started, movedAt, before, areEnded) = (
+            time.GetTimestamp(),
+            time.GetTimestamp(),
+            await PlaceAsync(session, cancellationToken),
+            false
+        );
         while (!await waitAsync(Slice))
         {
             var now = await PlaceAsync(session, cancellationToken);
-            if (now != before) (before, movedAt) = (now, time.GetTimestamp());
+            if (now != before)
+            {
+                (before, movedAt) = (now, time.GetTimestamp());
+            }
             else if (!areEnded)
             {
                 await session.KillClientConnectionsAsync(cancellationToken);
@@ -73,13 +122,24 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
             }
 
             if (time.GetElapsedTime(movedAt) >= standstill && standstill < limit)
-                throw new InstanceOperationException($"{problem}: it has stood at {now.Executed} for {standstill.TotalSeconds:F0} s; it was not promoted.");
+            {
+                throw new InstanceOperationException(
+                    $"{problem}: it has stood at {now.Executed} for {standstill.TotalSeconds:F0} s; it was not promoted."
+                );
+            }
             if (time.GetElapsedTime(started) >= limit)
-                throw new InstanceOperationException($"{problem} within {limit}{(isAnotherReady && !isPatient ? ", and another is ready" : "")}; it was not promoted.");
+            {
+                throw new InstanceOperationException(
+                    $"{problem} within {limit}{(isAnotherReady && !isPatient ? ", and another is ready" : "")}; it was not promoted."
+                );
+            }
         }
     }
 
-    private static async Task<(BinlogCoordinates Executed, string Transactions)> PlaceAsync(IInstanceSession session, CancellationToken cancellationToken)
+    private static async Task<(BinlogCoordinates Executed, string Transactions)> PlaceAsync(
+        IInstanceSession session,
+        CancellationToken cancellationToken
+    )
     {
         var snapshot = await session.ProbeAsync(cancellationToken);
         return (snapshot.Replication?.Executed ?? BinlogCoordinates.None, snapshot.ExecutedGtidSet);

@@ -13,17 +13,40 @@ public sealed class LostEventCounter(EngineRegistry engines, Ham4DbOptions optio
     /// <summary>The plan with the number of events, where it can be had.</summary>
     public async Task<RecoveryPlan> CompleteAsync(RecoveryPlan plan, CancellationToken cancellationToken)
     {
-        if (plan.Loss.MissingLog is not { } part || part.Holder == plan.OldPrimary) return plan;
+        if (plan.Loss.MissingLog is not { } part || part.Holder == plan.OldPrimary)
+        {
+            return plan;
+        }
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Limit);
         try
         {
             await using var holder = await engines.For(part.Holder).OpenSessionAsync(part.Holder, Limit, limit.Token);
-            var count = await ReceivedEvents.CountAsync(new SessionLog(holder, LogKind.Relay), options.BinlogEventsChunkSize, part.From, part.To, limit.Token);
-            if (count is not { } events) return plan;
-            return plan with { Loss = plan.Loss with { MissingEvents = events, Description = $"{plan.Loss.Description} In the relay log of {part.Holder} these are {events} events." } };
+            var count = await ReceivedEvents.CountAsync(
+                new SessionLog(holder, LogKind.Relay),
+                options.BinlogEventsChunkSize,
+                part.From,
+                part.To,
+                limit.Token
+            );
+            if (count is not { } events)
+            {
+                return plan;
+            }
+            return plan with
+            {
+                Loss = plan.Loss with
+                {
+                    MissingEvents = events,
+                    Description =
+                        $"{plan.Loss.Description} In the relay log of {part.Holder} these are {events} events.",
+                },
+            };
         }
-        catch (Exception exception) when (!cancellationToken.IsCancellationRequested && exception is InstanceUnreachableException or InstanceOperationException or OperationCanceledException)
+        catch (Exception exception)
+            when (!cancellationToken.IsCancellationRequested
+                && exception is InstanceUnreachableException or InstanceOperationException or OperationCanceledException
+            )
         {
             return plan;
         }

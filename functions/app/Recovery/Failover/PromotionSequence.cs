@@ -10,7 +10,12 @@ public static class PromotionSequence
 {
     /// <summary>Forgets the source, takes over the source side of semi-synchronous replication, and only then accepts writes.</summary>
     /// <exception cref="InstanceOperationException">The server refuses, or the claim was lost.</exception>
-    public static async Task RunAsync(IInstanceSession session, RecoveryPlan plan, PrimaryClaim claim, CancellationToken cancellationToken)
+    public static async Task RunAsync(
+        IInstanceSession session,
+        RecoveryPlan plan,
+        PrimaryClaim claim,
+        CancellationToken cancellationToken
+    )
     {
         // Should this process stand still from here on, the server ends the session before anybody else can have the locks of the claim: what is yet to be said is not heard any more.
         await session.LimitSilenceAsync(PrimaryLock.LastWord, cancellationToken);
@@ -18,9 +23,20 @@ public static class PromotionSequence
         {
             await claim.EnsureAsync(cancellationToken);
             await session.StopReplicationAsync(cancellationToken);
-            session.ExpectReplicas([.. plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint && s.Source == plan.Candidate).Select(s => s.Target), plan.OldPrimary]);
-            if (plan.SemiSyncWaitCount is { } count) await session.SetSemiSyncWaitCountAsync(count, cancellationToken);
-            if (plan.UsesSemiSync) await session.SetSemiSyncSourceAsync(enabled: true, cancellationToken);
+            session.ExpectReplicas([
+                .. plan
+                    .Steps.Where(s => s.Kind == PlanStepKind.Repoint && s.Source == plan.Candidate)
+                    .Select(s => s.Target),
+                plan.OldPrimary,
+            ]);
+            if (plan.SemiSyncWaitCount is { } count)
+            {
+                await session.SetSemiSyncWaitCountAsync(count, cancellationToken);
+            }
+            if (plan.UsesSemiSync)
+            {
+                await session.SetSemiSyncSourceAsync(enabled: true, cancellationToken);
+            }
             // Last: should this process die now, whoever comes next finds a candidate without a source.
             await session.ResetReplicationAsync(cancellationToken);
             await claim.EnsureAsync(cancellationToken);
@@ -49,16 +65,30 @@ public static class PromotionSequence
     /// Whether a promotion that was begun had ended: accepting writes comes last. A full probe could not tell, because the first commits
     /// of a semi-synchronous primary wait for replicas that are yet to be pointed at it, and the probe would wait behind them.
     /// </summary>
-    public static async Task<bool> IsDoneAsync(IDatabaseEngine engine, InstanceKey candidate, CancellationToken cancellationToken) =>
-        (await engine.PingAsync(candidate, Evidence.Patient, cancellationToken)).IsWritable == true;
+    public static async Task<bool> IsDoneAsync(
+        IDatabaseEngine engine,
+        InstanceKey candidate,
+        CancellationToken cancellationToken
+    ) => (await engine.PingAsync(candidate, Evidence.Patient, cancellationToken)).IsWritable == true;
 
     /// <summary>Tells readers of the store at once who the primary is; the prober's next look confirms it.</summary>
     public static async Task PublishAsync(FleetStore store, RecoveryPlan plan, CancellationToken cancellationToken)
     {
-        if (plan.Candidate is { } candidate && await store.Clusters.FindAsync(plan.ClusterId, cancellationToken) is { } cluster)
+        if (
+            plan.Candidate is { } candidate
+            && await store.Clusters.FindAsync(plan.ClusterId, cancellationToken) is { } cluster
+        )
         {
             var alias = cluster.Alias == cluster.Name ? candidate.ToString() : cluster.Alias;
-            await store.Clusters.SaveAsync(cluster with { Primary = candidate, Name = candidate.ToString(), Alias = alias }, cancellationToken);
+            await store.Clusters.SaveAsync(
+                cluster with
+                {
+                    Primary = candidate,
+                    Name = candidate.ToString(),
+                    Alias = alias,
+                },
+                cancellationToken
+            );
             await store.PrimaryEndpoints.PointAtAsync(plan.ClusterId, candidate, cancellationToken);
         }
     }

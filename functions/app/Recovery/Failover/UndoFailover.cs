@@ -9,7 +9,15 @@ namespace Ham4Db.Functions.Recovery.Failover;
 /// After a failover in which nobody was promoted: makes the old primary writable again if it was fenced and lives, lets the replicas go on, and says
 /// what it could not do. What the recovery did is read from its steps, which tell also what a process did that died.
 /// </summary>
-public sealed class UndoFailover(EngineRegistry engines, TopologyReader reader, PrimaryLock primaryLock, FencedSessionFactory guard, WriteFence fence, RecoveryTimeline timeline, ReplicationRestarter restarter)
+public sealed class UndoFailover(
+    EngineRegistry engines,
+    TopologyReader reader,
+    PrimaryLock primaryLock,
+    FencedSessionFactory guard,
+    WriteFence fence,
+    RecoveryTimeline timeline,
+    ReplicationRestarter restarter
+)
 {
     /// <summary>Runs the activity. Run twice, it ends the same.</summary>
     [Function(DurableNames.UndoFailover)]
@@ -20,7 +28,10 @@ public sealed class UndoFailover(EngineRegistry engines, TopologyReader reader, 
         var fenced = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Fence, cancellationToken);
         var stopped = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.StopReceiver, cancellationToken);
         var promoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, cancellationToken);
-        if (fenced.Count + stopped.Count + promoted.Count == 0) return new UndoResult(MayHaveSuccessor: false, []);
+        if (fenced.Count + stopped.Count + promoted.Count == 0)
+        {
+            return new UndoResult(MayHaveSuccessor: false, []);
+        }
 
         await using var claim = primaryLock.Begin(input.Ticket, doubtful: [old], cancellationToken);
         try
@@ -29,7 +40,10 @@ public sealed class UndoFailover(EngineRegistry engines, TopologyReader reader, 
         }
         catch (RecoverySupersededException exception)
         {
-            return new UndoResult(MayHaveSuccessor: true, [$"{exception.Message} What this recovery had begun was left as it is."]);
+            return new UndoResult(
+                MayHaveSuccessor: true,
+                [$"{exception.Message} What this recovery had begun was left as it is."]
+            );
         }
 
         // Held while it is looked at: the watch makes a demoted primary read-only under the same lock, and after this looks first whether it is still demoted.
@@ -37,52 +51,113 @@ public sealed class UndoFailover(EngineRegistry engines, TopologyReader reader, 
         await using var _ = held;
         var topology = await reader.ProbeAsync(input.Ticket.ClusterId, Evidence.Patient, dead: null, cancellationToken);
         List<string> problems = [];
-        var mayHaveSuccessor = topology.Members.Values.Any(m => m.Key != old && (m.IsLastCheckValid ? !m.Snapshot.IsReadOnly : promoted.Contains(m.Key)))
-            || await IsAnyWritableAsync(topology.Members.Values.Where(m => m.Key != old && !m.IsLastCheckValid), cancellationToken);
-        if (mayHaveSuccessor) problems.Add($"An instance other than {old} is writable, or cannot be checked: {old} stays read-only.");
+        var mayHaveSuccessor =
+            topology.Members.Values.Any(m =>
+                m.Key != old && (m.IsLastCheckValid ? !m.Snapshot.IsReadOnly : promoted.Contains(m.Key))
+            )
+            || await IsAnyWritableAsync(
+                topology.Members.Values.Where(m => m.Key != old && !m.IsLastCheckValid),
+                cancellationToken
+            );
+        if (mayHaveSuccessor)
+        {
+            problems.Add($"An instance other than {old} is writable, or cannot be checked: {old} stays read-only.");
+        }
         else if (topology.Members.GetValueOrDefault(old) is not { IsLastCheckValid: true } primary)
+        {
             problems.Add($"The cluster has no writable instance: {old} cannot be reached and no other was promoted.");
+        }
         else if (primary.Snapshot.IsReadOnly)
-            problems.AddRange(fenced.Contains(old) ? await MakeWritableAsync(input.Ticket, held, whyNot, old, cancellationToken) : [$"{old} is read-only, and not by this recovery."]);
+        {
+            problems.AddRange(
+                fenced.Contains(old)
+                    ? await MakeWritableAsync(input.Ticket, held, whyNot, old, cancellationToken)
+                    : [$"{old} is read-only, and not by this recovery."]
+            );
+        }
 
-        var replicas = stopped.Where(key => topology.Members.TryGetValue(key, out var m) && m is { IsLastCheckValid: true, Snapshot.IsReplica: true });
+        var replicas = stopped.Where(key =>
+            topology.Members.TryGetValue(key, out var m) && m is { IsLastCheckValid: true, Snapshot.IsReplica: true }
+        );
         problems.AddRange(await restarter.RestartAsync(input.Ticket, replicas, cancellationToken));
-        List<InstanceKey> stranded = [.. promoted.Where(key => topology.Members.TryGetValue(key, out var m) && m is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: true } })];
-        if (topology.Members.Values.Any(m => m.Key != old && m is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: false } })) return new UndoResult(mayHaveSuccessor, problems) { Stranded = stranded };
-        problems.AddRange(stranded.Select(key => $"{key} was about to be promoted and has no source any more: point it at the primary."));
+        List<InstanceKey> stranded =
+        [
+            .. promoted.Where(key =>
+                topology.Members.TryGetValue(key, out var m)
+                && m is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: true } }
+            ),
+        ];
+        if (
+            topology.Members.Values.Any(m =>
+                m.Key != old && m is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: false } }
+            )
+        )
+        {
+            return new UndoResult(mayHaveSuccessor, problems) { Stranded = stranded };
+        }
+        problems.AddRange(
+            stranded.Select(key =>
+                $"{key} was about to be promoted and has no source any more: point it at the primary."
+            )
+        );
         return new UndoResult(mayHaveSuccessor, problems);
     }
 
     // Somebody else may have made one the primary a moment ago: a full probe waits behind its first commits, and the short question does not.
-    private async Task<bool> IsAnyWritableAsync(IEnumerable<ClusterMember> silent, CancellationToken cancellationToken) =>
-        (await Task.WhenAll(silent.Select(m => engines.For(m.Key).PingAsync(m.Key, Evidence.Patient, cancellationToken)))).Any(answer => answer.IsWritable == true);
+    private async Task<bool> IsAnyWritableAsync(
+        IEnumerable<ClusterMember> silent,
+        CancellationToken cancellationToken
+    ) =>
+        (
+            await Task.WhenAll(
+                silent.Select(m => engines.For(m.Key).PingAsync(m.Key, Evidence.Patient, cancellationToken))
+            )
+        ).Any(answer => answer.IsWritable == true);
 
-    private async Task<(FencedSession? Held, string WhyNot)> TryHoldAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken)
+    private async Task<(FencedSession? Held, string WhyNot)> TryHoldAsync(
+        FencingToken ticket,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             return (await guard.OpenAsync(ticket, key, cancellationToken), "");
         }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException)
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
         {
             return (null, exception.Message);
         }
     }
 
-    private async Task<IReadOnlyList<string>> MakeWritableAsync(FencingToken ticket, FencedSession? old, string whyNot, InstanceKey key, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<string>> MakeWritableAsync(
+        FencingToken ticket,
+        FencedSession? old,
+        string whyNot,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
     {
-        if (old is null) return [$"{key} could not be made writable again: {whyNot}"];
+        if (old is null)
+        {
+            return [$"{key} could not be made writable again: {whyNot}"];
+        }
         try
         {
             await old.ChangeAsync(
                 "unfence-old-primary",
                 $"Nobody was promoted and {key} lives: make it writable again.",
                 session => session.SetReadOnlyAsync(readOnly: false, cancellationToken),
-                cancellationToken);
+                cancellationToken
+            );
             await fence.ResumeEventsAsync(ticket, old, cancellationToken);
             return [];
         }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException)
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
         {
             return [$"{key} could not be made writable again: {exception.Message}"];
         }

@@ -5,12 +5,20 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Recovery.Fencing;
 
 /// <summary>Opens sessions that hold the cluster's lock on the server.</summary>
-public sealed class FencedSessionFactory(EngineRegistry engines, FleetStore store, RecoveryTimeline timeline, SupersededSessions superseded, TimeProvider time)
+public sealed class FencedSessionFactory(
+    EngineRegistry engines,
+    FleetStore store,
+    RecoveryTimeline timeline,
+    SupersededSessions superseded,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     // What was interrupted goes on while the process still loads its driver and TLS, on a busy machine for longer than a server may take.
-    private static readonly DateTimeOffset WarmAt = new DateTimeOffset(Process.GetCurrentProcess().StartTime).AddSeconds(20);
+    private static readonly DateTimeOffset WarmAt = new DateTimeOffset(
+        Process.GetCurrentProcess().StartTime
+    ).AddSeconds(20);
     private static readonly TimeSpan ColdConnectTimeout = TimeSpan.FromSeconds(10);
 
     // A step whose process died leaves its lock until the server notices the closed connection.
@@ -20,13 +28,22 @@ public sealed class FencedSessionFactory(EngineRegistry engines, FleetStore stor
     /// <summary>Opens an instance for changes.</summary>
     /// <exception cref="InstanceUnreachableException">It cannot be reached.</exception>
     /// <exception cref="RecoverySupersededException">Another operator holds it.</exception>
-    public async Task<FencedSession> OpenAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken)
+    public async Task<FencedSession> OpenAsync(
+        FencingToken ticket,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
     {
-        var session = await engines.For(key).OpenSessionAsync(key, time.GetUtcNow() < WarmAt ? ColdConnectTimeout : ConnectTimeout, cancellationToken);
+        var session = await engines
+            .For(key)
+            .OpenSessionAsync(key, time.GetUtcNow() < WarmAt ? ColdConnectTimeout : ConnectTimeout, cancellationToken);
         try
         {
             session.ActFor(ticket.Uid, ticket.Epoch);
-            if (!await session.TryLockAsync(ticket.LockName, Moment, cancellationToken)) await TakeOverAsync(session, ticket, cancellationToken);
+            if (!await session.TryLockAsync(ticket.LockName, Moment, cancellationToken))
+            {
+                await TakeOverAsync(session, ticket, cancellationToken);
+            }
             return new FencedSession(session, ticket, store, timeline);
         }
         catch
@@ -40,8 +57,13 @@ public sealed class FencedSessionFactory(EngineRegistry engines, FleetStore stor
     private async Task TakeOverAsync(IInstanceSession session, FencingToken ticket, CancellationToken cancellationToken)
     {
         await superseded.EndAsync(session, ticket, cancellationToken);
-        if (await session.TryLockAsync(ticket.LockName, LockWait, cancellationToken)) return;
+        if (await session.TryLockAsync(ticket.LockName, LockWait, cancellationToken))
+        {
+            return;
+        }
         var who = await session.DescribeLockHolderAsync(ticket.LockName, cancellationToken);
-        throw new RecoverySupersededException($"Another operator holds the lock '{ticket.LockName}' on {session.Key}{(who.Length > 0 ? $": {who}" : "")}. Nothing was changed there.");
+        throw new RecoverySupersededException(
+            $"Another operator holds the lock '{ticket.LockName}' on {session.Key}{(who.Length > 0 ? $": {who}" : "")}. Nothing was changed there."
+        );
     }
 }

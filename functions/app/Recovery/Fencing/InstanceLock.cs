@@ -7,7 +7,8 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 /// <param name="isDoubtful">It may not answer, and counts only when it does.</param>
 /// <param name="ticket">The recovery that wants it.</param>
 /// <param name="engines">To connect.</param>
-internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToken ticket, EngineRegistry engines) : IAsyncDisposable
+internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToken ticket, EngineRegistry engines)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
 
@@ -26,28 +27,36 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
     public bool IsOut { get; private set; } = isDoubtful;
 
     /// <summary>Connects, and takes the lock if it is free.</summary>
-    public Task OpenAsync(CancellationToken cancellationToken) => _opening = UseAsync(
-        async () =>
-        {
-            _session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, cancellationToken);
-            _session.ActFor(ticket.Uid, ticket.Epoch);
-            await _session.LimitSilenceAsync(PrimaryLock.Silence, cancellationToken);
-            IsHeld = await _session.TryLockAsync(PrimaryLock.Name, TimeSpan.Zero, cancellationToken);
-            IsOut = false;
-        },
-        isFirst: true);
+    public Task OpenAsync(CancellationToken cancellationToken) =>
+        _opening = UseAsync(
+            async () =>
+            {
+                _session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, cancellationToken);
+                _session.ActFor(ticket.Uid, ticket.Epoch);
+                await _session.LimitSilenceAsync(PrimaryLock.Silence, cancellationToken);
+                IsHeld = await _session.TryLockAsync(PrimaryLock.Name, TimeSpan.Zero, cancellationToken);
+                IsOut = false;
+            },
+            isFirst: true
+        );
 
     /// <summary>Takes the lock, if it is free within a time.</summary>
     public Task TryAsync(TimeSpan wait, CancellationToken cancellationToken) =>
-        UseAsync(async () => IsHeld = IsHeld || await _session!.TryLockAsync(PrimaryLock.Name, wait, cancellationToken));
+        UseAsync(async () =>
+            IsHeld = IsHeld || await _session!.TryLockAsync(PrimaryLock.Name, wait, cancellationToken)
+        );
 
     /// <summary>Gives the lock back.</summary>
-    public Task ReleaseAsync(CancellationToken cancellationToken) => UseAsync(async () =>
-    {
-        if (!IsHeld) return;
-        IsHeld = false;
-        await _session!.ReleaseLockAsync(PrimaryLock.Name, cancellationToken);
-    });
+    public Task ReleaseAsync(CancellationToken cancellationToken) =>
+        UseAsync(async () =>
+        {
+            if (!IsHeld)
+            {
+                return;
+            }
+            IsHeld = false;
+            await _session!.ReleaseLockAsync(PrimaryLock.Name, cancellationToken);
+        });
 
     /// <summary>Whether the session still lives, and with it the lock; that also begins its time anew.</summary>
     public async Task<bool> IsStillHeldAsync(CancellationToken cancellationToken)
@@ -60,7 +69,9 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
     public async Task<string> DescribeHolderAsync(CancellationToken cancellationToken)
     {
         var holder = "";
-        await UseAsync(async () => holder = await _session!.DescribeLockHolderAsync(PrimaryLock.Name, cancellationToken));
+        await UseAsync(async () =>
+            holder = await _session!.DescribeLockHolderAsync(PrimaryLock.Name, cancellationToken)
+        );
         return holder;
     }
 
@@ -79,7 +90,10 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
         await _opening;
         // The server ends a session some time after its connection is closed, and the next step must not find the lock taken.
         await ReleaseAsync(CancellationToken.None);
-        if (_session is not null) await _session.DisposeAsync();
+        if (_session is not null)
+        {
+            await _session.DisposeAsync();
+        }
     }
 
     private async Task UseAsync(Func<Task> use, bool isFirst = false)
@@ -87,9 +101,13 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
         await _turn.WaitAsync(CancellationToken.None);
         try
         {
-            if (isFirst || !IsOut) await use();
+            if (isFirst || !IsOut)
+            {
+                await use();
+            }
         }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException or OperationCanceledException)
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or OperationCanceledException)
         {
             (IsHeld, IsOut) = (false, true);
         }

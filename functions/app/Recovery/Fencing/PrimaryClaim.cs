@@ -23,7 +23,13 @@ public sealed class PrimaryClaim : IAsyncDisposable
     private long _confirmed;
 
     internal PrimaryClaim(
-        FencingToken ticket, Task<IReadOnlyList<InstanceLock>> seats, EngineRegistry engines, SupersededSessions superseded, TimeProvider time, CancellationToken cancellationToken)
+        FencingToken ticket,
+        Task<IReadOnlyList<InstanceLock>> seats,
+        EngineRegistry engines,
+        SupersededSessions superseded,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
         (_ticket, _engines, _superseded, _time) = (ticket, engines, superseded, time);
         _end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -42,13 +48,26 @@ public sealed class PrimaryClaim : IAsyncDisposable
     /// <exception cref="InstanceOperationException">It was lost.</exception>
     public async Task EnsureAsync(CancellationToken cancellationToken)
     {
-        if (_time.GetElapsedTime(_confirmed) < PrimaryLock.Fresh) return;
+        if (_time.GetElapsedTime(_confirmed) < PrimaryLock.Fresh)
+        {
+            return;
+        }
         var held = await ConfirmAsync();
-        if (IsMajority(held, _counted.Count)) return;
+        if (IsMajority(held, _counted.Count))
+        {
+            return;
+        }
         // Where a server has died it is no loss that its lock is gone with it.
-        var others = await CountAsync(_counted.Where(s => !s.IsHeld).Select(s => MayLiveAsync(s.Key, cancellationToken)), enough: int.MaxValue);
+        var others = await CountAsync(
+            _counted.Where(s => !s.IsHeld).Select(s => MayLiveAsync(s.Key, cancellationToken)),
+            enough: int.MaxValue
+        );
         if (!IsMajority(held, held + others))
-            throw new InstanceOperationException($"The locks '{PrimaryLock.Name}' of this recovery are gone: it stood still for too long, and another manager may have changed the primary since.");
+        {
+            throw new InstanceOperationException(
+                $"The locks '{PrimaryLock.Name}' of this recovery are gone: it stood still for too long, and another manager may have changed the primary since."
+            );
+        }
     }
 
     /// <inheritdoc/>
@@ -65,7 +84,8 @@ public sealed class PrimaryClaim : IAsyncDisposable
     private static bool IsMajority(int held, int living) => held * 2 > living || living == 0;
 
     private async Task<bool> MayLiveAsync(InstanceKey key, CancellationToken cancellationToken) =>
-        (await _engines.For(key).PingAsync(key, PingTimeout, cancellationToken)).Failure?.Kind != ProbeFailureKind.Refused;
+        (await _engines.For(key).PingAsync(key, PingTimeout, cancellationToken)).Failure?.Kind
+        != ProbeFailureKind.Refused;
 
     private static async Task<int> CountAsync(IEnumerable<Task<bool>> asked, int enough)
     {
@@ -74,7 +94,10 @@ public sealed class PrimaryClaim : IAsyncDisposable
         {
             var answered = await Task.WhenAny(open);
             open.Remove(answered);
-            if (await answered) count++;
+            if (await answered)
+            {
+                count++;
+            }
         }
 
         return count;
@@ -84,9 +107,15 @@ public sealed class PrimaryClaim : IAsyncDisposable
     {
         _seats = await seats;
         List<Task> opening = [.. _seats.Select(s => s.OpenAsync(cancellationToken))];
-        while ((!IsTaken || _seats.All(s => s.IsOut)) && opening.Count > 0) opening.Remove(await Task.WhenAny(opening));
+        while ((!IsTaken || _seats.All(s => s.IsOut)) && opening.Count > 0)
+        {
+            opening.Remove(await Task.WhenAny(opening));
+        }
         var hadToWait = !IsTaken;
-        if (hadToWait) await WaitAsync(_end.Token);
+        if (hadToWait)
+        {
+            await WaitAsync(_end.Token);
+        }
         (_counted, _confirmed) = ([.. _seats.Where(s => !s.IsOut)], _time.GetTimestamp());
         _ = KeepAsync(_end.Token);
         return hadToWait;
@@ -98,22 +127,39 @@ public sealed class PrimaryClaim : IAsyncDisposable
     /// </summary>
     private async Task WaitAsync(CancellationToken cancellationToken)
     {
-        for (var started = _time.GetTimestamp(); ;)
+        for (var started = _time.GetTimestamp(); ; )
         {
-            if (await EndSupersededAsync(cancellationToken)) await AllAsync(s => s.TryAsync(Turn, cancellationToken));
-            if (IsTaken) return;
-            if (_time.GetElapsedTime(started) > Patience) throw new RecoverySupersededException(await DescribeAsync(cancellationToken));
+            if (await EndSupersededAsync(cancellationToken))
+            {
+                await AllAsync(s => s.TryAsync(Turn, cancellationToken));
+            }
+            if (IsTaken)
+            {
+                return;
+            }
+            if (_time.GetElapsedTime(started) > Patience)
+            {
+                throw new RecoverySupersededException(await DescribeAsync(cancellationToken));
+            }
             await AllAsync(s => s.ReleaseAsync(cancellationToken));
             await Task.Delay(ShortestPause * (1 + Random.Shared.NextDouble()), _time, cancellationToken);
-            if (_seats.FirstOrDefault(s => !s.IsOut) is { } first) await first.TryAsync(Turn, cancellationToken);
+            if (_seats.FirstOrDefault(s => !s.IsOut) is { } first)
+            {
+                await first.TryAsync(Turn, cancellationToken);
+            }
             await AllAsync(s => s.TryAsync(TimeSpan.Zero, cancellationToken));
-            if (IsTaken) return;
+            if (IsTaken)
+            {
+                return;
+            }
         }
     }
 
     // One that holds it here may have left a change half made elsewhere.
     private async Task<bool> EndSupersededAsync(CancellationToken cancellationToken) =>
-        (await Task.WhenAll(_seats.Select(s => s.EndSupersededAsync(_superseded, cancellationToken)))).Any(ended => ended);
+        (await Task.WhenAll(_seats.Select(s => s.EndSupersededAsync(_superseded, cancellationToken)))).Any(ended =>
+            ended
+        );
 
     private Task AllAsync(Func<InstanceLock, Task> use) => Task.WhenAll(_seats.Where(s => !s.IsOut).Select(use));
 
@@ -138,8 +184,14 @@ public sealed class PrimaryClaim : IAsyncDisposable
     private async Task<int> ConfirmAsync()
     {
         var asked = _time.GetTimestamp();
-        var held = await CountAsync(_counted.Where(s => s.IsHeld).Select(s => s.IsStillHeldAsync(CancellationToken.None)), enough: _counted.Count / 2 + 1);
-        if (IsMajority(held, _counted.Count)) _confirmed = asked;
+        var held = await CountAsync(
+            _counted.Where(s => s.IsHeld).Select(s => s.IsStillHeldAsync(CancellationToken.None)),
+            enough: _counted.Count / 2 + 1
+        );
+        if (IsMajority(held, _counted.Count))
+        {
+            _confirmed = asked;
+        }
         return held;
     }
 
@@ -148,7 +200,10 @@ public sealed class PrimaryClaim : IAsyncDisposable
         while (!cancellationToken.IsCancellationRequested)
         {
             await Task.WhenAny(Task.Delay(PrimaryLock.Silence / 4, _time, cancellationToken));
-            if (cancellationToken.IsCancellationRequested) return;
+            if (cancellationToken.IsCancellationRequested)
+            {
+                return;
+            }
             await ConfirmAsync();
         }
     }

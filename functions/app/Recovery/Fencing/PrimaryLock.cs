@@ -6,7 +6,12 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 /// Held on a majority of a cluster's living instances by whoever is about to change who its primary is. Its name is the same for every manager, whatever store it has:
 /// so two that know nothing of each other do not make two primaries.
 /// </summary>
-public sealed class PrimaryLock(EngineRegistry engines, FleetStore store, SupersededSessions superseded, TimeProvider time)
+public sealed class PrimaryLock(
+    EngineRegistry engines,
+    FleetStore store,
+    SupersededSessions superseded,
+    TimeProvider time
+)
 {
     /// <summary>Name of the lock on each server, which belongs to one cluster only.</summary>
     public const string Name = "ham4db";
@@ -24,13 +29,30 @@ public sealed class PrimaryLock(EngineRegistry engines, FleetStore store, Supers
     /// <param name="ticket">The recovery that wants it.</param>
     /// <param name="doubtful">Instances that may not answer: they are not waited for, and count if they do.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    public PrimaryClaim Begin(FencingToken ticket, IEnumerable<InstanceKey> doubtful, CancellationToken cancellationToken) =>
-        new(ticket, FindSeatsAsync(ticket, doubtful.ToHashSet(), cancellationToken), engines, superseded, time, cancellationToken);
+    public PrimaryClaim Begin(
+        FencingToken ticket,
+        IEnumerable<InstanceKey> doubtful,
+        CancellationToken cancellationToken
+    ) =>
+        new(
+            ticket,
+            FindSeatsAsync(ticket, doubtful.ToHashSet(), cancellationToken),
+            engines,
+            superseded,
+            time,
+            cancellationToken
+        );
 
-    private async Task<IReadOnlyList<InstanceLock>> FindSeatsAsync(FencingToken ticket, HashSet<InstanceKey> doubtful, CancellationToken cancellationToken) =>
-        [.. (await store.Members.ListAsync(ticket.ClusterId, cancellationToken))
-            // A binary log server knows no locks.
-            .Where(m => m is { IsLastCheckValid: true, Snapshot.IsBinlogServer: false })
-            .OrderBy(m => m.Key)
-            .Select(m => new InstanceLock(m.Key, doubtful.Contains(m.Key), ticket, engines))];
+    private async Task<IReadOnlyList<InstanceLock>> FindSeatsAsync(
+        FencingToken ticket,
+        HashSet<InstanceKey> doubtful,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            .. (await store.Members.ListAsync(ticket.ClusterId, cancellationToken))
+                // A binary log server knows no locks.
+                .Where(m => m is { IsLastCheckValid: true, Snapshot.IsBinlogServer: false })
+                .OrderBy(m => m.Key)
+                .Select(m => new InstanceLock(m.Key, doubtful.Contains(m.Key), ticket, engines)),
+        ];
 }

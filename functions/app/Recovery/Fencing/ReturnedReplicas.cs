@@ -24,13 +24,16 @@ public sealed class ReturnedReplicas(ILogger<ReturnedReplicas> logger)
 
     /// <summary>Whether it has replicated since this demotion, with nothing known that keeps it from rejoining.</summary>
     public bool Contains(DemotedInstance demoted) =>
-        demoted is { IsInvalidated: false, FilteredBy: null } && _returnedFrom.TryGetValue(demoted.Key, out var uid) && uid == demoted.RecoveryUid;
+        demoted is { IsInvalidated: false, FilteredBy: null }
+        && _returnedFrom.TryGetValue(demoted.Key, out var uid)
+        && uid == demoted.RecoveryUid;
 
     // A candidate that failed, or a member of a circle, may still follow the primary that lost its role with it.
     private static bool Replicates(DemotedInstance demoted, ClusterTopology topology, ClusterState state) =>
         demoted is { IsInvalidated: false, FilteredBy: null }
         && state.ActiveRecovery?.Uid != demoted.RecoveryUid
-        && topology.Members.GetValueOrDefault(demoted.Key) is { IsLastCheckValid: true, Snapshot: { IsReadOnly: true, Replication.IsRunning: true } snapshot }
+        && topology.Members.GetValueOrDefault(demoted.Key)
+            is { IsLastCheckValid: true, Snapshot: { IsReadOnly: true, Replication.IsRunning: true } snapshot }
         && snapshot.SeenAt > demoted.At
         && topology.SourceOf(demoted.Key) is { Snapshot.IsReplica: false } source
         && !state.Demoted.Any(d => d.Key == source.Key && d.RecoveryUid == demoted.RecoveryUid);

@@ -8,7 +8,13 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 /// Waits until the agent beside an old primary that nobody can reach has stopped it: the only thing that keeps a primary from accepting writes that was cut off.
 /// The time begins when its standbys do not receive from it any more and its agent gets no answer here, which is what that agent counts from.
 /// </summary>
-public sealed class SelfFencingWait(AgentDirectory agents, FleetStore store, RecoveryTimeline timeline, Ham4DbOptions options, TimeProvider time)
+public sealed class SelfFencingWait(
+    AgentDirectory agents,
+    FleetStore store,
+    RecoveryTimeline timeline,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     /// <summary>The step that waits.</summary>
     public const string Step = "wait-for-self-fencing";
@@ -23,9 +29,15 @@ public sealed class SelfFencingWait(AgentDirectory agents, FleetStore store, Rec
     public async Task<bool> RunAsync(FencingToken ticket, InstanceKey primary, CancellationToken cancellationToken)
     {
         var wait = TimeSpan.FromSeconds(options.PromoteUnreachedAfterSeconds);
-        if (wait == TimeSpan.Zero) return false;
+        if (wait == TimeSpan.Zero)
+        {
+            return false;
+        }
         await agents.RefreshAsync(cancellationToken);
-        if (!agents.Beside(primary).Any(agent => agent.Report.SelfFencingSeconds > 0)) return false;
+        if (!agents.Beside(primary).Any(agent => agent.Report.SelfFencingSeconds > 0))
+        {
+            return false;
+        }
         await timeline.StepAsync(
             ticket,
             Step,
@@ -37,13 +49,17 @@ public sealed class SelfFencingWait(AgentDirectory agents, FleetStore store, Rec
                 while (end - time.GetSteadyNow() is { Ticks: > 0 } left)
                 {
                     // Written again and again: it would end too early where somebody puts the clock forward.
-                    await store.Agents.SaveHoldAsync(new AgentHold(primary, time.GetUtcNow() + left + Spare), cancellationToken);
+                    await store.Agents.SaveHoldAsync(
+                        new AgentHold(primary, time.GetUtcNow() + left + Spare),
+                        cancellationToken
+                    );
                     await Task.Delay(left < Second ? left : Second, time, cancellationToken);
                 }
 
                 await store.Agents.RemoveHoldAsync(primary, cancellationToken);
             },
-            cancellationToken);
+            cancellationToken
+        );
         return true;
     }
 }

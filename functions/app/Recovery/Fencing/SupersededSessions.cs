@@ -19,7 +19,12 @@ public sealed class SupersededSessions(FleetStore store)
     public async Task<bool> EndAsync(IInstanceSession session, FencingToken ticket, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
-        if (state.Epoch != ticket.Epoch) throw new RecoverySupersededException($"{ticket.Uid} (epoch {ticket.Epoch}) was superseded by a newer recovery or operation: the epoch is {state.Epoch}. Nothing was changed.");
+        if (state.Epoch != ticket.Epoch)
+        {
+            throw new RecoverySupersededException(
+                $"{ticket.Uid} (epoch {ticket.Epoch}) was superseded by a newer recovery or operation: the epoch is {state.Epoch}. Nothing was changed."
+            );
+        }
         try
         {
             return await session.EndLockHoldersAsync([.. Marks(state, ticket)], cancellationToken);
@@ -33,7 +38,14 @@ public sealed class SupersededSessions(FleetStore store)
 
     // By the id too: in another store, perhaps a copy of this one, the same epoch is another's.
     private static IEnumerable<string> Marks(ClusterState state, FencingToken ticket) =>
-        from uid in state.RecentRecoveries.Select(r => r.Uid).Take(EpochsBack).Append(state.LastRecovery?.Uid).Append(state.LastOperation?.Uid).Append(ticket.Uid).OfType<string>().Distinct()
+        from uid in state
+            .RecentRecoveries.Select(r => r.Uid)
+            .Take(EpochsBack)
+            .Append(state.LastRecovery?.Uid)
+            .Append(state.LastOperation?.Uid)
+            .Append(ticket.Uid)
+            .OfType<string>()
+            .Distinct()
         from back in Enumerable.Range(1, EpochsBack)
         where ticket.Epoch > back
         from name in new[] { PrimaryLock.Name, ticket.LockName }

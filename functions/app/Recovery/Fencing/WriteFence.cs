@@ -17,11 +17,31 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
 
     /// <summary>Closes an instance as a step of a recovery.</summary>
     /// <exception cref="InstanceOperationException">It is not read-only.</exception>
-    public async Task CloseAsync(FencingToken ticket, FencedSession instance, string step, string message, CancellationToken cancellationToken)
+    public async Task CloseAsync(
+        FencingToken ticket,
+        FencedSession instance,
+        string step,
+        string message,
+        CancellationToken cancellationToken
+    )
     {
         IReadOnlyList<string> left = [];
-        await instance.ChangeAsync(step, message, async session => left = await CloseAsync(session, cancellationToken), cancellationToken);
-        if (left.Count > 0) await timeline.RecordAsync(ticket, ClientsLeft, instance.Key, $"End the clients of {instance.Key} that may write though it is read-only.", Describe(instance.Key, left));
+        await instance.ChangeAsync(
+            step,
+            message,
+            async session => left = await CloseAsync(session, cancellationToken),
+            cancellationToken
+        );
+        if (left.Count > 0)
+        {
+            await timeline.RecordAsync(
+                ticket,
+                ClientsLeft,
+                instance.Key,
+                $"End the clients of {instance.Key} that may write though it is read-only.",
+                Describe(instance.Key, left)
+            );
+        }
     }
 
     /// <summary>
@@ -29,7 +49,12 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
     /// the switch to read-only waits behind them: it is left with the server, which takes it before any new commit when it goes on.
     /// </summary>
     /// <exception cref="InstanceOperationException">It refuses, and takes writes.</exception>
-    public async Task CloseGivenUpAsync(FencingToken ticket, FencedSession instance, string message, CancellationToken cancellationToken)
+    public async Task CloseGivenUpAsync(
+        FencingToken ticket,
+        FencedSession instance,
+        string message,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -49,7 +74,10 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
     public async Task<IReadOnlyList<string>> CloseAsync(IInstanceSession session, CancellationToken cancellationToken)
     {
         var switching = session.SetReadOnlyAsync(readOnly: true, cancellationToken);
-        if (await Task.WhenAny(switching, Task.Delay(HoldUp, time, cancellationToken)) != switching) await EndHoldersAsync(session.Key, cancellationToken);
+        if (await Task.WhenAny(switching, Task.Delay(HoldUp, time, cancellationToken)) != switching)
+        {
+            await EndHoldersAsync(session.Key, cancellationToken);
+        }
         await switching;
         await session.KillClientConnectionsAsync(cancellationToken);
         var events = await SwitchEventsAsync(session, enabled: false, cancellationToken);
@@ -61,12 +89,24 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
     public async Task ResumeEventsAsync(FencingToken ticket, FencedSession primary, CancellationToken cancellationToken)
     {
         if (await SwitchEventsAsync(primary.Session, enabled: true, cancellationToken) is { Length: > 0 } problem)
-            await timeline.RecordAsync(ticket, "start-events", primary.Key, $"Let scheduled events run on {primary.Key}.", $"They do not run: {problem}.");
+        {
+            await timeline.RecordAsync(
+                ticket,
+                "start-events",
+                primary.Key,
+                $"Let scheduled events run on {primary.Key}.",
+                $"They do not run: {problem}."
+            );
+        }
     }
 
     /// <summary>Lets scheduled events write, or keeps them from it.</summary>
     /// <returns>Why that could not be done, as a part of a list; empty when it was.</returns>
-    public static async Task<string> SwitchEventsAsync(IInstanceSession session, bool enabled, CancellationToken cancellationToken)
+    public static async Task<string> SwitchEventsAsync(
+        IInstanceSession session,
+        bool enabled,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -80,7 +120,8 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
     }
 
     /// <summary>Those who may go on writing, as a sentence.</summary>
-    public static string Describe(InstanceKey key, IReadOnlyList<string> left) => $"{key} is read-only, but these may go on writing there: {string.Join("; ", left)}.";
+    public static string Describe(InstanceKey key, IReadOnlyList<string> left) =>
+        $"{key} is read-only, but these may go on writing there: {string.Join("; ", left)}.";
 
     // The session itself waits for them.
     private async Task EndHoldersAsync(InstanceKey key, CancellationToken cancellationToken)

@@ -13,7 +13,15 @@ public static class NewestLog
     public static async Task<string> ReadBeginningAsync(IInstanceSession session, CancellationToken cancellationToken)
     {
         // The very first log belongs to a server whose history somebody has emptied: that is not what it started with.
-        if (await session.Binlog.ListLogFilesAsync(LogKind.Binary, cancellationToken) is not [.., var name] || new BinlogCoordinates(name, 0) is not { FileNumber: > 1 } newest) return "";
-        return BinlogDecoder.StartOf(await session.Binlog.ReadLogEventsAsync(LogKind.Binary, newest, Head, cancellationToken)) ?? "";
+        if (
+            await session.Binlog.ListLogFilesAsync(LogKind.Binary, cancellationToken) is not [.., var name]
+            || new BinlogCoordinates(name, 0) is not { FileNumber: > 1 } newest
+        )
+        {
+            return "";
+        }
+        return BinlogDecoder.StartOf(
+            await session.Binlog.ReadLogEventsAsync(LogKind.Binary, newest, Head, cancellationToken)
+        ) ?? "";
     }
 }

@@ -18,12 +18,26 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
     /// <param name="hasRestarted">Whether it has started since it was the primary.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <returns>The position, and whether what it wrote itself and has lost may follow there; or what it has alone, in words.</returns>
-    public async Task<(BinlogCoordinates? Position, bool MayLackOwn, string OwnLog)> FindAsync(string uid, IInstanceSession old, InstanceKey primary, bool hasRestarted, CancellationToken cancellationToken)
+    public async Task<(BinlogCoordinates? Position, bool MayLackOwn, string OwnLog)> FindAsync(
+        string uid,
+        IInstanceSession old,
+        InstanceKey primary,
+        bool hasRestarted,
+        CancellationToken cancellationToken
+    )
     {
         var known = await place.FindAsync(uid, old.Key, cancellationToken);
-        if (known is not null && known.Second == primary && (!hasRestarted || await BeganAnotherLogAsync(old, known.FirstPosition, cancellationToken)) && await CountOwnAsync(old, known.FirstPosition, cancellationToken) is { } own)
+        if (
+            known is not null
+            && known.Second == primary
+            && (!hasRestarted || await BeganAnotherLogAsync(old, known.FirstPosition, cancellationToken))
+            && await CountOwnAsync(old, known.FirstPosition, cancellationToken) is { } own
+        )
         {
-            if (own == 0) return (known.SecondPosition, false, "");
+            if (own == 0)
+            {
+                return (known.SecondPosition, false, "");
+            }
             var end = (await old.ProbeAsync(cancellationToken)).BinlogPosition;
             return (null, false, $"{own} changes in its binary log from {known.FirstPosition} to {end}");
         }
@@ -35,23 +49,49 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
         }
         catch (InstanceOperationException exception)
         {
-            return (null, false, $"it cannot be told what, because neither GTID nor Pseudo-GTID tells where it goes on: {exception.Message.TrimEnd('.')}");
+            return (
+                null,
+                false,
+                $"it cannot be told what, because neither GTID nor Pseudo-GTID tells where it goes on: {exception.Message.TrimEnd('.')}"
+            );
         }
     }
 
     // Every start begins a new log. Has this one the same number, then the server came back from a copy older than the one that was known, and writes other things under the same names.
-    private static async Task<bool> BeganAnotherLogAsync(IInstanceSession old, BinlogCoordinates known, CancellationToken cancellationToken) =>
-        await old.Binlog.ListLogFilesAsync(LogKind.Binary, cancellationToken) is [.., var newest] && new BinlogCoordinates(newest, 0).FileNumber > known.FileNumber;
+    private static async Task<bool> BeganAnotherLogAsync(
+        IInstanceSession old,
+        BinlogCoordinates known,
+        CancellationToken cancellationToken
+    ) =>
+        await old.Binlog.ListLogFilesAsync(LogKind.Binary, cancellationToken) is [.., var newest]
+        && new BinlogCoordinates(newest, 0).FileNumber > known.FileNumber;
 
     /// <summary>How many changes follow a place in an instance's binary log; null when the log does not reach that far.</summary>
-    private async Task<int?> CountOwnAsync(IInstanceSession old, BinlogCoordinates from, CancellationToken cancellationToken)
+    private async Task<int?> CountOwnAsync(
+        IInstanceSession old,
+        BinlogCoordinates from,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             var count = 0;
-            await foreach (var read in new LogReader(new SessionLog(old, LogKind.Binary), matching.ChunkSize).FromAsync(from, cancellationToken))
-                if (EventComparison.IsShared(read) && EventComparison.MayEndTransaction(read) && !matching.IsEntry(read))
+            await foreach (
+                var read in new LogReader(new SessionLog(old, LogKind.Binary), matching.ChunkSize).FromAsync(
+                    from,
+                    cancellationToken
+                )
+            )
+            {
+                if (
+                    EventComparison.IsShared(read)
+                    && EventComparison.MayEndTransaction(read)
+                    && !matching.IsEntry(read)
+                )
+                {
                     count++;
+                }
+            }
             return count;
         }
         catch (InstanceOperationException)

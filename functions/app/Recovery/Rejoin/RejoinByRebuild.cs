@@ -27,11 +27,23 @@ public sealed class RejoinByRebuild(EngineRegistry engines, FleetStore store, Re
     /// <param name="isDown">It does not answer: it is gone on with only if it was stopped for this.</param>
     /// <param name="cancellationToken">Gives up; what was begun on the host goes on.</param>
     public async Task<RejoinReport> RunAsync(
-        FencingToken ticket, DemotedInstance demotion, InstanceSnapshot old, InstanceSnapshot successor, TimeSpan limit, bool startedBehind, bool isDown, CancellationToken cancellationToken)
+        FencingToken ticket,
+        DemotedInstance demotion,
+        InstanceSnapshot old,
+        InstanceSnapshot successor,
+        TimeSpan limit,
+        bool startedBehind,
+        bool isDown,
+        CancellationToken cancellationToken
+    )
     {
         var (key, setBack) = (old.Key, engines.For(old.Key).SetBack!);
         var isApproved = demotion.ApprovalUid.Length > 0;
-        var order = new SetBackOrder(isApproved ? demotion.ApprovalUid : ticket.Uid, ticket.Epoch, $"{successor.Key} took its role in recovery {ticket.Uid}")
+        var order = new SetBackOrder(
+            isApproved ? demotion.ApprovalUid : ticket.Uid,
+            ticket.Epoch,
+            $"{successor.Key} took its role in recovery {ticket.Uid}"
+        )
         {
             IsApproved = isApproved,
             StartedBehind = startedBehind,
@@ -43,42 +55,94 @@ public sealed class RejoinByRebuild(EngineRegistry engines, FleetStore store, Re
         {
             var state = await setBack.LookAsync(old, order, cancellationToken);
             isBegun |= state.IsStopped || state.IsUnderWay;
-            if (isDown && !isBegun && !isApproved && !setBack.BringsBackWhatIsDown) throw new InstanceOperationException("It does not answer. When it is started again it is stopped and set back.");
-            if (state is { IsStandby: true, IsUnderWay: false }) throw new InstanceOperationException("It is a standby already, and has not been seen as one yet.");
-            if (state.Failures >= MostFailures) return Decision($"{key} could not be set back, {state.Failures} times: its agent's log says why. Ask for it again when that is mended.");
+            if (isDown && !isBegun && !isApproved && !setBack.BringsBackWhatIsDown)
+            {
+                throw new InstanceOperationException(
+                    "It does not answer. When it is started again it is stopped and set back."
+                );
+            }
+            if (state is { IsStandby: true, IsUnderWay: false })
+            {
+                throw new InstanceOperationException("It is a standby already, and has not been seen as one yet.");
+            }
+            if (state.Failures >= MostFailures)
+            {
+                return Decision(
+                    $"{key} could not be set back, {state.Failures} times: its agent's log says why. Ask for it again when that is mended."
+                );
+            }
             if (!state.IsUnderWay)
             {
                 await EnsureInChargeAsync(ticket, cancellationToken);
-                if (!state.IsStopped) await timeline.StepAsync(ticket, Stop, key, $"Stop {key}, and keep it from being a primary.", () => setBack.StopAsync(key, order, cancellationToken), cancellationToken);
+                if (!state.IsStopped)
+                {
+                    await timeline.StepAsync(
+                        ticket,
+                        Stop,
+                        key,
+                        $"Stop {key}, and keep it from being a primary.",
+                        () => setBack.StopAsync(key, order, cancellationToken),
+                        cancellationToken
+                    );
+                }
                 isBegun = true;
                 if (!isApproved)
                 {
                     var own = await setBack.ReadOwnAsync(old, successor, order, cancellationToken);
-                    if (!IsSafe(own, demotion)) return Decision($"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never got them. Inspect them, or discard them with 'ham4db rejoin --discard'.");
+                    if (!IsSafe(own, demotion))
+                    {
+                        return Decision(
+                            $"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never got them. Inspect them, or discard them with 'ham4db rejoin --discard'."
+                        );
+                    }
                 }
             }
 
             await EnsureInChargeAsync(ticket, cancellationToken);
             await timeline.StepAsync(
-                ticket, "rejoin-old-primary", key, $"Set {key} back as a standby of {successor.Key}.", () => setBack.FollowAsync(key, successor.Key, order, limit, cancellationToken), cancellationToken);
+                ticket,
+                "rejoin-old-primary",
+                key,
+                $"Set {key} back as a standby of {successor.Key}.",
+                () => setBack.FollowAsync(key, successor.Key, order, limit, cancellationToken),
+                cancellationToken
+            );
             return new RejoinReport(key, "", "");
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
-            return new RejoinReport(key, $"{key} did not rejoin: {exception.Message}", ErrantGtidSet: null) { IsBegun = isBegun };
+            return new RejoinReport(key, $"{key} did not rejoin: {exception.Message}", ErrantGtidSet: null)
+            {
+                IsBegun = isBegun,
+            };
         }
     }
 
     /// <summary>What a former primary has in its log and its successor lacks; since it started where that was with an older state.</summary>
-    public static string ErrantOf(InstanceSnapshot old, InstanceSnapshot successor, DemotedInstance demotion, bool startedBehind) =>
-        startedBehind ? OlderState.WrittenSinceStart(old) : ErrantTransactions.LeftBehind(old, successor, demotion.PromotedAt).ToString()!;
+    public static string ErrantOf(
+        InstanceSnapshot old,
+        InstanceSnapshot successor,
+        DemotedInstance demotion,
+        bool startedBehind
+    ) =>
+        startedBehind
+            ? OlderState.WrittenSinceStart(old)
+            : ErrantTransactions.LeftBehind(old, successor, demotion.PromotedAt).ToString()!;
 
     // What a primary had not passed on when it died was acknowledged to nobody, where it acknowledges only what it has passed on.
-    private static bool IsSafe(OwnTransactions own, DemotedInstance demotion) => own.AreExpendable || own.Commits == 0 || (own is { Commits: not null, AreBeforeRestart: true } && demotion.WasLossless);
+    private static bool IsSafe(OwnTransactions own, DemotedInstance demotion) =>
+        own.AreExpendable
+        || own.Commits == 0
+        || (own is { Commits: not null, AreBeforeRestart: true } && demotion.WasLossless);
 
     private async Task EnsureInChargeAsync(FencingToken ticket, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
-        if (state.Epoch != ticket.Epoch) throw new InstanceOperationException($"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery decides.");
+        if (state.Epoch != ticket.Epoch)
+        {
+            throw new InstanceOperationException(
+                $"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery decides."
+            );
+        }
     }
 }

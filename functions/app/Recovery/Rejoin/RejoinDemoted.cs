@@ -8,5 +8,14 @@ public sealed class RejoinDemoted(RejoinOldPrimary rejoin, RejoinReplica replica
     /// <summary>Runs the activity. Run twice, it points the instance there again.</summary>
     [Function(DurableNames.RejoinDemoted)]
     public Task<RejoinReport> RunAsync([ActivityTrigger] RejoinRequest request, FunctionContext context) =>
-        request.IsReplica ? replicas.RunAsync(request, context.CancellationToken) : rejoin.RejoinAsync(request.Ticket, request.Key, request.Primary, start: true, RejoinOldPrimary.SetBackWait, context.CancellationToken);
+        request.IsReplica
+            ? replicas.RunAsync(request, context.CancellationToken)
+            : rejoin.RejoinAsync(
+                request.Ticket,
+                request.Key,
+                request.Primary,
+                start: true,
+                RejoinOldPrimary.SetBackWait,
+                context.CancellationToken
+            );
 }

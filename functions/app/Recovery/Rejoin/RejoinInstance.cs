@@ -14,7 +14,9 @@ public static class RejoinInstance
     public static string InstanceId(string clusterId, InstanceKey key)
     {
         var id = $"rejoin:{clusterId}:{key}";
-        return id.Length <= LongestId ? id : $"rejoin:{clusterId}:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key.ToString())))}";
+        return id.Length <= LongestId
+            ? id
+            : $"rejoin:{clusterId}:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key.ToString())))}";
     }
 
     /// <summary>Rejoins it and tells the cluster's entity.</summary>
@@ -24,7 +26,10 @@ public static class RejoinInstance
         var request = context.GetInput<RejoinRequest>()!;
         var report = await context.CallActivityAsync<RejoinReport>(DurableNames.RejoinDemoted, request);
         await context.Entities.CallEntityAsync(
-            new EntityInstanceId(DurableNames.ClusterEntity, request.Ticket.ClusterId), ClusterOperations.ReportRejoin, report);
+            new EntityInstanceId(DurableNames.ClusterEntity, request.Ticket.ClusterId),
+            ClusterOperations.ReportRejoin,
+            report
+        );
         return report;
     }
 }

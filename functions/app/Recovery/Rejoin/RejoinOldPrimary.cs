@@ -11,8 +11,18 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Recovery.Rejoin;
 
 /// <summary>Makes a demoted primary a replica of the new one, unless it has transactions that the new one lacks: then they are shown and nothing is changed.</summary>
-public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, RecoveryTimeline timeline, EngineRegistry engines, ReplicationCredentialSource credentials,
-    BinlogPositionMap place, RejoinByPosition byPosition, RejoinByRebuild bySetBack, AgentDirectory agents, TimeProvider time)
+public sealed class RejoinOldPrimary(
+    FleetStore store,
+    TopologyReader reader,
+    RecoveryTimeline timeline,
+    EngineRegistry engines,
+    ReplicationCredentialSource credentials,
+    BinlogPositionMap place,
+    RejoinByPosition byPosition,
+    RejoinByRebuild bySetBack,
+    AgentDirectory agents,
+    TimeProvider time
+)
 {
     /// <summary>Bound for the wait for one that is set back on its host, outside a recovery; it goes on, and is waited for again.</summary>
     public static readonly TimeSpan SetBackWait = TimeSpan.FromMinutes(10);
@@ -27,8 +37,18 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
     public async Task<RejoinReport> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var old = input.Plan!.OldPrimary;
-        if (old.Engine == DatabaseEngine.OpenGauss) await UntilItFollowsAsync(old, context.CancellationToken);
-        return await RejoinAsync(input.Ticket, old, input.Plan.Candidate!.Value, input.Request.StartOldPrimary, ShortSetBackWait, context.CancellationToken);
+        if (old.Engine == DatabaseEngine.OpenGauss)
+        {
+            await UntilItFollowsAsync(old, context.CancellationToken);
+        }
+        return await RejoinAsync(
+            input.Ticket,
+            old,
+            input.Plan.Candidate!.Value,
+            input.Request.StartOldPrimary,
+            ShortSetBackWait,
+            context.CancellationToken
+        );
     }
 
     /// <summary>Rejoins an instance.</summary>
@@ -38,41 +58,103 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
     /// <param name="start">Whether replication is started.</param>
     /// <param name="setBackWait">Bound for the wait for one that is set back on its host.</param>
     /// <param name="cancellationToken">Stops the rejoin.</param>
-    public async Task<RejoinReport> RejoinAsync(FencingToken ticket, InstanceKey key, InstanceKey primary, bool start, TimeSpan setBackWait, CancellationToken cancellationToken)
+    public async Task<RejoinReport> RejoinAsync(
+        FencingToken ticket,
+        InstanceKey key,
+        InstanceKey primary,
+        bool start,
+        TimeSpan setBackWait,
+        CancellationToken cancellationToken
+    )
     {
         var setBack = engines.For(key).SetBack;
-        if (setBack is not null) await agents.RefreshAsync(cancellationToken);
+        if (setBack is not null)
+        {
+            await agents.RefreshAsync(cancellationToken);
+        }
         try
         {
-            if (setBack is not null && setBack.WhyNot(key) is null && !await AnswersAsync(key, cancellationToken)) return await GoOnAsync(ticket, key, primary, setBackWait, cancellationToken);
+            if (setBack is not null && setBack.WhyNot(key) is null && !await AnswersAsync(key, cancellationToken))
+            {
+                return await GoOnAsync(ticket, key, primary, setBackWait, cancellationToken);
+            }
             await using var old = await engines.For(key).OpenSessionAsync(key, Timeout, cancellationToken);
             old.ActFor(ticket.Uid, ticket.Epoch);
             if (!await old.TryLockAsync(ticket.LockName, Timeout, cancellationToken))
-                return new RejoinReport(key, $"Another operator holds the lock '{ticket.LockName}' on {key}.", ErrantGtidSet: null);
+            {
+                return new RejoinReport(
+                    key,
+                    $"Another operator holds the lock '{ticket.LockName}' on {key}.",
+                    ErrantGtidSet: null
+                );
+            }
             // Perhaps it was asked long ago: meanwhile the instance may have rejoined, or be the primary again.
             var state = await ReadOwnStateAsync(ticket, key, cancellationToken);
             var found = await old.ProbeAsync(cancellationToken);
-            if (state.Demoted.FirstOrDefault(d => d.Matches(found)) is not { } demotion) return new RejoinReport(key, "", "");
-            if (StaleRejoin.Explain(found, await ProbeAsync(primary, cancellationToken)) is { Length: > 0 } stale) throw new InstanceOperationException(stale);
+            if (state.Demoted.FirstOrDefault(d => d.Matches(found)) is not { } demotion)
+            {
+                return new RejoinReport(key, "", "");
+            }
+            if (StaleRejoin.Explain(found, await ProbeAsync(primary, cancellationToken)) is { Length: > 0 } stale)
+            {
+                throw new InstanceOperationException(stale);
+            }
             await old.SetReadOnlyAsync(readOnly: true, cancellationToken);
             await WriteFence.SwitchEventsAsync(old, enabled: false, cancellationToken);
             var isFetching = await WasFetchingAsync(ticket, old, cancellationToken);
             if (demotion is { FilteredBy: { } filtered, ApprovalUid: "" })
             {
                 var rows = $"rows of tables that the replication filters of {filtered} leave out";
-                return new RejoinReport(key, $"{key} may have {rows}, and {primary} lacks them. It stays read-only and does not replicate: compare them, then ask for its rejoin.", "") { OwnLog = rows, AwaitsDecision = true };
+                return new RejoinReport(
+                    key,
+                    $"{key} may have {rows}, and {primary} lacks them. It stays read-only and does not replicate: compare them, then ask for its rejoin.",
+                    ""
+                )
+                {
+                    OwnLog = rows,
+                    AwaitsDecision = true,
+                };
             }
 
             // The old one first: what the new one commits in between must not look errant.
             var mine = await old.ProbeAsync(cancellationToken);
             var theirs = await ProbeAsync(primary, cancellationToken);
-            if (await UsesPositionsAsync(ticket, mine, theirs, cancellationToken)) return await RejoinByPositionAsync(ticket, demotion, old, mine, theirs, start, isFetching, cancellationToken);
-            if (setBack is not null && !mine.IsReplica && setBack.WhyNot(key) is null) return await bySetBack.RunAsync(ticket, demotion, mine, theirs, setBackWait, await StartedBehindAsync(mine, theirs, demotion, cancellationToken), isDown: false, cancellationToken);
+            if (await UsesPositionsAsync(ticket, mine, theirs, cancellationToken))
+            {
+                return await RejoinByPositionAsync(
+                    ticket,
+                    demotion,
+                    old,
+                    mine,
+                    theirs,
+                    start,
+                    isFetching,
+                    cancellationToken
+                );
+            }
+            if (setBack is not null && !mine.IsReplica && setBack.WhyNot(key) is null)
+            {
+                return await bySetBack.RunAsync(
+                    ticket,
+                    demotion,
+                    mine,
+                    theirs,
+                    setBackWait,
+                    await StartedBehindAsync(mine, theirs, demotion, cancellationToken),
+                    isDown: false,
+                    cancellationToken
+                );
+            }
             if (await FindUsedAgainAsync(old, mine, demotion, cancellationToken) is { Length: > 0 } again)
             {
                 return new RejoinReport(
-                    key, $"{key} came back with an older state and took writes: {again} are others there than on {primary}. It stays read-only and does not replicate: copy it anew (reclone), and it rejoins.", again)
-                { OwnLog = $"other transactions under the same GTIDs ({again})" };
+                    key,
+                    $"{key} came back with an older state and took writes: {again} are others there than on {primary}. It stays read-only and does not replicate: copy it anew (reclone), and it rejoins.",
+                    again
+                )
+                {
+                    OwnLog = $"other transactions under the same GTIDs ({again})",
+                };
             }
 
             var startedBehind = await StartedBehindAsync(mine, theirs, demotion, cancellationToken);
@@ -82,19 +164,49 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
                 var copy = startedBehind
                     ? $" It came back with an older state than {theirs.Key} took over: stop it and copy it anew from there with pg_basebackup. pg_rewind would leave it broken."
                     : "";
-                return new RejoinReport(key, $"{key} runs as a primary and stays read-only. {setBack.WhyNot(key)}{copy}", errant);
+                return new RejoinReport(
+                    key,
+                    $"{key} runs as a primary and stays read-only. {setBack.WhyNot(key)}{copy}",
+                    errant
+                );
             }
 
             if (errant.Length > 0)
             {
                 return new RejoinReport(
-                    key, $"{key} has transactions that {primary} never had: {errant}. It stays read-only and does not replicate until they are dealt with.", errant);
+                    key,
+                    $"{key} has transactions that {primary} never had: {errant}. It stays read-only and does not replicate until they are dealt with.",
+                    errant
+                );
             }
 
             // Another manager may have brought it back.
-            if (!isFetching && mine is { Replication: { IsRunning: true } status, SemiSync.SourceEnabled: false } && status.Source == theirs.Key) return new RejoinReport(key, "", "");
+            if (
+                !isFetching
+                && mine is { Replication: { IsRunning: true } status, SemiSync.SourceEnabled: false }
+                && status.Source == theirs.Key
+            )
+            {
+                return new RejoinReport(key, "", "");
+            }
             await timeline.StepAsync(
-                ticket, "rejoin-old-primary", key, $"Point {key} at {primary}.", () => RepointAsync(ticket, old, mine, theirs, start, position: null, getsOwnBack: isFetching || !mine.IsReplica, cancellationToken), cancellationToken);
+                ticket,
+                "rejoin-old-primary",
+                key,
+                $"Point {key} at {primary}.",
+                () =>
+                    RepointAsync(
+                        ticket,
+                        old,
+                        mine,
+                        theirs,
+                        start,
+                        position: null,
+                        getsOwnBack: isFetching || !mine.IsReplica,
+                        cancellationToken
+                    ),
+                cancellationToken
+            );
             return new RejoinReport(key, "", "");
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
@@ -104,62 +216,131 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
     }
 
     /// <summary>A server begins a binary log when it starts, with what it has then: that tells whether it had lost something, and has written since.</summary>
-    private async Task<string> FindUsedAgainAsync(IInstanceSession old, InstanceSnapshot mine, DemotedInstance demotion, CancellationToken cancellationToken)
+    private async Task<string> FindUsedAgainAsync(
+        IInstanceSession old,
+        InstanceSnapshot mine,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
     {
-        if (mine.IsReplica || demotion.PromotedAt.Length == 0 || mine.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb) || !await HasRestartedAsync(mine, demotion, cancellationToken)) return "";
+        if (
+            mine.IsReplica
+            || demotion.PromotedAt.Length == 0
+            || mine.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb)
+            || !await HasRestartedAsync(mine, demotion, cancellationToken)
+        )
+        {
+            return "";
+        }
         var began = await NewestLog.ReadBeginningAsync(old, cancellationToken);
         return began.Length == 0 ? "" : OlderState.UsedAgain(mine, began, demotion.PromotedAt);
     }
 
     // Where the primary that was replaced began is of interest only if it has begun anew since.
-    private async Task<bool> StartedBehindAsync(InstanceSnapshot mine, InstanceSnapshot theirs, DemotedInstance demotion, CancellationToken cancellationToken) =>
-        OlderState.StartedBehind(mine, theirs) && await HasRestartedAsync(mine, demotion, cancellationToken);
+    private async Task<bool> StartedBehindAsync(
+        InstanceSnapshot mine,
+        InstanceSnapshot theirs,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    ) => OlderState.StartedBehind(mine, theirs) && await HasRestartedAsync(mine, demotion, cancellationToken);
 
-    private async Task<bool> HasRestartedAsync(InstanceSnapshot mine, DemotedInstance demotion, CancellationToken cancellationToken)
+    private async Task<bool> HasRestartedAsync(
+        InstanceSnapshot mine,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
     {
-        if (await store.Recoveries.FindAsync(demotion.RecoveryUid, cancellationToken) is not { } recovery) return false;
+        if (await store.Recoveries.FindAsync(demotion.RecoveryUid, cancellationToken) is not { } recovery)
+        {
+            return false;
+        }
         var lost = (recovery.NoticedAt ?? recovery.StartedAt) - JustBefore;
         // What was restored may have a clock that is behind.
-        return recovery.Code == AnalysisCode.OutdatedPrimary || mine.FindStart() >= lost || mine.SeenAt - TimeSpan.FromSeconds(mine.UptimeSeconds) >= lost;
+        return recovery.Code == AnalysisCode.OutdatedPrimary
+            || mine.FindStart() >= lost
+            || mine.SeenAt - TimeSpan.FromSeconds(mine.UptimeSeconds) >= lost;
     }
 
     // After a switchover it restarts as a standby by itself, and must not be stopped in the middle of that.
     private async Task UntilItFollowsAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
-        while (time.GetElapsedTime(started) < ShortSetBackWait && await engines.For(key).ProbeAsync(key, Timeout, cancellationToken) is not { Snapshot.Replication.IsRunning: true })
+        while (
+            time.GetElapsedTime(started) < ShortSetBackWait
+            && await engines.For(key).ProbeAsync(key, Timeout, cancellationToken)
+                is not { Snapshot.Replication.IsRunning: true }
+        )
+        {
             await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellationToken);
+        }
     }
 
-    private async Task<bool> AnswersAsync(InstanceKey key, CancellationToken cancellationToken) => (await engines.For(key).PingAsync(key, Timeout, cancellationToken)).IsAlive;
+    private async Task<bool> AnswersAsync(InstanceKey key, CancellationToken cancellationToken) =>
+        (await engines.For(key).PingAsync(key, Timeout, cancellationToken)).IsAlive;
 
     // It was stopped to be set back, and the process that did so has died or given up.
-    private async Task<RejoinReport> GoOnAsync(FencingToken ticket, InstanceKey key, InstanceKey primary, TimeSpan setBackWait, CancellationToken cancellationToken)
+    private async Task<RejoinReport> GoOnAsync(
+        FencingToken ticket,
+        InstanceKey key,
+        InstanceKey primary,
+        TimeSpan setBackWait,
+        CancellationToken cancellationToken
+    )
     {
         var state = await ReadOwnStateAsync(ticket, key, cancellationToken);
-        if (state.Demoted.FirstOrDefault(d => d.Key == key) is not { } demotion) return new RejoinReport(key, "", "");
+        if (state.Demoted.FirstOrDefault(d => d.Key == key) is not { } demotion)
+        {
+            return new RejoinReport(key, "", "");
+        }
         var known = await reader.ReadAsync(ticket.ClusterId, cancellationToken);
-        if (!known.Members.TryGetValue(key, out var member)) throw new InstanceOperationException($"{key} is not known any more.");
+        if (!known.Members.TryGetValue(key, out var member))
+        {
+            throw new InstanceOperationException($"{key} is not known any more.");
+        }
         var theirs = await ProbeAsync(primary, cancellationToken);
         return await bySetBack.RunAsync(
-            ticket, demotion, member.Snapshot, theirs, setBackWait, await StartedBehindAsync(member.Snapshot, theirs, demotion, cancellationToken), isDown: true, cancellationToken);
+            ticket,
+            demotion,
+            member.Snapshot,
+            theirs,
+            setBackWait,
+            await StartedBehindAsync(member.Snapshot, theirs, demotion, cancellationToken),
+            isDown: true,
+            cancellationToken
+        );
     }
 
     /// <summary>Whether a process died while this server fetched what it had lost, under another number than its own: then it has that back, and has to begin again.</summary>
-    private async Task<bool> WasFetchingAsync(FencingToken ticket, IInstanceSession old, CancellationToken cancellationToken)
+    private async Task<bool> WasFetchingAsync(
+        FencingToken ticket,
+        IInstanceSession old,
+        CancellationToken cancellationToken
+    )
     {
-        var known = (await reader.ReadAsync(ticket.ClusterId, cancellationToken)).Members.GetValueOrDefault(old.Key)?.Snapshot.ServerNumber ?? 0;
-        if (known == 0 || (await old.ProbeAsync(cancellationToken)).ServerNumber != InstanceSnapshot.StandInFor(known)) return false;
+        var known = (await reader.ReadAsync(ticket.ClusterId, cancellationToken))
+            .Members.GetValueOrDefault(old.Key)
+            ?.Snapshot.ServerNumber
+            ?? 0;
+        if (known == 0 || (await old.ProbeAsync(cancellationToken)).ServerNumber != InstanceSnapshot.StandInFor(known))
+        {
+            return false;
+        }
         await old.Binlog.TakeServerNumberBackAsync(known, cancellationToken);
         return true;
     }
 
-    private async Task<ClusterState> ReadOwnStateAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken)
+    private async Task<ClusterState> ReadOwnStateAsync(
+        FencingToken ticket,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
     {
         var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
         return state.Epoch == ticket.Epoch
             ? state
-            : throw new InstanceOperationException($"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery decides about {key}.");
+            : throw new InstanceOperationException(
+                $"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery decides about {key}."
+            );
     }
 
     private async Task<InstanceSnapshot> ProbeAsync(InstanceKey key, CancellationToken cancellationToken)
@@ -168,25 +349,57 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
         return outcome.Snapshot ?? throw new InstanceUnreachableException(outcome.Failure!);
     }
 
-    private async Task<bool> UsesPositionsAsync(FencingToken ticket, InstanceSnapshot mine, InstanceSnapshot theirs, CancellationToken cancellationToken) =>
-        mine.GtidKind == GtidKind.None || theirs.GtidKind == GtidKind.None || await place.FindAsync(ticket.Uid, mine.Key, cancellationToken) is not null;
+    private async Task<bool> UsesPositionsAsync(
+        FencingToken ticket,
+        InstanceSnapshot mine,
+        InstanceSnapshot theirs,
+        CancellationToken cancellationToken
+    ) =>
+        mine.GtidKind == GtidKind.None
+        || theirs.GtidKind == GtidKind.None
+        || await place.FindAsync(ticket.Uid, mine.Key, cancellationToken) is not null;
 
     private async Task<RejoinReport> RejoinByPositionAsync(
-        FencingToken ticket, DemotedInstance demotion, IInstanceSession old, InstanceSnapshot mine, InstanceSnapshot theirs, bool start, bool isFetching, CancellationToken cancellationToken)
+        FencingToken ticket,
+        DemotedInstance demotion,
+        IInstanceSession old,
+        InstanceSnapshot mine,
+        InstanceSnapshot theirs,
+        bool start,
+        bool isFetching,
+        CancellationToken cancellationToken
+    )
     {
         // Its place was found in a run whose process died; from there it has gone on.
         if (mine.Replication?.Source == theirs.Key && !isFetching)
         {
-            if (start) await old.StartReplicationAsync(cancellationToken);
+            if (start)
+            {
+                await old.StartReplicationAsync(cancellationToken);
+            }
             return new RejoinReport(old.Key, "", "");
         }
 
-        var (position, mayLackOwn, own) = isFetching && mine.Replication?.Source == theirs.Key ? (mine.Replication.Executed, true, "") : await byPosition.FindAsync(ticket.Uid, old, theirs.Key, await HasRestartedAsync(mine, demotion, cancellationToken), cancellationToken);
+        var (position, mayLackOwn, own) =
+            isFetching && mine.Replication?.Source == theirs.Key
+                ? (mine.Replication.Executed, true, "")
+                : await byPosition.FindAsync(
+                    ticket.Uid,
+                    old,
+                    theirs.Key,
+                    await HasRestartedAsync(mine, demotion, cancellationToken),
+                    cancellationToken
+                );
         if (position is null)
         {
             return new RejoinReport(
-                old.Key, $"{old.Key} may have what {theirs.Key} never had: {own}. It stays read-only and does not replicate until that is dealt with.", ErrantGtidSet: null)
-            { OwnLog = own };
+                old.Key,
+                $"{old.Key} may have what {theirs.Key} never had: {own}. It stays read-only and does not replicate until that is dealt with.",
+                ErrantGtidSet: null
+            )
+            {
+                OwnLog = own,
+            };
         }
 
         await timeline.StepAsync(
@@ -194,26 +407,57 @@ public sealed class RejoinOldPrimary(FleetStore store, TopologyReader reader, Re
             "rejoin-old-primary",
             old.Key,
             $"Point {old.Key} at {theirs.Key}, at {position}.",
-            () => RepointAsync(ticket, old, mine, theirs, start, position, getsOwnBack: mayLackOwn && (isFetching || !mine.IsReplica), cancellationToken),
-            cancellationToken);
+            () =>
+                RepointAsync(
+                    ticket,
+                    old,
+                    mine,
+                    theirs,
+                    start,
+                    position,
+                    getsOwnBack: mayLackOwn && (isFetching || !mine.IsReplica),
+                    cancellationToken
+                ),
+            cancellationToken
+        );
         return new RejoinReport(old.Key, "", "");
     }
 
     private async Task RepointAsync(
-        FencingToken ticket, IInstanceSession old, InstanceSnapshot mine, InstanceSnapshot theirs, bool start, BinlogCoordinates? position, bool getsOwnBack, CancellationToken cancellationToken)
+        FencingToken ticket,
+        IInstanceSession old,
+        InstanceSnapshot mine,
+        InstanceSnapshot theirs,
+        bool start,
+        BinlogCoordinates? position,
+        bool getsOwnBack,
+        CancellationToken cancellationToken
+    )
     {
         var topology = await reader.ReadAsync(ticket.ClusterId, cancellationToken);
         // One that was pointed there before may have been told no account, or one that is refused.
-        var account = mine.Replication is { User.Length: > 0, ReceiverErrorNumber: 0 } ? null : await credentials.FindAsync(topology, cancellationToken);
+        var account = mine.Replication is { User.Length: > 0, ReceiverErrorNumber: 0 }
+            ? null
+            : await credentials.FindAsync(topology, cancellationToken);
         await ReadOwnStateAsync(ticket, old.Key, cancellationToken);
         await old.StopReplicationAsync(cancellationToken);
         // The replica side first: should the process die in between, the source side still tells that this was semi-synchronous.
-        await old.SetSemiSyncReplicaAsync(enabled: theirs.SemiSync.SourceEnabled || mine.SemiSync.SourceEnabled || mine.SemiSync.ReplicaEnabled, cancellationToken);
+        await old.SetSemiSyncReplicaAsync(
+            enabled: theirs.SemiSync.SourceEnabled || mine.SemiSync.SourceEnabled || mine.SemiSync.ReplicaEnabled,
+            cancellationToken
+        );
         // The source side belongs to the primary alone: on a replica the applier would wait for replicas of its own.
         await old.SetSemiSyncSourceAsync(enabled: false, cancellationToken);
         // Its own settings are kept; one that never was a replica gets those of the others.
         var tls = mine.IsReplica ? null : account?.Tls ?? ReplicationCredentialSource.FindTls(topology);
-        await old.RepointAsync(theirs.Key, new RepointOptions(account, Tls: tls, WasPrimary: getsOwnBack) { Position = position }, cancellationToken);
-        if (start) await old.StartReplicationAsync(cancellationToken);
+        await old.RepointAsync(
+            theirs.Key,
+            new RepointOptions(account, Tls: tls, WasPrimary: getsOwnBack) { Position = position },
+            cancellationToken
+        );
+        if (start)
+        {
+            await old.StartReplicationAsync(cancellationToken);
+        }
     }
 }

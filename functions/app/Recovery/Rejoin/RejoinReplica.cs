@@ -15,7 +15,15 @@ namespace Ham4Db.Functions.Recovery.Rejoin;
 /// Points a replica that was away during a change of the primary at the new one. What it received and has not applied comes first, because pointing it elsewhere drops that;
 /// one whose applier stands is left as it is. Every step may be repeated.
 /// </summary>
-public sealed class RejoinReplica(FleetStore store, TopologyReader reader, EngineRegistry engines, RecoveryTimeline timeline, BinlogPositionMap place, Ham4DbOptions options, TimeProvider time)
+public sealed class RejoinReplica(
+    FleetStore store,
+    TopologyReader reader,
+    EngineRegistry engines,
+    RecoveryTimeline timeline,
+    BinlogPositionMap place,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ApplyTimeout = TimeSpan.FromMinutes(5);
@@ -25,7 +33,19 @@ public sealed class RejoinReplica(FleetStore store, TopologyReader reader, Engin
     {
         var problem = await TryAsync(request, cancellationToken);
         if (problem.Length > 0)
-            await store.Audit.AddAsync(new AuditRecord(time.GetUtcNow(), "rejoin-replica", request.Ticket.ClusterId, request.Key, RecoveryRequest.AutomaticActor, problem), cancellationToken);
+        {
+            await store.Audit.AddAsync(
+                new AuditRecord(
+                    time.GetUtcNow(),
+                    "rejoin-replica",
+                    request.Ticket.ClusterId,
+                    request.Key,
+                    RecoveryRequest.AutomaticActor,
+                    problem
+                ),
+                cancellationToken
+            );
+        }
         return new RejoinReport(request.Key, problem, ErrantGtidSet: null);
     }
 
@@ -37,23 +57,55 @@ public sealed class RejoinReplica(FleetStore store, TopologyReader reader, Engin
         {
             await using var replica = await engines.For(key).OpenSessionAsync(key, Timeout, cancellationToken);
             replica.ActFor(ticket.Uid, ticket.Epoch);
-            if (!await replica.TryLockAsync(ticket.LockName, Timeout, cancellationToken)) return $"Another operator holds the lock '{ticket.LockName}' on {key}.";
+            if (!await replica.TryLockAsync(ticket.LockName, Timeout, cancellationToken))
+            {
+                return $"Another operator holds the lock '{ticket.LockName}' on {key}.";
+            }
             var mine = await replica.ProbeAsync(cancellationToken);
-            if (mine.Replication is not { IsDetached: false } status) return $"{key} has no source any more: another operator made it forget it.";
+            if (mine.Replication is not { IsDetached: false } status)
+            {
+                return $"{key} has no source any more: another operator made it forget it.";
+            }
             var topology = await reader.ReadAsync(ticket.ClusterId, cancellationToken);
             var source = await reader.SourceOfAsync(ticket.ClusterId, mine, cancellationToken);
-            if (source == primary) return "";
-            if (source is { } other && topology.Members.TryGetValue(other, out var member) && !member.IsDemoted) return $"{key} replicates from {other} now: another operator moved it. It was left there.";
+            if (source == primary)
+            {
+                return "";
+            }
+            if (source is { } other && topology.Members.TryGetValue(other, out var member) && !member.IsDemoted)
+            {
+                return $"{key} replicates from {other} now: another operator moved it. It was left there.";
+            }
             if (status.ApplierErrorNumber != 0 || status.ApplierError.Length > 0)
+            {
                 return $"{key} still belongs to {source}, and does not follow {primary}, because its applier has stopped with error {status.ApplierErrorNumber}: what it received and has not applied would be lost.";
+            }
 
             var theirs = (await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken)).Snapshot;
-            if (theirs is null) return $"{primary} does not answer.";
-            if (StaleRejoin.Explain(mine, theirs) is { Length: > 0 } stale) throw new InstanceOperationException(stale);
-            if (WhyNot(mine, theirs, topology) is { Length: > 0 } reason) return $"{key} does not follow {primary}: {reason}.";
-            if ((await store.States.GetAsync(ticket.ClusterId, cancellationToken)).Epoch != ticket.Epoch) return $"A newer recovery decides about {key}.";
+            if (theirs is null)
+            {
+                return $"{primary} does not answer.";
+            }
+            if (StaleRejoin.Explain(mine, theirs) is { Length: > 0 } stale)
+            {
+                throw new InstanceOperationException(stale);
+            }
+            if (WhyNot(mine, theirs, topology) is { Length: > 0 } reason)
+            {
+                return $"{key} does not follow {primary}: {reason}.";
+            }
+            if ((await store.States.GetAsync(ticket.ClusterId, cancellationToken)).Epoch != ticket.Epoch)
+            {
+                return $"A newer recovery decides about {key}.";
+            }
             await timeline.StepAsync(
-                ticket, "rejoin-replica", key, $"{key} was away when the role went to {primary}: point it there.", () => MoveAsync(ticket, replica, status, primary, cancellationToken), cancellationToken);
+                ticket,
+                "rejoin-replica",
+                key,
+                $"{key} was away when the role went to {primary}: point it there.",
+                () => MoveAsync(ticket, replica, status, primary, cancellationToken),
+                cancellationToken
+            );
             return "";
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
@@ -64,14 +116,30 @@ public sealed class RejoinReplica(FleetStore store, TopologyReader reader, Engin
 
     private string WhyNot(InstanceSnapshot mine, InstanceSnapshot theirs, ClusterTopology topology)
     {
-        var (can, reason) = ReplicationCompatibility.CanReplicateFrom(new ClusterMember { Snapshot = mine }, new ClusterMember { Snapshot = theirs }, Policies.ForRecovery(options, topology));
-        if (!can) return reason;
-        if (mine.GtidKind == GtidKind.None || mine.GtidKind != theirs.GtidKind) return "";
+        var (can, reason) = ReplicationCompatibility.CanReplicateFrom(
+            new ClusterMember { Snapshot = mine },
+            new ClusterMember { Snapshot = theirs },
+            Policies.ForRecovery(options, topology)
+        );
+        if (!can)
+        {
+            return reason;
+        }
+        if (mine.GtidKind == GtidKind.None || mine.GtidKind != theirs.GtidKind)
+        {
+            return "";
+        }
         var alone = ErrantTransactions.LeftBehind(mine, theirs, promotedAt: "").ToString()!;
         return alone.Length == 0 ? "" : $"it has transactions that {theirs.Key} never had: {alone}";
     }
 
-    private async Task MoveAsync(FencingToken ticket, IInstanceSession replica, ReplicationStatus status, InstanceKey primary, CancellationToken cancellationToken)
+    private async Task MoveAsync(
+        FencingToken ticket,
+        IInstanceSession replica,
+        ReplicationStatus status,
+        InstanceKey primary,
+        CancellationToken cancellationToken
+    )
     {
         if (!status.UsesGtid)
         {
@@ -81,8 +149,19 @@ public sealed class RejoinReplica(FleetStore store, TopologyReader reader, Engin
 
         await replica.StopReceiverAsync(cancellationToken);
         // MariaDB goes on from what is applied, and throws away what it has received when it starts: an applier that was stopped is not waited for.
-        var isStopped = status is { UsesMariaDbGtid: true, Applier: ReplicationThreadState.Stopped, Receiver: ReplicationThreadState.Stopped };
-        if (!isStopped && !await replica.WaitForRelayLogAppliedAsync(ApplyTimeout, cancellationToken)) throw new InstanceOperationException($"it did not apply what it had received within {ApplyTimeout.TotalMinutes:F0} min");
+        var isStopped =
+            status is
+            {
+                UsesMariaDbGtid: true,
+                Applier: ReplicationThreadState.Stopped,
+                Receiver: ReplicationThreadState.Stopped
+            };
+        if (!isStopped && !await replica.WaitForRelayLogAppliedAsync(ApplyTimeout, cancellationToken))
+        {
+            throw new InstanceOperationException(
+                $"it did not apply what it had received within {ApplyTimeout.TotalMinutes:F0} min"
+            );
+        }
         await replica.StopReplicationAsync(cancellationToken);
         await replica.RepointAsync(primary, new RepointOptions(), cancellationToken);
         await replica.StartReplicationAsync(cancellationToken);

@@ -8,7 +8,13 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Recovery.Repair;
 
 /// <summary>Steps of a repair that stop or start a whole instance.</summary>
-public sealed class InstanceRepair(EngineRegistry engines, FencedSessionFactory guard, RecoveryTimeline timeline, FleetStore store, TimeProvider time)
+public sealed class InstanceRepair(
+    EngineRegistry engines,
+    FencedSessionFactory guard,
+    RecoveryTimeline timeline,
+    FleetStore store,
+    TimeProvider time
+)
 {
     /// <summary>How often a standby is started before it is left to a person.</summary>
     public const int MostStarts = 3;
@@ -27,7 +33,11 @@ public sealed class InstanceRepair(EngineRegistry engines, FencedSessionFactory 
         // Long may have passed since it was planned, above all in a second run.
         var stays = input.Plan!.Candidate!.Value;
         if ((await engines.For(stays).PingAsync(stays, Evidence.Patient, cancellationToken)).IsWritable != true)
-            throw new InstanceOperationException($"{stays} does not say any more that it accepts writes, so {step.Target} was not stopped.");
+        {
+            throw new InstanceOperationException(
+                $"{stays} does not say any more that it accepts writes, so {step.Target} was not stopped."
+            );
+        }
         await timeline.StepAsync(
             input.Ticket,
             RecoveryTimeline.Fence,
@@ -36,10 +46,21 @@ public sealed class InstanceRepair(EngineRegistry engines, FencedSessionFactory 
             async () =>
             {
                 if (!await IsStoppedAsync(input.Ticket, engines.For(step.Target), step.Target, cancellationToken))
-                    throw new InstanceOperationException($"{step.Target} was not stopped by its agent within {StopTime.TotalSeconds:F0} s.");
+                {
+                    throw new InstanceOperationException(
+                        $"{step.Target} was not stopped by its agent within {StopTime.TotalSeconds:F0} s."
+                    );
+                }
             },
-            cancellationToken);
-        await AuditAsync(input, "stop-duplicate-primary", step.Target, $"{step.Target} was stopped, because {stays} is a primary too.", cancellationToken);
+            cancellationToken
+        );
+        await AuditAsync(
+            input,
+            "stop-duplicate-primary",
+            step.Target,
+            $"{step.Target} was stopped, because {stays} is a primary too.",
+            cancellationToken
+        );
     }
 
     /// <summary>Whether this recovery, in this run or in one whose process died, began to stop one of two primaries.</summary>
@@ -58,35 +79,83 @@ public sealed class InstanceRepair(EngineRegistry engines, FencedSessionFactory 
             try
             {
                 await using var instance = await guard.OpenAsync(input.Ticket, step.Target, cancellationToken);
-                await instance.ChangeAsync(StartStep, $"{step.Description} Attempt {attempt} of {MostStarts}.", session => StartAsync(session, cancellationToken), cancellationToken);
-                await AuditAsync(input, StartStep, step.Target, $"{step.Target} was down and was started.", cancellationToken);
+                await instance.ChangeAsync(
+                    StartStep,
+                    $"{step.Description} Attempt {attempt} of {MostStarts}.",
+                    session => StartAsync(session, cancellationToken),
+                    cancellationToken
+                );
+                await AuditAsync(
+                    input,
+                    StartStep,
+                    step.Target,
+                    $"{step.Target} was down and was started.",
+                    cancellationToken
+                );
                 return;
             }
             catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
             {
-                await AuditAsync(input, StartStep, step.Target, $"{step.Target} was down and was not started, attempt {attempt} of {MostStarts}: {exception.Message}", cancellationToken);
+                await AuditAsync(
+                    input,
+                    StartStep,
+                    step.Target,
+                    $"{step.Target} was down and was not started, attempt {attempt} of {MostStarts}: {exception.Message}",
+                    cancellationToken
+                );
                 if (attempt == MostStarts)
-                    throw new InstanceOperationException($"{step.Target} was started {MostStarts} times and does not run: {exception.Message} It is not started again by itself for a while.");
+                {
+                    throw new InstanceOperationException(
+                        $"{step.Target} was started {MostStarts} times and does not run: {exception.Message} It is not started again by itself for a while."
+                    );
+                }
                 await Task.Delay(Pause, time, cancellationToken);
             }
         }
     }
 
     // A run whose process died may have asked its agent already: one of both is refused, and what has become of the instance tells.
-    private async Task<bool> IsStoppedAsync(FencingToken ticket, IDatabaseEngine engine, InstanceKey key, CancellationToken cancellationToken)
+    private async Task<bool> IsStoppedAsync(
+        FencingToken ticket,
+        IDatabaseEngine engine,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
     {
-        for (var started = time.GetTimestamp(); time.GetElapsedTime(started) < StopTime; await Task.Delay(LookEvery, time, cancellationToken))
+        for (
+            var started = time.GetTimestamp();
+            time.GetElapsedTime(started) < StopTime;
+            await Task.Delay(LookEvery, time, cancellationToken)
+        )
         {
             await FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
-            if (await engine.TryFenceAsync(key, StopTime, cancellationToken)) return true;
-            if ((await engine.ProbeAsync(key, Evidence.Patient, cancellationToken)).Snapshot is { IsReadOnly: true, Condition.State: ServerState.Fenced }) return true;
+            if (await engine.TryFenceAsync(key, StopTime, cancellationToken))
+            {
+                return true;
+            }
+            if (
+                (await engine.ProbeAsync(key, Evidence.Patient, cancellationToken)).Snapshot is
+                { IsReadOnly: true, Condition.State: ServerState.Fenced }
+            )
+            {
+                return true;
+            }
         }
 
         return false;
     }
 
-    private Task AuditAsync(RecoveryStepInput input, string type, InstanceKey key, string message, CancellationToken cancellationToken) =>
-        store.Audit.AddAsync(new AuditRecord(time.GetUtcNow(), type, input.Ticket.ClusterId, key, input.Request.Actor, message), cancellationToken);
+    private Task AuditAsync(
+        RecoveryStepInput input,
+        string type,
+        InstanceKey key,
+        string message,
+        CancellationToken cancellationToken
+    ) =>
+        store.Audit.AddAsync(
+            new AuditRecord(time.GetUtcNow(), type, input.Ticket.ClusterId, key, input.Request.Actor, message),
+            cancellationToken
+        );
 
     private async Task StartAsync(IInstanceSession session, CancellationToken cancellationToken)
     {

@@ -14,20 +14,44 @@ public sealed class PrepareRepair(TopologyReader reader, Ham4DbOptions options)
     public async Task<PreparedRecovery> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var request = input.Request;
-        var topology = await reader.ProbeAsync(input.Ticket.ClusterId, Evidence.Patient, dead: null, context.CancellationToken, isWithoutDemoted: request.Kind == RecoveryKind.ReadOnlyPrimary);
-        var plan = RecoveryPlanner.PlanRepair(request.Kind, topology, request.Primary, Policies.ForRecovery(options, topology), request.Designated);
+        var topology = await reader.ProbeAsync(
+            input.Ticket.ClusterId,
+            Evidence.Patient,
+            dead: null,
+            context.CancellationToken,
+            isWithoutDemoted: request.Kind == RecoveryKind.ReadOnlyPrimary
+        );
+        var plan = RecoveryPlanner.PlanRepair(
+            request.Kind,
+            topology,
+            request.Primary,
+            Policies.ForRecovery(options, topology),
+            request.Designated
+        );
         var problem = request.Kind.ReplacesSource() ? LivenessProblem(topology, request) : "";
-        if (problem.Length == 0 && !plan.IsExecutable) problem = PrepareFailover.Explain(plan);
+        if (problem.Length == 0 && !plan.IsExecutable)
+        {
+            problem = PrepareFailover.Explain(plan);
+        }
         return new PreparedRecovery(plan, OldPrimaryServerId: "", problem);
     }
 
     private static string LivenessProblem(ClusterTopology topology, RecoveryRequest request)
     {
         var failed = request.Primary;
-        var connected = topology.ReplicasOf(failed).Where(r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }).Select(r => r.Key).ToList();
-        if (connected.Count > 0) return $"{string.Join(", ", connected)} {(connected.Count == 1 ? "is" : "are")} connected to {failed}; nothing was changed.";
+        var connected = topology
+            .ReplicasOf(failed)
+            .Where(r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true })
+            .Select(r => r.Key)
+            .ToList();
+        if (connected.Count > 0)
+        {
+            return $"{string.Join(", ", connected)} {(connected.Count == 1 ? "is" : "are")} connected to {failed}; nothing was changed.";
+        }
         // That it lives and its replicas cannot reach it is a finding of its own.
-        return request.Code != AnalysisCode.AllIntermediatePrimaryReplicasFailingToConnectOrDead && topology.Members.GetValueOrDefault(failed) is { IsLastCheckValid: true }
+        return
+            request.Code != AnalysisCode.AllIntermediatePrimaryReplicasFailingToConnectOrDead
+            && topology.Members.GetValueOrDefault(failed) is { IsLastCheckValid: true }
             ? $"{failed} answers again; nothing was changed."
             : "";
     }

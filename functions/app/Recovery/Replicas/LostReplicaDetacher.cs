@@ -15,24 +15,50 @@ public sealed class LostReplicaDetacher(TopologyReader reader, FencedSessionFact
     /// <param name="lost">Replicas that were to move and did not.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <returns>What went wrong, a sentence each.</returns>
-    public async Task<IReadOnlyList<string>> DetachAsync(RecoveryStepInput input, IReadOnlyList<InstanceKey> lost, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> DetachAsync(
+        RecoveryStepInput input,
+        IReadOnlyList<InstanceKey> lost,
+        CancellationToken cancellationToken
+    )
     {
         var planned = input.Plan!.Steps.Where(s => s.Kind == PlanStepKind.Detach).Select(s => s.Target);
-        var unmoved = options.DetachLostReplicasAfterMasterFailover && input.Plan.Kind == RecoveryKind.DeadPrimary ? lost : [];
-        var problems = await Task.WhenAll(planned.Concat(unmoved).Distinct().Select(key => DetachAsync(input, key, cancellationToken)));
+        var unmoved =
+            options.DetachLostReplicasAfterMasterFailover && input.Plan.Kind == RecoveryKind.DeadPrimary ? lost : [];
+        var problems = await Task.WhenAll(
+            planned.Concat(unmoved).Distinct().Select(key => DetachAsync(input, key, cancellationToken))
+        );
         return [.. problems.Where(p => p.Length > 0)];
     }
 
-    private async Task<string> DetachAsync(RecoveryStepInput input, InstanceKey key, CancellationToken cancellationToken)
+    private async Task<string> DetachAsync(
+        RecoveryStepInput input,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             await using var replica = await guard.OpenAsync(input.Ticket, key, cancellationToken);
             var snapshot = await replica.Session.ProbeAsync(cancellationToken);
             // One that is configured to follow the new primary, or was moved by somebody, does not follow the old one.
-            if (!snapshot.IsReplica || await reader.SourceOfAsync(input.Ticket.ClusterId, snapshot, cancellationToken) is not { } source || source == input.Plan!.Candidate) return "";
-            if (HasOnlyCopy(snapshot)) return await KeepRelayLogAsync(replica, source, cancellationToken);
-            await replica.ChangeAsync("detach", $"Detach {key} from {source}: it is left behind.", session => session.DetachAsync(cancellationToken), cancellationToken);
+            if (
+                !snapshot.IsReplica
+                || await reader.SourceOfAsync(input.Ticket.ClusterId, snapshot, cancellationToken) is not { } source
+                || source == input.Plan!.Candidate
+            )
+            {
+                return "";
+            }
+            if (HasOnlyCopy(snapshot))
+            {
+                return await KeepRelayLogAsync(replica, source, cancellationToken);
+            }
+            await replica.ChangeAsync(
+                "detach",
+                $"Detach {key} from {source}: it is left behind.",
+                session => session.DetachAsync(cancellationToken),
+                cancellationToken
+            );
             return "";
         }
         catch (InstanceUnreachableException)
@@ -49,15 +75,25 @@ public sealed class LostReplicaDetacher(TopologyReader reader, FencedSessionFact
     /// <summary>Whether it has received what it has not applied: a server that is given another source throws that away, and the one that sent it is gone.</summary>
     private static bool HasOnlyCopy(InstanceSnapshot snapshot)
     {
-        if (snapshot.Replication is not { } status) return false;
-        if (!status.UsesGtid) return status.Read.CompareTo(status.Executed) > 0;
+        if (snapshot.Replication is not { } status)
+        {
+            return false;
+        }
+        if (!status.UsesGtid)
+        {
+            return status.Read.CompareTo(status.Executed) > 0;
+        }
         return GtidSet.TryParse(snapshot.GtidKind, status.RetrievedGtidSet, out var received)
             && GtidSet.TryParse(snapshot.GtidKind, snapshot.ExecutedGtidSet, out var executed)
             && !executed.Contains(received);
     }
 
     // Without its receiver it follows nobody either, and its relay log stays; on MariaDB only if it does not position itself by GTID.
-    private static async Task<string> KeepRelayLogAsync(FencedSession replica, InstanceKey source, CancellationToken cancellationToken)
+    private static async Task<string> KeepRelayLogAsync(
+        FencedSession replica,
+        InstanceKey source,
+        CancellationToken cancellationToken
+    )
     {
         await replica.ChangeAsync(
             RecoveryTimeline.StopReceiver,
@@ -65,10 +101,16 @@ public sealed class LostReplicaDetacher(TopologyReader reader, FencedSessionFact
             async session =>
             {
                 await session.StopReceiverAsync(cancellationToken);
-                if ((await session.ProbeAsync(cancellationToken)).Replication is { UsesMariaDbGtid: true, Applier: ReplicationThreadState.Stopped })
+                if (
+                    (await session.ProbeAsync(cancellationToken)).Replication is
+                    { UsesMariaDbGtid: true, Applier: ReplicationThreadState.Stopped }
+                )
+                {
                     await session.Binlog.SetGtidPositioningAsync(enabled: false, cancellationToken);
+                }
             },
-            cancellationToken);
+            cancellationToken
+        );
         return $"{replica.Key} was left behind and not detached from {source}: it has received transactions that it has not applied, and its relay log may be the only place that still has them. "
             + "Its receiver is stopped. Start its applier alone, look at what it has then, and only after that point it elsewhere.";
     }

@@ -20,38 +20,73 @@ public sealed class ReplicaMover(FencedSessionFactory guard, EngineRegistry engi
     /// <param name="cancellationToken">Stops the move.</param>
     /// <param name="go">Gets the open session, and says whether and when to move; null for at once.</param>
     public async Task<MoveResult> MoveAsync(
-        FencingToken ticket, PlanStep step, Func<InstanceSnapshot, Task<string>>? mayMove, bool mayComeLater, CancellationToken cancellationToken, Func<FencedSession, Task<bool>>? go = null)
+        FencingToken ticket,
+        PlanStep step,
+        Func<InstanceSnapshot, Task<string>>? mayMove,
+        bool mayComeLater,
+        CancellationToken cancellationToken,
+        Func<FencedSession, Task<bool>>? go = null
+    )
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (mayComeLater) patience.CancelAfter(Patience);
+        if (mayComeLater)
+        {
+            patience.CancelAfter(Patience);
+        }
         try
         {
             await using var replica = await guard.OpenAsync(ticket, step.Target, cancellationToken);
-            if (go is not null && !await go(replica)) return new MoveResult($"{step.Target} was not moved.", IsLost: false);
-            if (mayMove is not null && await mayMove(await replica.Session.ProbeAsync(cancellationToken)) is { Length: > 0 } reason) return new MoveResult(reason, IsLost: false);
+            if (go is not null && !await go(replica))
+            {
+                return new MoveResult($"{step.Target} was not moved.", IsLost: false);
+            }
+            if (
+                mayMove is not null
+                && await mayMove(await replica.Session.ProbeAsync(cancellationToken)) is { Length: > 0 } reason
+            )
+            {
+                return new MoveResult(reason, IsLost: false);
+            }
             try
             {
-                await replica.ChangeAsync(RecoveryTimeline.Repoint, step.Description, session => MoveAsync(ticket, session, step, patience.Token, cancellationToken), cancellationToken);
+                await replica.ChangeAsync(
+                    RecoveryTimeline.Repoint,
+                    step.Description,
+                    session => MoveAsync(ticket, session, step, patience.Token, cancellationToken),
+                    cancellationToken
+                );
                 return MoveResult.Moved;
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
                 return new MoveResult(
                     $"{step.Target} does not follow {step.Source} yet: its applier did not stop within {Patience.TotalSeconds:F0} s, for a lock or for what it has to apply. It is pointed there as soon as it can be.",
-                    IsLost: false);
+                    IsLost: false
+                );
             }
             catch (InstanceOperationException exception)
             {
-                return new MoveResult(Explain(step, exception), IsLost: !await WaitsForSourceAsync(replica.Session, step, cancellationToken));
+                return new MoveResult(
+                    Explain(step, exception),
+                    IsLost: !await WaitsForSourceAsync(replica.Session, step, cancellationToken)
+                );
             }
         }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException)
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
         {
             return new MoveResult(Explain(step, exception), IsLost: true);
         }
     }
 
-    private async Task MoveAsync(FencingToken ticket, IInstanceSession session, PlanStep step, CancellationToken untilItStands, CancellationToken cancellationToken)
+    private async Task MoveAsync(
+        FencingToken ticket,
+        IInstanceSession session,
+        PlanStep step,
+        CancellationToken untilItStands,
+        CancellationToken cancellationToken
+    )
     {
         if (step.Positioning != Positioning.Gtid)
         {
@@ -65,15 +100,26 @@ public sealed class ReplicaMover(FencedSessionFactory guard, EngineRegistry engi
     }
 
     // One that follows a source which died an instant ago lacks nothing but that source: it is a candidate like any other when that is recovered.
-    private async Task<bool> WaitsForSourceAsync(IInstanceSession session, PlanStep step, CancellationToken cancellationToken)
+    private async Task<bool> WaitsForSourceAsync(
+        IInstanceSession session,
+        PlanStep step,
+        CancellationToken cancellationToken
+    )
     {
         var source = step.Source!.Value;
         var status = (await session.ProbeAsync(cancellationToken)).Replication;
-        if (status is not { Applier: ReplicationThreadState.Running } || status.Source != source) return false;
-        if (status.IsRunning) return true;
+        if (status is not { Applier: ReplicationThreadState.Running } || status.Source != source)
+        {
+            return false;
+        }
+        if (status.IsRunning)
+        {
+            return true;
+        }
         return (status.Receiver == ReplicationThreadState.Other || status.IsFailingToConnect)
             && !(await engines.For(source).PingAsync(source, Evidence.Patient, cancellationToken)).IsAlive;
     }
 
-    private static string Explain(PlanStep step, Exception exception) => $"{step.Target} does not follow {step.Source}: {exception.Message}";
+    private static string Explain(PlanStep step, Exception exception) =>
+        $"{step.Target} does not follow {step.Source}: {exception.Message}";
 }

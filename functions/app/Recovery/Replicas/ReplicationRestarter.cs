@@ -8,7 +8,11 @@ public sealed class ReplicationRestarter(FencedSessionFactory guard)
 {
     /// <summary>Starts replication on the given replicas.</summary>
     /// <returns>What went wrong, a sentence each.</returns>
-    public async Task<IReadOnlyList<string>> RestartAsync(FencingToken ticket, IEnumerable<InstanceKey> replicas, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> RestartAsync(
+        FencingToken ticket,
+        IEnumerable<InstanceKey> replicas,
+        CancellationToken cancellationToken
+    )
     {
         var problems = await Task.WhenAll(replicas.Select(key => RestartAsync(ticket, key, cancellationToken)));
         return [.. problems.Where(p => p.Length > 0)];
@@ -23,10 +27,13 @@ public sealed class ReplicationRestarter(FencedSessionFactory guard)
                 "restart-replication",
                 $"Start replication on {key} again, since the recovery does not go on.",
                 session => session.StartReplicationAsync(cancellationToken),
-                cancellationToken);
+                cancellationToken
+            );
             return "";
         }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException)
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
         {
             return $"Replication on {key} could not be started again: {exception.Message}";
         }

@@ -11,15 +11,46 @@ public sealed class RepointReplicas(ReplicaMover mover, LostReplicaDetacher deta
     public async Task<RepointResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var result = await RepointAsync(input.Ticket, input.Plan!, context.CancellationToken);
-        return result with { Errors = [.. result.Errors, .. await detacher.DetachAsync(input, result.Lost, context.CancellationToken)] };
+        return result with
+        {
+            Errors = [.. result.Errors, .. await detacher.DetachAsync(input, result.Lost, context.CancellationToken)],
+        };
     }
 
     /// <summary>Points the replicas of a plan at their new sources. With <paramref name="go"/> their sessions are opened now, and they move when it says so.</summary>
-    public async Task<RepointResult> RepointAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken, Func<FencedSession, Task<bool>>? go = null)
+    public async Task<RepointResult> RepointAsync(
+        FencingToken ticket,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken,
+        Func<FencedSession, Task<bool>>? go = null
+    )
     {
         List<(InstanceKey Replica, MoveResult Result)> moved = [];
-        foreach (var stage in plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).GroupBy(s => s.Stage).OrderBy(g => g.Key))
-            moved.AddRange(await Task.WhenAll(stage.Select(async step => (step.Target, await mover.MoveAsync(ticket, step, mayMove: null, mayComeLater: plan.Kind == RecoveryKind.DeadPrimary, cancellationToken, go)))));
-        return new RepointResult([.. moved.Where(m => m.Result.IsLost).Select(m => m.Replica)], [.. moved.Select(m => m.Result.Problem).Where(p => p.Length > 0)]);
+        foreach (
+            var stage in plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).GroupBy(s => s.Stage).OrderBy(g => g.Key)
+        )
+        {
+            moved.AddRange(
+                await Task.WhenAll(
+                    stage.Select(async step =>
+                        (
+                            step.Target,
+                            await mover.MoveAsync(
+                                ticket,
+                                step,
+                                mayMove: null,
+                                mayComeLater: plan.Kind == RecoveryKind.DeadPrimary,
+                                cancellationToken,
+                                go
+                            )
+                        )
+                    )
+                )
+            );
+        }
+        return new RepointResult(
+            [.. moved.Where(m => m.Result.IsLost).Select(m => m.Replica)],
+            [.. moved.Select(m => m.Result.Problem).Where(p => p.Length > 0)]
+        );
     }
 }

@@ -8,7 +8,12 @@ using Ham4Db.Functions.Recovery.Replicas;
 namespace Ham4Db.Functions.Recovery.Takeover;
 
 /// <summary>Plans a planned takeover on a fresh look at every instance, and checks everything that can be checked before anything is made read-only.</summary>
-public sealed class PrepareTakeover(TopologyReader reader, FencedSessionFactory guard, ReplicationCredentialSource credentials, Ham4DbOptions options)
+public sealed class PrepareTakeover(
+    TopologyReader reader,
+    FencedSessionFactory guard,
+    ReplicationCredentialSource credentials,
+    Ham4DbOptions options
+)
 {
     /// <summary>Runs the activity; it changes nothing.</summary>
     [Function(DurableNames.PrepareTakeover)]
@@ -17,25 +22,42 @@ public sealed class PrepareTakeover(TopologyReader reader, FencedSessionFactory 
         var cancellationToken = context.CancellationToken;
         var topology = await reader.ProbeAsync(input.Ticket.ClusterId, Evidence.Patient, dead: null, cancellationToken);
         var plan = RecoveryPlanner.PlanTakeover(
-            topology, Policies.ForRecovery(options, topology), input.Request.Designated, input.Request.ChooseSuccessor);
-        var serverId = topology.Members.TryGetValue(plan.OldPrimary, out var old) ? DirectoryEntry.IdentityOf(old.Snapshot) : "";
+            topology,
+            Policies.ForRecovery(options, topology),
+            input.Request.Designated,
+            input.Request.ChooseSuccessor
+        );
+        var serverId = topology.Members.TryGetValue(plan.OldPrimary, out var old)
+            ? DirectoryEntry.IdentityOf(old.Snapshot)
+            : "";
         if (plan.OldPrimary != input.Request.Primary && plan.IsExecutable)
         {
             return new PreparedRecovery(
-                plan, serverId, $"The takeover was asked for while {input.Request.Primary} was the primary; now {plan.OldPrimary} is. Nothing was changed.");
+                plan,
+                serverId,
+                $"The takeover was asked for while {input.Request.Primary} was the primary; now {plan.OldPrimary} is. Nothing was changed."
+            );
         }
 
-        if (!plan.IsExecutable) return new PreparedRecovery(plan, serverId, PrepareFailover.Explain(plan));
+        if (!plan.IsExecutable)
+        {
+            return new PreparedRecovery(plan, serverId, PrepareFailover.Explain(plan));
+        }
 
         var problems = await Task.WhenAll(
-            plan.Steps.Select(s => s.Target).Distinct().Select(key => ReachAsync(input.Ticket, key, cancellationToken)));
-        if (problems.FirstOrDefault(p => p.Length > 0) is { } problem) return new PreparedRecovery(plan, serverId, problem);
+            plan.Steps.Select(s => s.Target).Distinct().Select(key => ReachAsync(input.Ticket, key, cancellationToken))
+        );
+        if (problems.FirstOrDefault(p => p.Length > 0) is { } problem)
+        {
+            return new PreparedRecovery(plan, serverId, problem);
+        }
         if (old?.Snapshot.Replication is null && await credentials.FindAsync(topology, cancellationToken) is null)
         {
             return new PreparedRecovery(
                 plan,
                 serverId,
-                $"{plan.OldPrimary} has no replication account and none can be read from its replicas: set MySQLReplicationUser and MySQLReplicationPassword, or ReplicationCredentialsQuery. Nothing was changed.");
+                $"{plan.OldPrimary} has no replication account and none can be read from its replicas: set MySQLReplicationUser and MySQLReplicationPassword, or ReplicationCredentialsQuery. Nothing was changed."
+            );
         }
 
         return new PreparedRecovery(plan, serverId, "");

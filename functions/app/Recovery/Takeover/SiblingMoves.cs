@@ -22,12 +22,36 @@ internal sealed class SiblingMoves
     private readonly TimeProvider _time;
     private readonly CancellationToken _cancellationToken;
 
-    public SiblingMoves(RepointReplicas replicas, FencingToken ticket, RecoveryPlan plan, TimeProvider time, CancellationToken cancellationToken)
+    public SiblingMoves(
+        RepointReplicas replicas,
+        FencingToken ticket,
+        RecoveryPlan plan,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
         (_time, _cancellationToken) = (time, cancellationToken);
-        _ahead = plan.Steps.Where(s => s.Kind == PlanStepKind.StopReceiver).ToDictionary(s => s.Target, s => new Sibling(s, Signal(), Signal()));
-        _early = replicas.RepointAsync(ticket, plan with { Steps = [.. plan.Steps.Where(s => _ahead.ContainsKey(s.Target))] }, cancellationToken, CutOffAsync);
-        _late = replicas.RepointAsync(ticket, plan with { Steps = [.. plan.Steps.Where(s => !_ahead.ContainsKey(s.Target))] }, cancellationToken, _ => _promoting.Task);
+        _ahead = plan
+            .Steps.Where(s => s.Kind == PlanStepKind.StopReceiver)
+            .ToDictionary(s => s.Target, s => new Sibling(s, Signal(), Signal()));
+        _early = replicas.RepointAsync(
+            ticket,
+            plan with
+            {
+                Steps = [.. plan.Steps.Where(s => _ahead.ContainsKey(s.Target))],
+            },
+            cancellationToken,
+            CutOffAsync
+        );
+        _late = replicas.RepointAsync(
+            ticket,
+            plan with
+            {
+                Steps = [.. plan.Steps.Where(s => !_ahead.ContainsKey(s.Target))],
+            },
+            cancellationToken,
+            _ => _promoting.Task
+        );
     }
 
     /// <summary>Moves those that go ahead.</summary>
@@ -38,9 +62,18 @@ internal sealed class SiblingMoves
         await WaitAsync(Task.WhenAny(Task.WhenAll(_ahead.Values.Select(s => s.IsCutOff.Task)), _early));
         // A move drops the relay log, which may hold the only copy of an acknowledged commit: the candidate must have that first.
         var cutOff = _ahead.Values.Where(s => s.IsCutOff.Task is { IsCompleted: true, Result: true }).ToList();
-        if (!await catchUpAsync()) return;
-        foreach (var sibling in cutOff) sibling.MayMove.SetResult(true);
-        if (cutOff.Count == _ahead.Count) await WaitAsync(_early);
+        if (!await catchUpAsync())
+        {
+            return;
+        }
+        foreach (var sibling in cutOff)
+        {
+            sibling.MayMove.SetResult(true);
+        }
+        if (cutOff.Count == _ahead.Count)
+        {
+            await WaitAsync(_early);
+        }
     }
 
     /// <summary>Lets all others move: the candidate has everything.</summary>
@@ -59,7 +92,8 @@ internal sealed class SiblingMoves
 
     private async Task WaitAsync(Task task)
     {
-        await task.WaitAsync(Patience, _time, _cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await task.WaitAsync(Patience, _time, _cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _cancellationToken.ThrowIfCancellationRequested();
     }
 
@@ -70,7 +104,12 @@ internal sealed class SiblingMoves
         {
             if (await await Task.WhenAny(_cutOff.Task, _promoting.Task) && !_promoting.Task.IsCompleted)
             {
-                await replica.ChangeAsync(RecoveryTimeline.StopReceiver, sibling.Stop.Description, session => session.StopReceiverAsync(_cancellationToken), _cancellationToken);
+                await replica.ChangeAsync(
+                    RecoveryTimeline.StopReceiver,
+                    sibling.Stop.Description,
+                    session => session.StopReceiverAsync(_cancellationToken),
+                    _cancellationToken
+                );
                 sibling.IsCutOff.SetResult(true);
             }
         }
@@ -86,5 +125,9 @@ internal sealed class SiblingMoves
         return await await Task.WhenAny(sibling.MayMove.Task, _promoting.Task);
     }
 
-    private sealed record Sibling(PlanStep Stop, TaskCompletionSource<bool> IsCutOff, TaskCompletionSource<bool> MayMove);
+    private sealed record Sibling(
+        PlanStep Stop,
+        TaskCompletionSource<bool> IsCutOff,
+        TaskCompletionSource<bool> MayMove
+    );
 }

@@ -22,7 +22,8 @@ public sealed class SwitchPrimary(
     BinlogPositionMap place,
     FleetStore store,
     Ham4DbOptions options,
-    TimeProvider time)
+    TimeProvider time
+)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(2);
@@ -41,8 +42,13 @@ public sealed class SwitchPrimary(
         }
         catch (RecoverySupersededException exception)
         {
-            var isDemoted = (await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Demote, CancellationToken.None)).Count > 0;
-            return new PromotionResult(string.Join(' ', [exception.Message, .. await RestartReceiversAsync(input)]), MayTryAnother: false, MayBeWritable: isDemoted);
+            var isDemoted =
+                (await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Demote, CancellationToken.None)).Count > 0;
+            return new PromotionResult(
+                string.Join(' ', [exception.Message, .. await RestartReceiversAsync(input)]),
+                MayTryAnother: false,
+                MayBeWritable: isDemoted
+            );
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -53,14 +59,27 @@ public sealed class SwitchPrimary(
         }
         finally
         {
-            if (candidate is not null) await candidate.DisposeAsync();
+            if (candidate is not null)
+            {
+                await candidate.DisposeAsync();
+            }
         }
     }
 
-    private async Task<PromotionResult> SwitchAsync(RecoveryStepInput input, FencedSession candidate, PrimaryClaim claim, CancellationToken cancellationToken)
+    private async Task<PromotionResult> SwitchAsync(
+        RecoveryStepInput input,
+        FencedSession candidate,
+        PrimaryClaim claim,
+        CancellationToken cancellationToken
+    )
     {
-        var wasBegun = (await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, cancellationToken)).Contains(candidate.Key);
-        if (wasBegun && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken))
+        var wasBegun = (await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, cancellationToken)).Contains(
+            candidate.Key
+        );
+        if (
+            wasBegun
+            && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken)
+        )
         {
             await PromotionSequence.PublishAsync(store, input.Plan!, cancellationToken);
             await fence.ResumeEventsAsync(input.Ticket, candidate, cancellationToken);
@@ -72,16 +91,24 @@ public sealed class SwitchPrimary(
         RepointResult moved;
         try
         {
-            if (await FindOtherAsync(input, claim, wasBegun ? candidate.Key : null, cancellationToken) is { } succession)
+            if (
+                await FindOtherAsync(input, claim, wasBegun ? candidate.Key : null, cancellationToken) is { } succession
+            )
+            {
                 throw new RecoverySupersededException($"{succession.Reason} {candidate.Key} was not promoted.");
+            }
             // Once its promotion has begun it has everything that the old primary has; that was in a run whose process died.
-            if (!wasBegun) await DemoteAsync(input, candidate, siblings, claim, cancellationToken);
+            if (!wasBegun)
+            {
+                await DemoteAsync(input, candidate, siblings, claim, cancellationToken);
+            }
             siblings.MoveRest();
             await candidate.ChangeAsync(
                 RecoveryTimeline.Promote,
                 $"Promote {candidate.Key}: reset replication and make it writable.",
                 session => PromotionSequence.RunAsync(session, input.Plan!, claim, cancellationToken),
-                cancellationToken);
+                cancellationToken
+            );
             await PromotionSequence.PublishAsync(store, input.Plan!, cancellationToken);
             await fence.ResumeEventsAsync(input.Ticket, candidate, cancellationToken);
         }
@@ -91,43 +118,92 @@ public sealed class SwitchPrimary(
             moved = await siblings.EndAsync();
         }
 
-        return PromotionResult.Promoted with { Repointed = moved };
+        return PromotionResult.Promoted with
+        {
+            Repointed = moved,
+        };
     }
 
-    private async Task DemoteAsync(RecoveryStepInput input, FencedSession candidate, SiblingMoves siblings, PrimaryClaim claim, CancellationToken cancellationToken)
+    private async Task DemoteAsync(
+        RecoveryStepInput input,
+        FencedSession candidate,
+        SiblingMoves siblings,
+        PrimaryClaim claim,
+        CancellationToken cancellationToken
+    )
     {
         await using var old = await guard.OpenAsync(input.Ticket, input.Plan!.OldPrimary, cancellationToken);
         await FenceOthersAsync(input, cancellationToken);
         // Clients need not wait for what the candidate catches up on now, nor for a session's first probe. Where commits are stuck that probe would be too.
         if ((await engines.For(old.Key).ProbeAsync(old.Key, AnswerTimeout, cancellationToken)).Succeeded)
-            await siblings.MoveAheadAsync(async () => await ReachesAsync(candidate.Session, await old.Session.ProbeAsync(cancellationToken), input.Plan, HeadStart, cancellationToken));
+        {
+            await siblings.MoveAheadAsync(async () =>
+                await ReachesAsync(
+                    candidate.Session,
+                    await old.Session.ProbeAsync(cancellationToken),
+                    input.Plan,
+                    HeadStart,
+                    cancellationToken
+                )
+            );
+        }
         await claim.EnsureAsync(cancellationToken);
-        await fence.CloseAsync(input.Ticket, old, RecoveryTimeline.Demote, $"Stop writes on {old.Key}: read-only, client connections ended.", cancellationToken);
+        await fence.CloseAsync(
+            input.Ticket,
+            old,
+            RecoveryTimeline.Demote,
+            $"Stop writes on {old.Key}: read-only, client connections ended.",
+            cancellationToken
+        );
         await WaitAsync(input, old, candidate, cancellationToken);
     }
 
-    private static Task<bool> ReachesAsync(IInstanceSession candidate, InstanceSnapshot old, RecoveryPlan plan, TimeSpan within, CancellationToken cancellationToken) => plan.UsesPositions
-        ? candidate.WaitForPositionAsync(old.BinlogPosition, within, cancellationToken)
-        : candidate.WaitForGtidSetAsync(old.ExecutedGtidSet, within, cancellationToken);
+    private static Task<bool> ReachesAsync(
+        IInstanceSession candidate,
+        InstanceSnapshot old,
+        RecoveryPlan plan,
+        TimeSpan within,
+        CancellationToken cancellationToken
+    ) =>
+        plan.UsesPositions
+            ? candidate.WaitForPositionAsync(old.BinlogPosition, within, cancellationToken)
+            : candidate.WaitForGtidSetAsync(old.ExecutedGtidSet, within, cancellationToken);
 
     // Since it was planned another manager may have had the locks.
-    private async Task<ForeignPromotion?> FindOtherAsync(RecoveryStepInput input, PrimaryClaim claim, InstanceKey? begun, CancellationToken cancellationToken)
+    private async Task<ForeignPromotion?> FindOtherAsync(
+        RecoveryStepInput input,
+        PrimaryClaim claim,
+        InstanceKey? begun,
+        CancellationToken cancellationToken
+    )
     {
         var topology = await reader.LookAsync(input.Ticket.ClusterId, claim.Living, AnswerTimeout, cancellationToken);
         return ForeignPromotion.Find(topology, input.Plan!, input.Request.Replicas, begun is { } own ? [own] : []);
     }
 
     // Whoever lost the role before, or may be a second primary, is not to accept writes beside the new one.
-    private Task FenceOthersAsync(RecoveryStepInput input, CancellationToken cancellationToken) => Task.WhenAll(
-        input.Plan!.Steps.Where(s => s.Kind == PlanStepKind.FenceOldPrimary).Select(step => timeline.StepAsync(
-            input.Ticket,
-            RecoveryTimeline.Fence,
-            step.Target,
-            step.Description,
-            () => engines.For(step.Target).TryFenceAsync(step.Target, AnswerTimeout, cancellationToken),
-            cancellationToken)));
+    private Task FenceOthersAsync(RecoveryStepInput input, CancellationToken cancellationToken) =>
+        Task.WhenAll(
+            input
+                .Plan!.Steps.Where(s => s.Kind == PlanStepKind.FenceOldPrimary)
+                .Select(step =>
+                    timeline.StepAsync(
+                        input.Ticket,
+                        RecoveryTimeline.Fence,
+                        step.Target,
+                        step.Description,
+                        () => engines.For(step.Target).TryFenceAsync(step.Target, AnswerTimeout, cancellationToken),
+                        cancellationToken
+                    )
+                )
+        );
 
-    private async Task WaitAsync(RecoveryStepInput input, FencedSession old, FencedSession candidate, CancellationToken cancellationToken)
+    private async Task WaitAsync(
+        RecoveryStepInput input,
+        FencedSession old,
+        FencedSession candidate,
+        CancellationToken cancellationToken
+    )
     {
         var limit = TimeSpan.FromSeconds(options.ReasonableMaintenanceReplicationLagSeconds);
         var snapshot = await old.Session.ProbeAsync(cancellationToken);
@@ -135,7 +211,11 @@ public sealed class SwitchPrimary(
         {
             // In a circle the old primary itself receives: what it has received is handed on too.
             if (!await old.Session.WaitForRelayLogAppliedAsync(limit, cancellationToken))
-                throw new InstanceOperationException($"{old.Key} did not apply everything that it received within {limit.TotalSeconds:F0} s; the takeover was undone.");
+            {
+                throw new InstanceOperationException(
+                    $"{old.Key} did not apply everything that it received within {limit.TotalSeconds:F0} s; the takeover was undone."
+                );
+            }
             snapshot = await old.Session.ProbeAsync(cancellationToken);
         }
 
@@ -145,13 +225,29 @@ public sealed class SwitchPrimary(
             $"Wait until {candidate.Key} has executed everything that {old.Key} has.",
             async session =>
             {
-                var isReached = await ApplierWait.ForTakeoverAsync(session, within => ReachesAsync(session, snapshot, input.Plan, within, cancellationToken), limit, cancellationToken);
+                var isReached = await ApplierWait.ForTakeoverAsync(
+                    session,
+                    within => ReachesAsync(session, snapshot, input.Plan, within, cancellationToken),
+                    limit,
+                    cancellationToken
+                );
                 if (!isReached)
-                    throw new InstanceOperationException($"{candidate.Key} did not execute everything that {old.Key} has within {limit.TotalSeconds:F0} s; the takeover was undone.");
-                if (usesPositions) await session.StopReplicationAsync(cancellationToken);
+                {
+                    throw new InstanceOperationException(
+                        $"{candidate.Key} did not execute everything that {old.Key} has within {limit.TotalSeconds:F0} s; the takeover was undone."
+                    );
+                }
+                if (usesPositions)
+                {
+                    await session.StopReplicationAsync(cancellationToken);
+                }
             },
-            cancellationToken);
-        if (usesPositions) await place.FixAsync(input.Ticket, old.Key, candidate, fetched: null, cancellationToken);
+            cancellationToken
+        );
+        if (usesPositions)
+        {
+            await place.FixAsync(input.Ticket, old.Key, candidate, fetched: null, cancellationToken);
+        }
     }
 
     // What was done is read from the steps, which tell also what a process did that died.
@@ -159,32 +255,57 @@ public sealed class SwitchPrimary(
     {
         var (key, oldKey) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
         var demoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Demote, CancellationToken.None);
-        if (!demoted.Contains(oldKey)) return new PromotionResult(await MoveBackAsync(input, cause), MayTryAnother: false);
+        if (!demoted.Contains(oldKey))
+        {
+            return new PromotionResult(await MoveBackAsync(input, cause), MayTryAnother: false);
+        }
         try
         {
             // If the candidate may have become writable, the old primary stays read-only: one writable primary too few is better than one too many.
             var promoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, CancellationToken.None);
-            var isWritable = (await engines.For(key).PingAsync(key, Evidence.Patient, CancellationToken.None)).IsWritable;
+            var isWritable = (
+                await engines.For(key).PingAsync(key, Evidence.Patient, CancellationToken.None)
+            ).IsWritable;
             if (isWritable == true || (isWritable is null && promoted.Contains(key)))
-                return new PromotionResult($"{cause} {key} is writable, or cannot be checked: {oldKey} stays read-only.", MayTryAnother: false, MayBeWritable: true);
+            {
+                return new PromotionResult(
+                    $"{cause} {key} is writable, or cannot be checked: {oldKey} stays read-only.",
+                    MayTryAnother: false,
+                    MayBeWritable: true
+                );
+            }
             await using var claim = primaryLock.Begin(input.Ticket, doubtful: [], CancellationToken.None);
             await claim.TakenAsync();
             if (await FindOtherAsync(input, claim, begun: null, CancellationToken.None) is { } succession)
-                return new PromotionResult($"{cause} {succession.Reason} {oldKey} stays read-only.", MayTryAnother: false, MayBeWritable: true);
+            {
+                return new PromotionResult(
+                    $"{cause} {succession.Reason} {oldKey} stays read-only.",
+                    MayTryAnother: false,
+                    MayBeWritable: true
+                );
+            }
             await using var old = await guard.OpenAsync(input.Ticket, oldKey, CancellationToken.None);
             // Its commits may need their acknowledgements, whatever has become of the candidate.
             var movingBack = MoveBackAsync(input, cause);
-            await Task.WhenAll(movingBack, old.ChangeAsync(
-                "undo-demotion",
-                $"The takeover failed: make {oldKey} writable again.",
-                session => session.SetReadOnlyAsync(readOnly: false, CancellationToken.None),
-                CancellationToken.None));
+            await Task.WhenAll(
+                movingBack,
+                old.ChangeAsync(
+                    "undo-demotion",
+                    $"The takeover failed: make {oldKey} writable again.",
+                    session => session.SetReadOnlyAsync(readOnly: false, CancellationToken.None),
+                    CancellationToken.None
+                )
+            );
             await fence.ResumeEventsAsync(input.Ticket, old, CancellationToken.None);
             if (candidate is not null && (await candidate.Session.ProbeAsync(CancellationToken.None)).IsReplica)
+            {
                 await candidate.Session.StartReplicationAsync(CancellationToken.None);
+            }
             return new PromotionResult(await movingBack, MayTryAnother: false);
         }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException)
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
         {
             return new PromotionResult($"{cause} This could not be undone: {exception.Message}", MayTryAnother: false);
         }
@@ -197,7 +318,18 @@ public sealed class SwitchPrimary(
         var moved = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Repoint, CancellationToken.None);
         var back = plan with
         {
-            Steps = [.. plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint && moved.Contains(s.Target)).Select(s => s with { Source = old, Description = $"The takeover failed: point {s.Target} at {old} again." })],
+            Steps =
+            [
+                .. plan
+                    .Steps.Where(s => s.Kind == PlanStepKind.Repoint && moved.Contains(s.Target))
+                    .Select(s =>
+                        s with
+                        {
+                            Source = old,
+                            Description = $"The takeover failed: point {s.Target} at {old} again.",
+                        }
+                    ),
+            ],
         };
         var result = await replicas.RepointAsync(input.Ticket, back, CancellationToken.None);
         return string.Join(' ', [cause, .. result.Errors]);

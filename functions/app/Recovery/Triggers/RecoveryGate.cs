@@ -25,7 +25,10 @@ public static class RecoveryGate
     /// <param name="now">The time (UTC).</param>
     public static ClusterState Abandon(ClusterState state, RecoveryRequest request, string ownUid, DateTimeOffset now)
     {
-        if (state.ActiveRecovery is not { } active) return state;
+        if (state.ActiveRecovery is not { } active)
+        {
+            return state;
+        }
         var isAbandoned = active.Uid == ownUid || (request.IsForced && now - active.StartedAt > AbandonedAfter);
         return isAbandoned ? EndLeft(state, active, now) : state;
     }
@@ -34,12 +37,18 @@ public static class RecoveryGate
     /// <param name="state">Decisions about the cluster.</param>
     /// <param name="active">The open recovery.</param>
     /// <param name="now">The time (UTC).</param>
-    public static ClusterState EndLeft(ClusterState state, RecoveryRecord active, DateTimeOffset now) => state with
-    {
-        ActiveRecovery = null,
-        LastRecovery = active with { EndedAt = now, Status = RecoveryStatus.Failed, Errors = [RecoveryRecord.Abandoned] },
-        RecentRecoveries = [active.AsRecent(RecoveryStatus.Failed), .. state.RecentRecoveries],
-    };
+    public static ClusterState EndLeft(ClusterState state, RecoveryRecord active, DateTimeOffset now) =>
+        state with
+        {
+            ActiveRecovery = null,
+            LastRecovery = active with
+            {
+                EndedAt = now,
+                Status = RecoveryStatus.Failed,
+                Errors = [RecoveryRecord.Abandoned],
+            },
+            RecentRecoveries = [active.AsRecent(RecoveryStatus.Failed), .. state.RecentRecoveries],
+        };
 
     /// <summary>The reason to refuse a recovery; null when it may go on.</summary>
     /// <param name="state">Decisions about the cluster.</param>
@@ -47,32 +56,81 @@ public static class RecoveryGate
     /// <param name="global">The global switch.</param>
     /// <param name="blockPeriod">How long an unacknowledged recovery blocks automatic ones, from its start.</param>
     /// <param name="now">The time (UTC).</param>
-    public static BlockedRecovery? Refuse(ClusterState state, RecoveryRequest request, GlobalSwitch global, TimeSpan blockPeriod, DateTimeOffset now)
+    public static BlockedRecovery? Refuse(
+        ClusterState state,
+        RecoveryRequest request,
+        GlobalSwitch global,
+        TimeSpan blockPeriod,
+        DateTimeOffset now
+    )
     {
         BlockedRecovery Block(HoldCause cause, string reason, string uid = "", DateTimeOffset? until = null) =>
             new(request.Primary, request.Code, reason, uid, now, until) { Cause = cause };
 
         if (state.ActiveRecovery is { } active)
-            return Block(HoldCause.Busy, $"Recovery {active.Uid} of {active.Failed} runs since {active.StartedAt:u}; one at a time per cluster.", active.Uid);
+        {
+            return Block(
+                HoldCause.Busy,
+                $"Recovery {active.Uid} of {active.Failed} runs since {active.StartedAt:u}; one at a time per cluster.",
+                active.Uid
+            );
+        }
         // A dead primary waits for nobody; a takeover that somebody plans can.
         if (request.Kind == RecoveryKind.PlannedTakeover && state.ActiveOperation is { } operation)
-            return Block(HoldCause.Busy, $"{OperationGate.Describe(operation)}; a planned takeover waits until it has ended.", operation.Uid);
-        if (request.IsForced || request.Kind == RecoveryKind.PlannedTakeover) return null;
+        {
+            return Block(
+                HoldCause.Busy,
+                $"{OperationGate.Describe(operation)}; a planned takeover waits until it has ended.",
+                operation.Uid
+            );
+        }
+        if (request.IsForced || request.Kind == RecoveryKind.PlannedTakeover)
+        {
+            return null;
+        }
         if (global.AreRecoveriesDisabled)
-            return Block(HoldCause.DisabledGlobally, $"Automatic recoveries are switched off globally by {global.By} since {global.At:u}.");
+        {
+            return Block(
+                HoldCause.DisabledGlobally,
+                $"Automatic recoveries are switched off globally by {global.By} since {global.At:u}."
+            );
+        }
         if (state.AreRecoveriesDisabled)
+        {
             return Block(HoldCause.DisabledForCluster, "Automatic recoveries are switched off for this cluster.");
+        }
         if (state.Downtimes.TryGetValue(FleetTables.RowKey(request.Primary), out var downtime) && downtime.EndsAt > now)
-            return Block(HoldCause.Downtime, $"{request.Primary} is downtimed by {downtime.Owner} ({downtime.Reason}) for another {(downtime.EndsAt - now).TotalSeconds:F0} s.", until: downtime.EndsAt);
-        if (state.Maintenance.TryGetValue(FleetTables.RowKey(request.Primary), out var maintenance) && maintenance.IsActive(now))
-            return Block(HoldCause.Maintenance, $"{request.Primary} is under maintenance by {maintenance.Owner} ({maintenance.Reason}).", until: maintenance.EndsAt);
-        if (state.RecentRecoveries.Where(r => HoldsBack(r, request)).MaxBy(r => BlockedUntil(r, blockPeriod)) is { } last && BlockedUntil(last, blockPeriod) is var until && until > now)
+        {
+            return Block(
+                HoldCause.Downtime,
+                $"{request.Primary} is downtimed by {downtime.Owner} ({downtime.Reason}) for another {(downtime.EndsAt - now).TotalSeconds:F0} s.",
+                until: downtime.EndsAt
+            );
+        }
+        if (
+            state.Maintenance.TryGetValue(FleetTables.RowKey(request.Primary), out var maintenance)
+            && maintenance.IsActive(now)
+        )
+        {
+            return Block(
+                HoldCause.Maintenance,
+                $"{request.Primary} is under maintenance by {maintenance.Owner} ({maintenance.Reason}).",
+                until: maintenance.EndsAt
+            );
+        }
+        if (
+            state.RecentRecoveries.Where(r => HoldsBack(r, request)).MaxBy(r => BlockedUntil(r, blockPeriod))
+                is { } last
+            && BlockedUntil(last, blockPeriod) is var until
+            && until > now
+        )
         {
             return Block(
                 HoldCause.Unacknowledged,
                 $"Recovery {last.Uid} of {last.Failed} at {last.StartedAt:u} is not acknowledged: automatic recovery is blocked for {(until - now).TotalSeconds:F0} s. Unblock it with 'ham4db ack'.",
                 last.Uid,
-                until);
+                until
+            );
         }
 
         return null;
@@ -83,16 +141,27 @@ public static class RecoveryGate
         [.. state.RecentRecoveries.Where(r => BlockedUntil(r, blockPeriod) > now)];
 
     /// <summary>Whether an earlier recovery is a reason not to begin one by itself. What moves replicas never holds back what gives a cluster a primary.</summary>
-    private static bool HoldsBack(RecentRecovery earlier, RecoveryRequest request) => request.Kind switch
-    {
-        // One that was given up because the primary was back said nothing of what it came back with.
-        RecoveryKind.DeadPrimary when request.Code == AnalysisCode.OutdatedPrimary && earlier.Code != request.Code && earlier.Status == RecoveryStatus.Failed => false,
-        RecoveryKind.DeadPrimary => earlier.Kind == RecoveryKind.DeadPrimary,
-        RecoveryKind.DeadIntermediate or RecoveryKind.DeadGroupMember => earlier.Kind == RecoveryKind.DeadPrimary || earlier.Kind.ReplacesSource(),
-        _ => earlier.Kind == request.Kind && earlier.Failed == request.Primary,
-    };
+    private static bool HoldsBack(RecentRecovery earlier, RecoveryRequest request) =>
+        request.Kind switch
+        {
+            // One that was given up because the primary was back said nothing of what it came back with.
+            RecoveryKind.DeadPrimary
+                when request.Code == AnalysisCode.OutdatedPrimary
+                    && earlier.Code != request.Code
+                    && earlier.Status == RecoveryStatus.Failed => false,
+            RecoveryKind.DeadPrimary => earlier.Kind == RecoveryKind.DeadPrimary,
+            RecoveryKind.DeadIntermediate or RecoveryKind.DeadGroupMember => earlier.Kind == RecoveryKind.DeadPrimary
+                || earlier.Kind.ReplacesSource(),
+            _ => earlier.Kind == request.Kind && earlier.Failed == request.Primary,
+        };
 
     // A recovery that failed is tried again soon: what stood in its way may have gone. A standby that does not start was started several times already.
     private static DateTimeOffset BlockedUntil(RecentRecovery recovery, TimeSpan blockPeriod) =>
-        recovery.StartedAt + (recovery is { Status: RecoveryStatus.Failed, Kind: not RecoveryKind.DeadStandby } && blockPeriod > FailedRetry ? FailedRetry : blockPeriod);
+        recovery.StartedAt
+        + (
+            recovery is { Status: RecoveryStatus.Failed, Kind: not RecoveryKind.DeadStandby }
+            && blockPeriod > FailedRetry
+                ? FailedRetry
+                : blockPeriod
+        );
 }

@@ -15,17 +15,33 @@ public sealed class StartThrottle(TimeProvider time)
     public bool May(string what, TimeSpan? every = null)
     {
         var now = time.GetSteadyNow();
-        if (_started.TryGetValue(what, out var last) && now - last < (every ?? StartAgain)) return false;
+        if (_started.TryGetValue(what, out var last) && now - last < (every ?? StartAgain))
+        {
+            return false;
+        }
         _started[what] = now;
         return true;
     }
 
     /// <summary>Starts an orchestration, unless it runs.</summary>
     /// <returns>Whether it was started.</returns>
-    public async Task<bool> StartAsync(string instanceId, string orchestration, object input, DurableTaskClient client, CancellationToken cancellationToken, TimeSpan? every = null)
+    public async Task<bool> StartAsync(
+        string instanceId,
+        string orchestration,
+        object input,
+        DurableTaskClient client,
+        CancellationToken cancellationToken,
+        TimeSpan? every = null
+    )
     {
-        if (!May(instanceId, every)) return false;
-        if (await client.GetInstanceAsync(instanceId, cancellation: cancellationToken) is { IsCompleted: false }) return false;
+        if (!May(instanceId, every))
+        {
+            return false;
+        }
+        if (await client.GetInstanceAsync(instanceId, cancellation: cancellationToken) is { IsCompleted: false })
+        {
+            return false;
+        }
         return await DurableStart.TryAsync(client, orchestration, input, instanceId, cancellationToken);
     }
 }

@@ -13,23 +13,64 @@ internal static class ProxySqlPlan
     /// <param name="readers">Instances that replicate.</param>
     /// <param name="banned">Instances that must get no traffic: primaries that lost their role and have not rejoined.</param>
     public static IReadOnlyList<string> Make(
-        ProxySqlAdmin admin, IReadOnlyCollection<ProxySqlServer> present, InstanceKey primary, IReadOnlyList<InstanceKey> readers, IReadOnlyList<InstanceKey> banned)
+        ProxySqlAdmin admin,
+        IReadOnlyCollection<ProxySqlServer> present,
+        InstanceKey primary,
+        IReadOnlyList<InstanceKey> readers,
+        IReadOnlyList<InstanceKey> banned
+    )
     {
         var (writer, reader) = (admin.WriterHostgroup, admin.ReaderHostgroup);
         bool Has(int hostgroup, InstanceKey key) => present.Any(server => server.Is(hostgroup, key));
         var statements = new List<string>();
         // The writer first: until it is there nothing else helps.
-        if (!Has(writer, primary)) statements.Add(Insert(writer, primary, (present.FirstOrDefault(server => server.Hostgroup == writer) ?? present.FirstOrDefault(server => server.Is(reader, primary)))?.Settings ?? []));
-        statements.AddRange(present.Where(server => server.Hostgroup == writer && (server.Host != primary.Host || server.Port != primary.Port)).Select(Delete));
+        if (!Has(writer, primary))
+        {
+            statements.Add(
+                Insert(
+                    writer,
+                    primary,
+                    (
+                        present.FirstOrDefault(server => server.Hostgroup == writer)
+                        ?? present.FirstOrDefault(server => server.Is(reader, primary))
+                    )?.Settings
+                        ?? []
+                )
+            );
+        }
+        statements.AddRange(
+            present
+                .Where(server =>
+                    server.Hostgroup == writer && (server.Host != primary.Host || server.Port != primary.Port)
+                )
+                .Select(Delete)
+        );
         var missing = readers.Where(key => key != primary && !Has(reader, key)).ToList();
         // A reader is used as its siblings are; the weight is each server's own.
-        var sibling = present.FirstOrDefault(server => readers.Any(key => server.Is(reader, key))) ?? present.FirstOrDefault(server => server.Is(reader, primary)) ?? present.FirstOrDefault(server => server.Hostgroup == writer);
-        statements.AddRange(missing.Select(key => Insert(reader, key, sibling?.Settings.Where(setting => setting.Key != "weight") ?? [])));
-        statements.AddRange(banned.Where(key => Has(reader, key)).Select(key => Delete(new ProxySqlServer(reader, key.Host, key.Port))));
+        var sibling = present.FirstOrDefault(server => readers.Any(key => server.Is(reader, key)))
+            ?? present.FirstOrDefault(server => server.Is(reader, primary))
+            ?? present.FirstOrDefault(server => server.Hostgroup == writer);
+        statements.AddRange(
+            missing.Select(key =>
+                Insert(reader, key, sibling?.Settings.Where(setting => setting.Key != "weight") ?? [])
+            )
+        );
+        statements.AddRange(
+            banned.Where(key => Has(reader, key)).Select(key => Delete(new ProxySqlServer(reader, key.Host, key.Port)))
+        );
         // Whoever has no replica left reads from the primary.
-        var others = present.Count(server => server.Hostgroup == reader && (server.Host != primary.Host || server.Port != primary.Port) && !banned.Any(key => key.Host == server.Host && key.Port == server.Port));
-        if (Has(reader, primary) && others + missing.Count > 0) statements.Add(Delete(new ProxySqlServer(reader, primary.Host, primary.Port)));
-        return statements.Count == 0 ? [] : [.. statements, "LOAD MYSQL SERVERS TO RUNTIME", "SAVE MYSQL SERVERS TO DISK"];
+        var others = present.Count(server =>
+            server.Hostgroup == reader
+            && (server.Host != primary.Host || server.Port != primary.Port)
+            && !banned.Any(key => key.Host == server.Host && key.Port == server.Port)
+        );
+        if (Has(reader, primary) && others + missing.Count > 0)
+        {
+            statements.Add(Delete(new ProxySqlServer(reader, primary.Host, primary.Port)));
+        }
+        return statements.Count == 0
+            ? []
+            : [.. statements, "LOAD MYSQL SERVERS TO RUNTIME", "SAVE MYSQL SERVERS TO DISK"];
     }
 
     /// <summary>Asks what is in the hostgroups.</summary>
@@ -39,7 +80,10 @@ internal static class ProxySqlPlan
     private static string Insert(int hostgroup, InstanceKey key, IEnumerable<KeyValuePair<string, string>> settings)
     {
         var known = settings.ToList();
-        var (names, values) = (string.Concat(known.Select(setting => $", {setting.Key}")), string.Concat(known.Select(setting => $", {Quote(setting.Value)}")));
+        var (names, values) = (
+            string.Concat(known.Select(setting => $", {setting.Key}")),
+            string.Concat(known.Select(setting => $", {Quote(setting.Value)}"))
+        );
         return $"INSERT OR IGNORE INTO mysql_servers (hostgroup_id, hostname, port, comment{names}) VALUES ({Number(hostgroup)}, {Quote(key.Host)}, {Number(key.Port)}, 'ham4db'{values})";
     }
 

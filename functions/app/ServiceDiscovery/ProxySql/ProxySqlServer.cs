@@ -9,14 +9,28 @@ namespace Ham4Db.Functions.ServiceDiscovery.ProxySql;
 internal sealed record ProxySqlServer(int Hostgroup, string Host, int Port)
 {
     // What belongs to the server itself and not to how it is used.
-    private static readonly HashSet<string> Own = new(StringComparer.OrdinalIgnoreCase) { "hostgroup_id", "hostname", "port", "status", "comment" };
+    private static readonly HashSet<string> Own = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "hostgroup_id",
+        "hostname",
+        "port",
+        "status",
+        "comment",
+    };
 
     /// <summary>How it is used: every other column of its row, such as <c>use_ssl</c> and <c>max_connections</c>.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Settings { get; init; } = [];
 
     /// <summary>Reads a row of <c>runtime_mysql_servers</c>, whatever columns this version has.</summary>
     public static ProxySqlServer Of(IReadOnlyDictionary<string, string> row) =>
-        new(int.Parse(row["hostgroup_id"], CultureInfo.InvariantCulture), row["hostname"], int.Parse(row["port"], CultureInfo.InvariantCulture)) { Settings = [.. row.Where(column => !Own.Contains(column.Key))] };
+        new(
+            int.Parse(row["hostgroup_id"], CultureInfo.InvariantCulture),
+            row["hostname"],
+            int.Parse(row["port"], CultureInfo.InvariantCulture)
+        )
+        {
+            Settings = [.. row.Where(column => !Own.Contains(column.Key))],
+        };
 
     /// <summary>Whether it is in a hostgroup under an address.</summary>
     public bool Is(int hostgroup, InstanceKey key) => Hostgroup == hostgroup && Host == key.Host && Port == key.Port;

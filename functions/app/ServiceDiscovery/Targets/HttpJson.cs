@@ -11,7 +11,15 @@ internal sealed class HttpJson : IDisposable
 {
     private const int MaxAnswer = 4 * 1024 * 1024;
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(2) })
+    private readonly HttpClient _http = new(
+        new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseProxy = false,
+            UseCookies = false,
+            PooledConnectionLifetime = TimeSpan.FromMinutes(2),
+        }
+    )
     {
         Timeout = TimeSpan.FromSeconds(3),
         MaxResponseContentBufferSize = MaxAnswer,
@@ -26,11 +34,26 @@ internal sealed class HttpJson : IDisposable
     /// <returns>The status, and the body; undefined where it is no JSON.</returns>
     /// <exception cref="PublishException">No answer came.</exception>
     public async Task<(HttpStatusCode Status, JsonElement Json)> SendAsync(
-        HttpMethod method, Uri url, object? body, (string Name, string? Value) header, CancellationToken cancellationToken)
+        HttpMethod method,
+        Uri url,
+        object? body,
+        (string Name, string? Value) header,
+        CancellationToken cancellationToken
+    )
     {
         using var request = new HttpRequestMessage(method, url);
-        if (body is not null) request.Content = new StringContent(JsonSerializer.Serialize(body), Encoding.UTF8, new MediaTypeHeaderValue("application/json"));
-        if (!string.IsNullOrEmpty(header.Value)) request.Headers.TryAddWithoutValidation(header.Name, header.Value);
+        if (body is not null)
+        {
+            request.Content = new StringContent(
+                JsonSerializer.Serialize(body),
+                Encoding.UTF8,
+                new MediaTypeHeaderValue("application/json")
+            );
+        }
+        if (!string.IsNullOrEmpty(header.Value))
+        {
+            request.Headers.TryAddWithoutValidation(header.Name, header.Value);
+        }
         try
         {
             using var response = await _http.SendAsync(request, cancellationToken);
@@ -38,11 +61,17 @@ internal sealed class HttpJson : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            throw new PublishException($"{url.Authority} cannot be reached: {(exception.InnerException is SocketException socket ? socket.Message : exception.HttpRequestError)}", exception);
+            throw new PublishException(
+                $"{url.Authority} cannot be reached: {(exception.InnerException is SocketException socket ? socket.Message : exception.HttpRequestError)}",
+                exception
+            );
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new PublishException($"{url.Authority} did not answer within {_http.Timeout.TotalSeconds:F0} s", exception);
+            throw new PublishException(
+                $"{url.Authority} did not answer within {_http.Timeout.TotalSeconds:F0} s",
+                exception
+            );
         }
     }
 

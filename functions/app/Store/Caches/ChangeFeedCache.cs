@@ -21,14 +21,20 @@ public sealed class ChangeFeedCache(ITableStore store, IChangeFeed feed)
         var position = await feed.GetPositionAsync(cancellationToken);
         while (true)
         {
-            if (Volatile.Read(ref _known) is { } known && known.Position >= position) return known.Memory;
+            if (Volatile.Read(ref _known) is { } known && known.Position >= position)
+            {
+                return known.Memory;
+            }
             await Renewal().WaitAsync(cancellationToken);
         }
     }
 
     private Task Renewal()
     {
-        lock (_lock) return _renewing.IsCompleted ? _renewing = Task.Run(RenewAsync) : _renewing;
+        lock (_lock)
+        {
+            return _renewing.IsCompleted ? _renewing = Task.Run(RenewAsync) : _renewing;
+        }
     }
 
     private async Task RenewAsync()
@@ -47,13 +53,33 @@ public sealed class ChangeFeedCache(ITableStore store, IChangeFeed feed)
     {
         while (true)
         {
-            if (await feed.ReadAsync(known.Position, ChangesAtOnce, CancellationToken.None) is not { } changes) return null;
-            if (changes.Count == 0) return known;
+            if (await feed.ReadAsync(known.Position, ChangesAtOnce, CancellationToken.None) is not { } changes)
+            {
+                return null;
+            }
+            if (changes.Count == 0)
+            {
+                return known;
+            }
             var memory = known.Memory;
-            foreach (var (table, row) in changes.Select(change => (Named(change.Table), change.RowKey)).Where(change => change.Item1 is not null).Distinct())
-                memory = memory.With(table!, row, (await store.GetAsync(table!, table!, row, CancellationToken.None))?.Json);
+            foreach (
+                var (table, row) in changes
+                    .Select(change => (Named(change.Table), change.RowKey))
+                    .Where(change => change.Item1 is not null)
+                    .Distinct()
+            )
+            {
+                memory = memory.With(
+                    table!,
+                    row,
+                    (await store.GetAsync(table!, table!, row, CancellationToken.None))?.Json
+                );
+            }
             known = new Known(memory, changes[^1].Position);
-            if (changes.Count < ChangesAtOnce) return known;
+            if (changes.Count < ChangesAtOnce)
+            {
+                return known;
+            }
         }
     }
 
@@ -62,14 +88,18 @@ public sealed class ChangeFeedCache(ITableStore store, IChangeFeed feed)
         var memory = FleetCache.Empty;
         foreach (var table in FleetCache.Tables)
         {
-            await foreach (var row in store.QueryAsync(table, new RowRange(table), CancellationToken.None)) memory = memory.With(table, row.RowKey, row.Json);
+            await foreach (var row in store.QueryAsync(table, new RowRange(table), CancellationToken.None))
+            {
+                memory = memory.With(table, row.RowKey, row.Json);
+            }
         }
 
         return memory;
     }
 
     // Tables differ by more than case.
-    private static string? Named(string table) => FleetCache.Tables.FirstOrDefault(name => name.Equals(table, StringComparison.OrdinalIgnoreCase));
+    private static string? Named(string table) =>
+        FleetCache.Tables.FirstOrDefault(name => name.Equals(table, StringComparison.OrdinalIgnoreCase));
 
     private sealed record Known(FleetCache Memory, long Position);
 }

@@ -15,7 +15,8 @@ public sealed record FleetCache(FleetDirectory Directory, ImmutableDictionary<st
     public static IReadOnlyList<string> Tables { get; } = [FleetTables.Directory, FleetTables.Decisions];
 
     /// <summary>Nothing.</summary>
-    public static FleetCache Empty { get; } = new(FleetDirectory.Empty, ImmutableDictionary.Create<string, ClusterState>(StringComparer.Ordinal));
+    public static FleetCache Empty { get; } =
+        new(FleetDirectory.Empty, ImmutableDictionary.Create<string, ClusterState>(StringComparer.Ordinal));
 
     /// <summary>Decisions about a cluster.</summary>
     public ClusterState StateOf(string clusterId) => States.GetValueOrDefault(clusterId, Undecided);
@@ -24,7 +25,14 @@ public sealed record FleetCache(FleetDirectory Directory, ImmutableDictionary<st
     /// <param name="table">The table.</param>
     /// <param name="row">Key of the row.</param>
     /// <param name="json">What it holds now; null where it is gone.</param>
-    public FleetCache With(string table, string row, string? json) => table == FleetTables.Directory
-        ? this with { Directory = Directory.With(row, json is null ? null : FleetJson.Read<DirectoryEntry>(json)) }
-        : this with { States = json is null ? States.Remove(row) : States.SetItem(row, FleetJson.Read<ClusterState>(json)) };
+    public FleetCache With(string table, string row, string? json) =>
+        table == FleetTables.Directory
+            ? this with
+            {
+                Directory = Directory.With(row, json is null ? null : FleetJson.Read<DirectoryEntry>(json)),
+            }
+            : this with
+            {
+                States = json is null ? States.Remove(row) : States.SetItem(row, FleetJson.Read<ClusterState>(json)),
+            };
 }

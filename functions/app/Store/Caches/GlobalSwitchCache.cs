@@ -12,7 +12,10 @@ public sealed class GlobalSwitchCache(FleetStore store, TimeProvider time)
     /// <summary>The switch as it was a moment ago.</summary>
     public async ValueTask<GlobalSwitch> ReadAsync(CancellationToken cancellationToken)
     {
-        if (_last is { } last && time.GetElapsedTime(last.At) < Oldest) return last.Value;
+        if (_last is { } last && time.GetElapsedTime(last.At) < Oldest)
+        {
+            return last.Value;
+        }
         var value = await store.GlobalSwitch.GetAsync(cancellationToken);
         _last = (value, time.GetTimestamp());
         return value;

@@ -26,7 +26,10 @@ public sealed class PollingCache(ITableStore store, TimeProvider time)
         lock (_lock)
         {
             var isOld = _looking is null or { IsFaulted: true } || time.GetElapsedTime(_since) > OldestAnswer;
-            if (!isOld || _looking is { IsCompleted: false }) return _looking!.WaitAsync(cancellationToken);
+            if (!isOld || _looking is { IsCompleted: false })
+            {
+                return _looking!.WaitAsync(cancellationToken);
+            }
             _since = time.GetTimestamp();
             var began = _since;
             return (_looking = Task.Run(async () => (await LookAsync(), began))).WaitAsync(cancellationToken);
@@ -41,7 +44,10 @@ public sealed class PollingCache(ITableStore store, TimeProvider time)
             await foreach (var row in store.QueryAsync(table, new RowRange(table), CancellationToken.None))
             {
                 gone.Remove((table, row.RowKey));
-                if (_versions.GetValueOrDefault((table, row.RowKey)) == row.ETag) continue;
+                if (_versions.GetValueOrDefault((table, row.RowKey)) == row.ETag)
+                {
+                    continue;
+                }
                 _memory = _memory.With(table, row.RowKey, row.Json);
                 _versions[(table, row.RowKey)] = row.ETag;
             }

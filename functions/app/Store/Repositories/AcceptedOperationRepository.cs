@@ -20,12 +20,22 @@ public sealed class AcceptedOperationRepository(ITableStore store)
         _accepted.FindAsync(uid, cancellationToken);
 
     /// <summary>Writes what became of an operation that was accepted; of one that was not, nothing.</summary>
-    public async Task ChangeAsync(string uid, Func<AcceptedOperation, AcceptedOperation> change, CancellationToken cancellationToken)
+    public async Task ChangeAsync(
+        string uid,
+        Func<AcceptedOperation, AcceptedOperation> change,
+        CancellationToken cancellationToken
+    )
     {
         while (await _accepted.FindRowAsync(uid, cancellationToken) is { } row)
         {
             var changed = change(row.Value);
-            if (FleetJson.Write(changed) == row.Stored.Json || await _accepted.TrySaveAsync(uid, changed, row.Version, cancellationToken) is not null) return;
+            if (
+                FleetJson.Write(changed) == row.Stored.Json
+                || await _accepted.TrySaveAsync(uid, changed, row.Version, cancellationToken) is not null
+            )
+            {
+                return;
+            }
         }
     }
 

@@ -18,14 +18,18 @@ public sealed class AgentRepository(ITableStore store)
         _agents.UpsertAsync(agent.Report.Id, agent, cancellationToken);
 
     /// <summary>Forgets an agent.</summary>
-    public Task RemoveAsync(string id, CancellationToken cancellationToken) => _agents.RemoveAsync(id, cancellationToken);
+    public Task RemoveAsync(string id, CancellationToken cancellationToken) =>
+        _agents.RemoveAsync(id, cancellationToken);
 
     /// <summary>Forgets agents that were last heard before a time.</summary>
     /// <returns>How many.</returns>
     public async Task<int> PurgeAsync(DateTimeOffset before, int limit, CancellationToken cancellationToken)
     {
         // What a process left behind that died while it waited.
-        foreach (var hold in (await ListHoldsAsync(cancellationToken)).Where(hold => hold.Until < before)) await RemoveHoldAsync(hold.Key, cancellationToken);
+        foreach (var hold in (await ListHoldsAsync(cancellationToken)).Where(hold => hold.Until < before))
+        {
+            await RemoveHoldAsync(hold.Key, cancellationToken);
+        }
         return await _agents.PurgeAsync(agent => agent.SeenAt < before, limit, cancellationToken);
     }
 

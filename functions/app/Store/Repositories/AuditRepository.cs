@@ -12,23 +12,33 @@ public sealed class AuditRepository(ITableStore store)
     public Task AddAsync(AuditRecord record, CancellationToken cancellationToken)
     {
         var (row, json) = (FleetTables.Falling(record.At, Guid.NewGuid().ToString("N")[..8]), FleetJson.Write(record));
-        string[] partitions = record.Instance is { } key ? [FleetTables.Audit, FleetTables.InstanceAudit(key)] : [FleetTables.Audit];
+        string[] partitions = record.Instance is { } key
+            ? [FleetTables.Audit, FleetTables.InstanceAudit(key)]
+            : [FleetTables.Audit];
         return _audit.WriteBatchAsync(
-            [.. partitions.Select(partition => new RowWrite(WriteKind.Upsert, partition, row, json))], cancellationToken);
+            [.. partitions.Select(partition => new RowWrite(WriteKind.Upsert, partition, row, json))],
+            cancellationToken
+        );
     }
 
     /// <summary>Audit records, newest first.</summary>
     /// <param name="instance">Of this instance; null for all.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public IAsyncEnumerable<AuditRecord> ListAsync(InstanceKey? instance, CancellationToken cancellationToken) => _audit.StreamAsync(
-        new RowRange(instance is { } key ? FleetTables.InstanceAudit(key) : FleetTables.Audit), cancellationToken);
+    public IAsyncEnumerable<AuditRecord> ListAsync(InstanceKey? instance, CancellationToken cancellationToken) =>
+        _audit.StreamAsync(
+            new RowRange(instance is { } key ? FleetTables.InstanceAudit(key) : FleetTables.Audit),
+            cancellationToken
+        );
 
     /// <summary>Removes audit records that are older than a time.</summary>
     /// <returns>How many.</returns>
     public async Task<int> PurgeAsync(DateTimeOffset before, int limit, CancellationToken cancellationToken)
     {
-        var rows = await _audit.RowsAsync(FleetTables.OlderThan(FleetTables.Audit, before, limit), cancellationToken).ToListAsync(cancellationToken);
-        var copies = rows.Select(row => (row.Value.Instance, row.Key)).Where(copy => copy.Instance is not null)
+        var rows = await _audit
+            .RowsAsync(FleetTables.OlderThan(FleetTables.Audit, before, limit), cancellationToken)
+            .ToListAsync(cancellationToken);
+        var copies = rows.Select(row => (row.Value.Instance, row.Key))
+            .Where(copy => copy.Instance is not null)
             .Select(copy => new RowWrite(WriteKind.Delete, FleetTables.InstanceAudit(copy.Instance!.Value), copy.Key));
         // The copies first: while the record is there, the next run finds them.
         await _audit.WriteBatchAsync([.. copies], cancellationToken);

@@ -37,7 +37,9 @@ public sealed class ClusterRepository(ITableStore store)
 
     /// <summary>The latest heartbeats of all clusters, by id.</summary>
     public async Task<Dictionary<string, Heartbeat>> GetHeartbeatsAsync(CancellationToken cancellationToken) =>
-        await _heartbeats.RowsAsync(cancellationToken).ToDictionaryAsync(row => row.Key, row => row.Value, StringComparer.Ordinal, cancellationToken);
+        await _heartbeats
+            .RowsAsync(cancellationToken)
+            .ToDictionaryAsync(row => row.Key, row => row.Value, StringComparer.Ordinal, cancellationToken);
 
     /// <summary>Writes a heartbeat.</summary>
     public Task SaveHeartbeatAsync(string clusterId, Heartbeat heartbeat, CancellationToken cancellationToken) =>

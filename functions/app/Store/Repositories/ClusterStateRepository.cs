@@ -17,9 +17,16 @@ public sealed class ClusterStateRepository(ITableStore store, ChangeFeedCache? c
     /// <param name="clusterId">The cluster.</param>
     /// <param name="notBefore">A look that began before this timestamp will not do: the caller has read the row since. 0 for any.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task<ClusterState> GetRecentAsync(string clusterId, long notBefore, CancellationToken cancellationToken)
+    public async Task<ClusterState> GetRecentAsync(
+        string clusterId,
+        long notBefore,
+        CancellationToken cancellationToken
+    )
     {
-        if (changeFeed is not null) return (await changeFeed.ReadAsync(cancellationToken)).StateOf(clusterId);
+        if (changeFeed is not null)
+        {
+            return (await changeFeed.ReadAsync(cancellationToken)).StateOf(clusterId);
+        }
         var (memory, began) = await polling.ReadAsync(cancellationToken);
         return began >= notBefore ? memory.StateOf(clusterId) : await GetAsync(clusterId, cancellationToken);
     }
@@ -29,13 +36,22 @@ public sealed class ClusterStateRepository(ITableStore store, ChangeFeedCache? c
         _decisions.RowsAsync(cancellationToken).Select(row => (row.Key, row.Value));
 
     /// <summary>Decisions about a cluster, with the version that <see cref="TrySaveAsync"/> asks for; null before the first decision.</summary>
-    public async Task<(ClusterState State, string? Version)> GetVersionedAsync(string clusterId, CancellationToken cancellationToken) =>
-        await _decisions.FindRowAsync(clusterId, cancellationToken) is { } row ? (row.Value, row.Version) : (new ClusterState(), null);
+    public async Task<(ClusterState State, string? Version)> GetVersionedAsync(
+        string clusterId,
+        CancellationToken cancellationToken
+    ) =>
+        await _decisions.FindRowAsync(clusterId, cancellationToken) is { } row
+            ? (row.Value, row.Version)
+            : (new ClusterState(), null);
 
     /// <summary>Writes the decisions unless somebody else did since they were read; for <see cref="ClusterEntity"/> alone.</summary>
     /// <returns>Whether they were written.</returns>
-    public async Task<bool> TrySaveAsync(string clusterId, ClusterState state, string? version, CancellationToken cancellationToken) =>
-        await _decisions.TrySaveAsync(clusterId, state, version, cancellationToken) is not null;
+    public async Task<bool> TrySaveAsync(
+        string clusterId,
+        ClusterState state,
+        string? version,
+        CancellationToken cancellationToken
+    ) => await _decisions.TrySaveAsync(clusterId, state, version, cancellationToken) is not null;
 
     /// <summary>Removes decisions unless somebody decided since they were read.</summary>
     public Task TryRemoveAsync(string clusterId, string version, CancellationToken cancellationToken) =>

@@ -5,23 +5,35 @@ using Ham4Db.Storage;
 namespace Ham4Db.Functions.Store.Repositories;
 
 /// <summary>Which cluster each known address belongs to.</summary>
-public sealed class DirectoryRepository(ITableStore store, MemberRepository members, ChangeFeedCache? changeFeed, PollingCache polling)
+public sealed class DirectoryRepository(
+    ITableStore store,
+    MemberRepository members,
+    ChangeFeedCache? changeFeed,
+    PollingCache polling
+)
 {
     private readonly TypedTable<DirectoryEntry> _directory = new(store, FleetTables.Directory);
 
     /// <summary>All known addresses.</summary>
     public async Task<FleetDirectory> GetAsync(CancellationToken cancellationToken)
     {
-        if (changeFeed is not null) return (await changeFeed.ReadAsync(cancellationToken)).Directory;
+        if (changeFeed is not null)
+        {
+            return (await changeFeed.ReadAsync(cancellationToken)).Directory;
+        }
         var directory = FleetDirectory.Empty;
         await foreach (var row in _directory.RowsAsync(cancellationToken))
+        {
             directory = directory.With(row.Key, row.Value);
+        }
         return directory;
     }
 
     /// <summary>All known addresses, as the latest shared look found them: to look at, and not to act upon.</summary>
     public async Task<FleetDirectory> GetRecentAsync(CancellationToken cancellationToken) =>
-        changeFeed is not null ? (await changeFeed.ReadAsync(cancellationToken)).Directory : (await polling.ReadAsync(cancellationToken)).Memory.Directory;
+        changeFeed is not null
+            ? (await changeFeed.ReadAsync(cancellationToken)).Directory
+            : (await polling.ReadAsync(cancellationToken)).Memory.Directory;
 
     /// <summary>The cluster of an address; null when it is unknown.</summary>
     public Task<DirectoryEntry?> FindAsync(InstanceKey key, CancellationToken cancellationToken) =>

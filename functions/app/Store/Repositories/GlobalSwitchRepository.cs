@@ -14,8 +14,7 @@ public sealed class GlobalSwitchRepository(ITableStore store)
 
     /// <summary>The global switch.</summary>
     public async Task<GlobalSwitch> GetAsync(CancellationToken cancellationToken) =>
-        await _switches.FindAsync(GlobalRow, cancellationToken)
-        ?? NeverTurned;
+        await _switches.FindAsync(GlobalRow, cancellationToken) ?? NeverTurned;
 
     /// <summary>Turns the global switch.</summary>
     public Task SaveAsync(GlobalSwitch value, CancellationToken cancellationToken) =>
@@ -29,6 +28,7 @@ public sealed class GlobalSwitchRepository(ITableStore store)
     public async Task<bool> TrySaveAsync(GlobalSwitch value, GlobalSwitch instead, CancellationToken cancellationToken)
     {
         var row = await _switches.FindRowAsync(GlobalRow, cancellationToken);
-        return (row?.Value ?? NeverTurned) == instead && await _switches.TrySaveAsync(GlobalRow, value, row?.Version, cancellationToken) is not null;
+        return (row?.Value ?? NeverTurned) == instead
+            && await _switches.TrySaveAsync(GlobalRow, value, row?.Version, cancellationToken) is not null;
     }
 }

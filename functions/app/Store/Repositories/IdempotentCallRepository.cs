@@ -8,8 +8,10 @@ public sealed class IdempotentCallRepository(ITableStore store)
     private readonly TypedTable<IdempotentCall> _calls = new(store, FleetTables.Calls);
 
     /// <summary>A call with the version that <see cref="TrySaveAsync"/> asks for; null when it is not known.</summary>
-    public async Task<(IdempotentCall Call, string Version)?> FindAsync(string id, CancellationToken cancellationToken) =>
-        await _calls.FindRowAsync(id, cancellationToken) is { } row ? (row.Value, row.Version) : null;
+    public async Task<(IdempotentCall Call, string Version)?> FindAsync(
+        string id,
+        CancellationToken cancellationToken
+    ) => await _calls.FindRowAsync(id, cancellationToken) is { } row ? (row.Value, row.Version) : null;
 
     /// <summary>Writes a call unless somebody else did.</summary>
     /// <param name="id">Its id.</param>
@@ -17,8 +19,12 @@ public sealed class IdempotentCallRepository(ITableStore store)
     /// <param name="version">What it was read as; null where there was none.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>The version that it has then; null when it was not written.</returns>
-    public Task<string?> TrySaveAsync(string id, IdempotentCall call, string? version, CancellationToken cancellationToken) =>
-        _calls.TrySaveAsync(id, call, version, cancellationToken);
+    public Task<string?> TrySaveAsync(
+        string id,
+        IdempotentCall call,
+        string? version,
+        CancellationToken cancellationToken
+    ) => _calls.TrySaveAsync(id, call, version, cancellationToken);
 
     /// <summary>Forgets a call that changed nothing, unless somebody else has begun it anew.</summary>
     public Task RemoveAsync(string id, string version, CancellationToken cancellationToken) =>

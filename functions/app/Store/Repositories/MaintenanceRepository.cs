@@ -24,8 +24,18 @@ public sealed class MaintenanceRepository(ITableStore store)
         while (true)
         {
             var existing = await FindAsync(maintenance.Id, cancellationToken);
-            if (existing == maintenance) return maintenance;
-            if (existing is null && await _maintenance.TrySaveAsync(Row(maintenance.Id), maintenance, version: null, cancellationToken) is not null) return maintenance;
+            if (existing == maintenance)
+            {
+                return maintenance;
+            }
+            if (
+                existing is null
+                && await _maintenance.TrySaveAsync(Row(maintenance.Id), maintenance, version: null, cancellationToken)
+                    is not null
+            )
+            {
+                return maintenance;
+            }
             maintenance = maintenance with { Id = maintenance.Id + 1 };
         }
     }

@@ -17,5 +17,6 @@ public sealed class ManagerRepository(ITableStore store)
         _managers.UpsertAsync(manager.Name, manager, cancellationToken);
 
     /// <summary>Forgets a manager.</summary>
-    public Task RemoveAsync(string name, CancellationToken cancellationToken) => _managers.RemoveAsync(name, cancellationToken);
+    public Task RemoveAsync(string name, CancellationToken cancellationToken) =>
+        _managers.RemoveAsync(name, cancellationToken);
 }

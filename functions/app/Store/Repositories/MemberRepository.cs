@@ -13,7 +13,8 @@ public sealed class MemberRepository(ITableStore store)
 
     /// <summary>Instances of all clusters, as last written, by cluster: a thousand in one request.</summary>
     public async Task<ILookup<string, ClusterMember>> ListAllAsync(CancellationToken cancellationToken) =>
-        await _members.RowsAsync(new RowRange(), cancellationToken)
+        await _members
+            .RowsAsync(new RowRange(), cancellationToken)
             .ToLookupAsync(row => row.Stored.PartitionKey, row => row.Value, cancellationToken: cancellationToken);
 
     /// <summary>An instance of a cluster, as last written; null when there is none.</summary>
@@ -30,8 +31,16 @@ public sealed class MemberRepository(ITableStore store)
     /// <summary>Writes instances of a cluster.</summary>
     public Task SaveAsync(string clusterId, IEnumerable<ClusterMember> members, CancellationToken cancellationToken) =>
         _members.WriteBatchAsync(
-            [.. members.Select(m => new RowWrite(WriteKind.Upsert, clusterId, FleetTables.RowKey(m.Key), FleetJson.Write(m)))],
-            cancellationToken);
+            [
+                .. members.Select(m => new RowWrite(
+                    WriteKind.Upsert,
+                    clusterId,
+                    FleetTables.RowKey(m.Key),
+                    FleetJson.Write(m)
+                )),
+            ],
+            cancellationToken
+        );
 
     /// <summary>Takes an instance out of a cluster; its address stays known.</summary>
     public Task RemoveAsync(string clusterId, InstanceKey key, CancellationToken cancellationToken) =>

@@ -18,11 +18,20 @@ public sealed class OperationRepository(ITableStore store, StepRepository steps)
         _operations.StreamAsync(cancellationToken);
 
     /// <summary>The record of an operation by the time of its start; null when there is none.</summary>
-    public Task<OperationRecord?> FindAsync(string uid, DateTimeOffset startedAt, CancellationToken cancellationToken) =>
-        _operations.FindAsync(FleetTables.Falling(startedAt, uid), cancellationToken);
+    public Task<OperationRecord?> FindAsync(
+        string uid,
+        DateTimeOffset startedAt,
+        CancellationToken cancellationToken
+    ) => _operations.FindAsync(FleetTables.Falling(startedAt, uid), cancellationToken);
 
     /// <summary>Removes operations that were opened before a time and have ended, with their steps.</summary>
     /// <returns>How many operations.</returns>
-    public Task<int> PurgeAsync(DateTimeOffset before, int limit, CancellationToken cancellationToken) => steps.PurgeEndedAsync(
-        _operations, operation => operation.EndedAt is null ? null : operation.Uid, before, limit, cancellationToken);
+    public Task<int> PurgeAsync(DateTimeOffset before, int limit, CancellationToken cancellationToken) =>
+        steps.PurgeEndedAsync(
+            _operations,
+            operation => operation.EndedAt is null ? null : operation.Uid,
+            before,
+            limit,
+            cancellationToken
+        );
 }

@@ -13,13 +13,21 @@ public sealed class PrimaryEndpointRepository(ITableStore store)
     {
         var rows = await _endpoints.ListAsync(cancellationToken);
         var keys = rows.Select(row => row.Key).ToHashSet();
-        return rows.FindAll(row => !PrimaryEndpoint.LeadsOut(row.Key) && !(PrimaryEndpoint.Above(row.Key) is { } above && keys.Contains(above)));
+        return rows.FindAll(row =>
+            !PrimaryEndpoint.LeadsOut(row.Key) && !(PrimaryEndpoint.Above(row.Key) is { } above && keys.Contains(above))
+        );
     }
 
     /// <summary>A key, with the version that <see cref="TrySaveAsync"/> asks for; null for none.</summary>
-    public async Task<(PrimaryEndpoint? Row, string? Version)> FindAsync(string key, CancellationToken cancellationToken) =>
+    public async Task<(PrimaryEndpoint? Row, string? Version)> FindAsync(
+        string key,
+        CancellationToken cancellationToken
+    ) =>
         StoreLimits.IsKey(key)
-        && !(PrimaryEndpoint.Above(key) is { Length: > 0 } above && await _endpoints.FindRowAsync(above, cancellationToken) is not null)
+        && !(
+            PrimaryEndpoint.Above(key) is { Length: > 0 } above
+            && await _endpoints.FindRowAsync(above, cancellationToken) is not null
+        )
         && await _endpoints.FindRowAsync(key, cancellationToken) is { } row
             ? (row.Value, row.Version)
             : (null, null);
@@ -36,17 +44,28 @@ public sealed class PrimaryEndpointRepository(ITableStore store)
     /// <summary>Makes every key of a cluster name its new primary.</summary>
     public async Task PointAtAsync(string clusterId, InstanceKey primary, CancellationToken cancellationToken)
     {
-        await foreach (var known in _endpoints.StreamAsync(new RowRange(FleetTables.KeysOfCluster(clusterId)), cancellationToken))
+        await foreach (
+            var known in _endpoints.StreamAsync(new RowRange(FleetTables.KeysOfCluster(clusterId)), cancellationToken)
+        )
         {
             bool isDone;
             do
             {
                 var (row, version) = await FindAsync(known.Key, cancellationToken);
-                isDone = row?.ClusterId != clusterId
+                isDone =
+                    row?.ClusterId != clusterId
                     || row.Primary == primary
-                    || await TrySaveAsync(row with { Primary = primary, IPv4 = "", IPv6 = "" }, version, cancellationToken);
-            }
-            while (!isDone);
+                    || await TrySaveAsync(
+                        row with
+                        {
+                            Primary = primary,
+                            IPv4 = "",
+                            IPv6 = "",
+                        },
+                        version,
+                        cancellationToken
+                    );
+            } while (!isDone);
         }
     }
 

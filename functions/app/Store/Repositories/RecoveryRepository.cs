@@ -18,8 +18,11 @@ public sealed class RecoveryRepository(ITableStore store, StepRepository steps)
         _recoveries.StreamAsync(cancellationToken);
 
     /// <summary>Recoveries that were opened within a time, both ends included, newest first.</summary>
-    public IAsyncEnumerable<RecoveryRecord> ListAsync(DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
-        _recoveries.StreamAsync(FleetTables.Between(FleetTables.Recoveries, from, until), cancellationToken);
+    public IAsyncEnumerable<RecoveryRecord> ListAsync(
+        DateTimeOffset from,
+        DateTimeOffset until,
+        CancellationToken cancellationToken
+    ) => _recoveries.StreamAsync(FleetTables.Between(FleetTables.Recoveries, from, until), cancellationToken);
 
     /// <summary>A recovery; null when there is none of this id.</summary>
     public async Task<RecoveryRecord?> FindAsync(string uid, CancellationToken cancellationToken) =>
@@ -35,8 +38,24 @@ public sealed class RecoveryRepository(ITableStore store, StepRepository steps)
     /// <param name="limit">Most rows of each of the two.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <returns>How many recoveries.</returns>
-    public async Task<int> PurgeAsync(DateTimeOffset before, DateTimeOffset unacknowledgedBefore, int limit, CancellationToken cancellationToken) =>
-        await steps.PurgeEndedAsync(_recoveries, r => r.EndedAt is null ? null : r.Uid, unacknowledgedBefore, limit, cancellationToken)
+    public async Task<int> PurgeAsync(
+        DateTimeOffset before,
+        DateTimeOffset unacknowledgedBefore,
+        int limit,
+        CancellationToken cancellationToken
+    ) =>
+        await steps.PurgeEndedAsync(
+            _recoveries,
+            r => r.EndedAt is null ? null : r.Uid,
+            unacknowledgedBefore,
+            limit,
+            cancellationToken
+        )
         + await steps.PurgeEndedAsync(
-            _recoveries, r => r.EndedAt is null || r.Acknowledgement is null ? null : r.Uid, before, limit, cancellationToken);
+            _recoveries,
+            r => r.EndedAt is null || r.Acknowledgement is null ? null : r.Uid,
+            before,
+            limit,
+            cancellationToken
+        );
 }

@@ -12,12 +12,21 @@ public sealed class ShardLeaseRepository(ITableStore store)
     /// <summary>The leases of all shards that somebody has had, with the versions that <see cref="TrySaveAsync"/> asks for.</summary>
     /// <param name="of">How many shards there are.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    public async Task<IReadOnlyList<(ShardLease Lease, string? Version)>> ListAsync(int of, CancellationToken cancellationToken) =>
-        await _shards.RowsAsync(new RowRange(FleetTables.ShardsOf(of)), cancellationToken)
-            .Select(row => (row.Value, (string?)row.Version)).ToListAsync(cancellationToken);
+    public async Task<IReadOnlyList<(ShardLease Lease, string? Version)>> ListAsync(
+        int of,
+        CancellationToken cancellationToken
+    ) =>
+        await _shards
+            .RowsAsync(new RowRange(FleetTables.ShardsOf(of)), cancellationToken)
+            .Select(row => (row.Value, (string?)row.Version))
+            .ToListAsync(cancellationToken);
 
     /// <summary>The lease of a shard, with its version: null where nobody has had it.</summary>
-    public async Task<(ShardLease Lease, string? Version)> GetAsync(int of, int shard, CancellationToken cancellationToken) =>
+    public async Task<(ShardLease Lease, string? Version)> GetAsync(
+        int of,
+        int shard,
+        CancellationToken cancellationToken
+    ) =>
         await _shards.FindRowAsync(FleetTables.ShardsOf(of), ShardRow(shard), cancellationToken) is { } row
             ? (row.Value, row.Version)
             : (ShardLease.Unowned(shard), null);

@@ -10,7 +10,12 @@ public sealed class StepRepository(ITableStore store)
 
     /// <summary>Writes a step of a recovery.</summary>
     public Task SaveAsync(RecoveryStepRecord step, CancellationToken cancellationToken) =>
-        _recoverySteps.UpsertAsync(step.Uid, FleetTables.Rising(step.StartedAt, $"{step.Step}-{step.Target}"), step, cancellationToken);
+        _recoverySteps.UpsertAsync(
+            step.Uid,
+            FleetTables.Rising(step.StartedAt, $"{step.Step}-{step.Target}"),
+            step,
+            cancellationToken
+        );
 
     /// <summary>Steps of a recovery, in order.</summary>
     public Task<List<RecoveryStepRecord>> ListAsync(string uid, CancellationToken cancellationToken) =>
@@ -19,19 +24,35 @@ public sealed class StepRepository(ITableStore store)
     /// <summary>Ends the steps of a recovery that nobody ended: the process died in them. What is on its way to webhooks goes on by itself.</summary>
     public async Task EndInterruptedAsync(string uid, DateTimeOffset at, CancellationToken cancellationToken)
     {
-        foreach (var step in (await ListAsync(uid, cancellationToken)).Where(s => s is { EndedAt: null, IsDelivery: false }))
+        foreach (
+            var step in (await ListAsync(uid, cancellationToken)).Where(s => s is { EndedAt: null, IsDelivery: false })
+        )
+        {
             await SaveAsync(step with { EndedAt = at, Error = RecoveryStepRecord.Interrupted }, cancellationToken);
+        }
     }
 
     /// <summary>Removes recoveries or operations that have ended. Their steps go first: while the record is there, the next run finds them.</summary>
     internal async Task<int> PurgeEndedAsync<T>(
-        TypedTable<T> records, Func<T, string?> uidOfEnded, DateTimeOffset before, int limit, CancellationToken cancellationToken)
+        TypedTable<T> records,
+        Func<T, string?> uidOfEnded,
+        DateTimeOffset before,
+        int limit,
+        CancellationToken cancellationToken
+    )
         where T : class
     {
         var removed = 0;
-        foreach (var row in await records.RowsAsync(FleetTables.OlderThan(records.Name, before, limit), cancellationToken).ToListAsync(cancellationToken))
+        foreach (
+            var row in await records
+                .RowsAsync(FleetTables.OlderThan(records.Name, before, limit), cancellationToken)
+                .ToListAsync(cancellationToken)
+        )
         {
-            if (uidOfEnded(row.Value) is not { } uid) continue;
+            if (uidOfEnded(row.Value) is not { } uid)
+            {
+                continue;
+            }
             await _recoverySteps.PurgeAsync(new RowRange(uid), cancellationToken);
             removed += await records.DeleteAsync([row], cancellationToken);
         }

@@ -21,26 +21,36 @@ public sealed class TagRepository(ITableStore store)
         _tags.ListAsync(new RowRange(FleetTables.TaggedInstances(name)), cancellationToken);
 
     /// <summary>Puts a tag on an instance, in place of one of the same name.</summary>
-    public Task SaveAsync(InstanceTag tag, CancellationToken cancellationToken) => WriteTagAsync(tag, WriteKind.Upsert, FleetJson.Write(tag), cancellationToken);
+    public Task SaveAsync(InstanceTag tag, CancellationToken cancellationToken) =>
+        WriteTagAsync(tag, WriteKind.Upsert, FleetJson.Write(tag), cancellationToken);
 
     /// <summary>Takes a tag off an instance.</summary>
-    public Task RemoveAsync(InstanceTag tag, CancellationToken cancellationToken) => WriteTagAsync(tag, WriteKind.Delete, json: null, cancellationToken);
+    public Task RemoveAsync(InstanceTag tag, CancellationToken cancellationToken) =>
+        WriteTagAsync(tag, WriteKind.Delete, json: null, cancellationToken);
 
     /// <summary>Removes the tags of instances that are not known.</summary>
     /// <returns>How many.</returns>
     public async Task<int> PurgeAsync(IReadOnlySet<InstanceKey> known, int limit, CancellationToken cancellationToken)
     {
-        var orphans = await _tags.StreamAsync(RowRange.PartitionPrefix(FleetTables.InstancePrefix), cancellationToken)
-            .Where(tag => !known.Contains(tag.Key)).Take(limit).ToListAsync(cancellationToken);
-        foreach (var tag in orphans) await RemoveAsync(tag, cancellationToken);
+        var orphans = await _tags
+            .StreamAsync(RowRange.PartitionPrefix(FleetTables.InstancePrefix), cancellationToken)
+            .Where(tag => !known.Contains(tag.Key))
+            .Take(limit)
+            .ToListAsync(cancellationToken);
+        foreach (var tag in orphans)
+        {
+            await RemoveAsync(tag, cancellationToken);
+        }
         return orphans.Count;
     }
 
     // The instance's own row comes last: while it is not written, whoever asked has no answer and asks again.
-    private Task WriteTagAsync(InstanceTag tag, WriteKind kind, string? json, CancellationToken cancellationToken) => _tags.WriteBatchAsync(
-        [
-            new RowWrite(kind, FleetTables.TaggedInstances(tag.Name), FleetTables.RowKey(tag.Key), json),
-            new RowWrite(kind, FleetTables.InstanceTags(tag.Key), tag.Name, json),
-        ],
-        cancellationToken);
+    private Task WriteTagAsync(InstanceTag tag, WriteKind kind, string? json, CancellationToken cancellationToken) =>
+        _tags.WriteBatchAsync(
+            [
+                new RowWrite(kind, FleetTables.TaggedInstances(tag.Name), FleetTables.RowKey(tag.Key), json),
+                new RowWrite(kind, FleetTables.InstanceTags(tag.Key), tag.Name, json),
+            ],
+            cancellationToken
+        );
 }

@@ -16,9 +16,15 @@ public sealed class WebhookDeliveryRepository(ITableStore store)
         _webhooks.UpsertAsync(QueuedRow(delivery), delivery, cancellationToken);
 
     /// <summary>Deliveries that are due, the oldest first.</summary>
-    public async Task<List<WebhookDelivery>> ListDueAsync(DateTimeOffset now, int limit, CancellationToken cancellationToken) =>
+    public async Task<List<WebhookDelivery>> ListDueAsync(
+        DateTimeOffset now,
+        int limit,
+        CancellationToken cancellationToken
+    ) =>
         await _webhooks.ListAsync(
-            new RowRange(FleetTables.Webhooks, Queued, Queued + FleetTables.Rising(now.AddTicks(1), ""), limit), cancellationToken);
+            new RowRange(FleetTables.Webhooks, Queued, Queued + FleetTables.Rising(now.AddTicks(1), ""), limit),
+            cancellationToken
+        );
 
     /// <summary>All that wait, those first that are due first.</summary>
     public IAsyncEnumerable<WebhookDelivery> ListQueuedAsync(CancellationToken cancellationToken) =>
@@ -35,13 +41,19 @@ public sealed class WebhookDeliveryRepository(ITableStore store)
 
     /// <summary>Gives a delivery up.</summary>
     /// <returns>False when it is not in the queue.</returns>
-    public Task<bool> TryMoveToDeadLetterAsync(WebhookDelivery from, WebhookDelivery dead, CancellationToken cancellationToken) =>
-        TryReplaceAsync(QueuedRow(from), DeadRow(dead), dead, cancellationToken);
+    public Task<bool> TryMoveToDeadLetterAsync(
+        WebhookDelivery from,
+        WebhookDelivery dead,
+        CancellationToken cancellationToken
+    ) => TryReplaceAsync(QueuedRow(from), DeadRow(dead), dead, cancellationToken);
 
     /// <summary>Puts a delivery that was given up back into the queue.</summary>
     /// <returns>False when it is not among those given up.</returns>
-    public Task<bool> TryReplayAsync(WebhookDelivery dead, WebhookDelivery queued, CancellationToken cancellationToken) =>
-        TryReplaceAsync(DeadRow(dead), QueuedRow(queued), queued, cancellationToken);
+    public Task<bool> TryReplayAsync(
+        WebhookDelivery dead,
+        WebhookDelivery queued,
+        CancellationToken cancellationToken
+    ) => TryReplaceAsync(DeadRow(dead), QueuedRow(queued), queued, cancellationToken);
 
     /// <summary>Takes a delivery that has arrived out of the queue.</summary>
     public Task RemoveAsync(WebhookDelivery delivery, CancellationToken cancellationToken) =>
@@ -50,16 +62,28 @@ public sealed class WebhookDeliveryRepository(ITableStore store)
     /// <summary>Removes deliveries that were given up before a time.</summary>
     /// <returns>How many.</returns>
     public Task<int> PurgeAsync(DateTimeOffset before, int limit, CancellationToken cancellationToken) =>
-        _webhooks.PurgeAsync(new RowRange(FleetTables.Webhooks, Dead + FleetTables.Falling(before.AddTicks(-1), ""), "y", limit), cancellationToken);
+        _webhooks.PurgeAsync(
+            new RowRange(FleetTables.Webhooks, Dead + FleetTables.Falling(before.AddTicks(-1), ""), "y", limit),
+            cancellationToken
+        );
 
-    private static string QueuedRow(WebhookDelivery delivery) => Queued + FleetTables.Rising(delivery.DueAt, delivery.Id);
+    private static string QueuedRow(WebhookDelivery delivery) =>
+        Queued + FleetTables.Rising(delivery.DueAt, delivery.Id);
 
     private static string DeadRow(WebhookDelivery delivery) => Dead + FleetTables.Falling(delivery.DueAt, delivery.Id);
 
-    private async Task<bool> TryReplaceAsync(string from, string to, WebhookDelivery delivery, CancellationToken cancellationToken)
+    private async Task<bool> TryReplaceAsync(
+        string from,
+        string to,
+        WebhookDelivery delivery,
+        CancellationToken cancellationToken
+    )
     {
         // Only with its version is the row's absence a conflict.
-        if (await _webhooks.FindRowAsync(from, cancellationToken) is not { } row) return false;
+        if (await _webhooks.FindRowAsync(from, cancellationToken) is not { } row)
+        {
+            return false;
+        }
         try
         {
             RowWrite[] writes =

@@ -12,29 +12,34 @@ internal static class HookText
     {
         var (fields, cluster) = (hook.Fields, hook.ClusterTitle);
         var successor = hook.Successor.Length == 0 ? "nobody" : hook.Successor;
-        return Short(hook.Point switch
-        {
-            HookPoint.Detection => $"{cluster}: {fields.FailureType} on {hook.Subject}",
-            HookPoint.DetectionEnded => $"{cluster}: {hook.Subject} is healthy again ({fields.FailureType} has ended)",
-            HookPoint.PostPrimaryFailover => $"{cluster}: {successor} is the new primary; {hook.Subject} was lost",
-            HookPoint.PostGracefulTakeover => $"{cluster}: planned takeover from {hook.Subject} to {successor}",
-            HookPoint.PostIntermediateFailover => $"{cluster}: replicas of {hook.Subject} replicate from {successor} now",
-            HookPoint.PostFailover => $"{cluster}: {hook.Subject} was repaired",
-            HookPoint.PostUnsuccessfulFailover => $"{cluster}: recovery of {hook.Subject} FAILED",
-            HookPoint.PostTakePrimary => $"{cluster}: {successor} has changed places with {hook.Subject}",
-            HookPoint.Test => "Ham4Db: this is a test, nothing happened",
-            _ => $"{cluster}: {hook.Point} of {hook.Subject}",
-        });
+        return Short(
+            hook.Point switch
+            {
+                HookPoint.Detection => $"{cluster}: {fields.FailureType} on {hook.Subject}",
+                HookPoint.DetectionEnded =>
+                    $"{cluster}: {hook.Subject} is healthy again ({fields.FailureType} has ended)",
+                HookPoint.PostPrimaryFailover => $"{cluster}: {successor} is the new primary; {hook.Subject} was lost",
+                HookPoint.PostGracefulTakeover => $"{cluster}: planned takeover from {hook.Subject} to {successor}",
+                HookPoint.PostIntermediateFailover =>
+                    $"{cluster}: replicas of {hook.Subject} replicate from {successor} now",
+                HookPoint.PostFailover => $"{cluster}: {hook.Subject} was repaired",
+                HookPoint.PostUnsuccessfulFailover => $"{cluster}: recovery of {hook.Subject} FAILED",
+                HookPoint.PostTakePrimary => $"{cluster}: {successor} has changed places with {hook.Subject}",
+                HookPoint.Test => "Ham4Db: this is a test, nothing happened",
+                _ => $"{cluster}: {hook.Point} of {hook.Subject}",
+            }
+        );
     }
 
     /// <summary>Whether it is good news, bad news or neither.</summary>
-    public static HookSeverity Mood(HookEvent hook) => hook.Point switch
-    {
-        HookPoint.Detection => HookSeverity.Warning,
-        HookPoint.PostUnsuccessfulFailover => HookSeverity.Bad,
-        HookPoint.Test => HookSeverity.Neutral,
-        _ => hook.Fields.LostReplicas.Count > 0 ? HookSeverity.Warning : HookSeverity.Good,
-    };
+    public static HookSeverity Mood(HookEvent hook) =>
+        hook.Point switch
+        {
+            HookPoint.Detection => HookSeverity.Warning,
+            HookPoint.PostUnsuccessfulFailover => HookSeverity.Bad,
+            HookPoint.Test => HookSeverity.Neutral,
+            _ => hook.Fields.LostReplicas.Count > 0 ? HookSeverity.Warning : HookSeverity.Good,
+        };
 
     /// <summary>What there is to know beside the title, as names and values.</summary>
     public static IReadOnlyList<(string Name, string Value)> Facts(HookEvent hook)
@@ -59,7 +64,10 @@ internal static class HookText
     private static string Short(string text)
     {
         var visible = VisibleText.Of(text);
-        if (visible.Length <= MaxLength) return visible;
+        if (visible.Length <= MaxLength)
+        {
+            return visible;
+        }
         // Never half a character.
         return visible[..(char.IsHighSurrogate(visible[MaxLength - 1]) ? MaxLength - 1 : MaxLength)] + "…";
     }

@@ -14,7 +14,12 @@ internal static class PagerDutyEvent
 
     public static JsonObject Of(HookEvent hook, string routingKey)
     {
-        var resolves = HookText.Mood(hook) is HookSeverity.Good || hook.Point is HookPoint.PostPrimaryFailover or HookPoint.PostIntermediateFailover or HookPoint.PostFailover;
+        var resolves =
+            HookText.Mood(hook) is HookSeverity.Good
+            || hook.Point
+                is HookPoint.PostPrimaryFailover
+                    or HookPoint.PostIntermediateFailover
+                    or HookPoint.PostFailover;
         var key = $"ham4db/{hook.Fields.ClusterId}/{hook.Subject}";
         var message = new JsonObject
         {
@@ -22,17 +27,27 @@ internal static class PagerDutyEvent
             ["event_action"] = resolves ? "resolve" : "trigger",
             ["dedup_key"] = key.Length <= MaxKeyLength ? key : key[..MaxKeyLength],
         };
-        if (resolves) return message;
+        if (resolves)
+        {
+            return message;
+        }
         message["payload"] = new JsonObject
         {
             ["summary"] = HookText.Title(hook),
             ["source"] = hook.Subject.Length > 0 ? hook.Subject : "ham4db",
-            ["severity"] = HookText.Mood(hook) switch { HookSeverity.Bad => "critical", HookSeverity.Warning => "error", _ => "info" },
+            ["severity"] = HookText.Mood(hook) switch
+            {
+                HookSeverity.Bad => "critical",
+                HookSeverity.Warning => "error",
+                _ => "info",
+            },
             ["timestamp"] = hook.At.ToString("O"),
             ["component"] = hook.Fields.InstanceType,
             ["group"] = VisibleText.Of(hook.ClusterTitle),
             ["class"] = hook.Fields.FailureType,
-            ["custom_details"] = JsonSerializer.SerializeToNode(HookText.Facts(hook).ToDictionary(fact => fact.Name, fact => fact.Value)),
+            ["custom_details"] = JsonSerializer.SerializeToNode(
+                HookText.Facts(hook).ToDictionary(fact => fact.Name, fact => fact.Value)
+            ),
         };
         return message;
     }

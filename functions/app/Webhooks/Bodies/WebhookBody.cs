@@ -24,15 +24,17 @@ internal sealed record WebhookBody(byte[] Content, string ContentType)
     };
 
     /// <summary>Makes it.</summary>
-    public static WebhookBody Of(WebhookEndpoint endpoint, HookEvent hook) => endpoint.Format switch
-    {
-        "slack" => Of(SlackMessage.Of(hook)),
-        "teams" => Of(TeamsMessage.Of(hook)),
-        "pagerduty" => Of(PagerDutyEvent.Of(hook, endpoint.RoutingKey)),
-        _ => OfCloudEvent(hook),
-    };
+    public static WebhookBody Of(WebhookEndpoint endpoint, HookEvent hook) =>
+        endpoint.Format switch
+        {
+            "slack" => Of(SlackMessage.Of(hook)),
+            "teams" => Of(TeamsMessage.Of(hook)),
+            "pagerduty" => Of(PagerDutyEvent.Of(hook, endpoint.RoutingKey)),
+            _ => OfCloudEvent(hook),
+        };
 
-    private static WebhookBody Of(JsonObject message) => new(JsonSerializer.SerializeToUtf8Bytes(message, Json), "application/json; charset=utf-8");
+    private static WebhookBody Of(JsonObject message) =>
+        new(JsonSerializer.SerializeToUtf8Bytes(message, Json), "application/json; charset=utf-8");
 
     private static WebhookBody OfCloudEvent(HookEvent hook)
     {

@@ -9,7 +9,14 @@ namespace Ham4Db.Functions.Webhooks.Delivery;
 /// and a process that dies in it leaves it to the next.
 /// </summary>
 public sealed class WebhookDispatcher(
-    FleetStore store, WebhookQueue queue, WebhookSender sender, Ham4DbOptions options, ServiceMetrics metrics, TimeProvider time, ILogger<WebhookDispatcher> logger)
+    FleetStore store,
+    WebhookQueue queue,
+    WebhookSender sender,
+    Ham4DbOptions options,
+    ServiceMetrics metrics,
+    TimeProvider time,
+    ILogger<WebhookDispatcher> logger
+)
 {
     private const int MaxDue = 200;
     private const int AtOncePerEndpoint = 4;
@@ -26,11 +33,17 @@ public sealed class WebhookDispatcher(
     /// <summary>Begins what is due and waits a moment for it. What takes longer goes on meanwhile.</summary>
     public async Task TickAsync(CancellationToken cancellationToken)
     {
-        if (options.Webhooks.Count == 0) return;
+        if (options.Webhooks.Count == 0)
+        {
+            return;
+        }
         await FollowClockAsync(cancellationToken);
         var due = await store.Deliveries.ListDueAsync(time.GetUtcNow(), MaxDue, cancellationToken);
         var begun = due.Where(TryEnter).Select(delivery => RunAsync(delivery)).ToList();
-        if (begun.Count > 0) await Task.WhenAny(Task.WhenAll(begun), Task.Delay(MaxRound, time, cancellationToken));
+        if (begun.Count > 0)
+        {
+            await Task.WhenAny(Task.WhenAll(begun), Task.Delay(MaxRound, time, cancellationToken));
+        }
     }
 
     // Deliveries wait by the clock that all processes have in common. Where it is put back they would wait for as much longer: they are due soon instead, at worst once too often.
@@ -38,10 +51,20 @@ public sealed class WebhookDispatcher(
     {
         var (now, steady, last) = (time.GetUtcNow(), time.GetSteadyNow(), _last);
         _last = (now, steady);
-        if (last is not { } before || steady - before.Steady - (now - before.Clock) < Grace) return;
+        if (last is not { } before || steady - before.Steady - (now - before.Clock) < Grace)
+        {
+            return;
+        }
         var soon = now + Grace;
-        foreach (var delivery in await store.Deliveries.ListQueuedAsync(cancellationToken).Where(delivery => delivery.DueAt > soon).ToListAsync(cancellationToken))
+        foreach (
+            var delivery in await store
+                .Deliveries.ListQueuedAsync(cancellationToken)
+                .Where(delivery => delivery.DueAt > soon)
+                .ToListAsync(cancellationToken)
+        )
+        {
             await store.Deliveries.TryMoveAsync(delivery, delivery with { DueAt = soon }, cancellationToken);
+        }
     }
 
     private bool TryEnter(WebhookDelivery delivery)
@@ -49,7 +72,10 @@ public sealed class WebhookDispatcher(
         lock (_lock)
         {
             var running = _running.GetValueOrDefault(delivery.Endpoint);
-            if (running == AtOncePerEndpoint) return false;
+            if (running == AtOncePerEndpoint)
+            {
+                return false;
+            }
             _running[delivery.Endpoint] = running + 1;
             return true;
         }
@@ -68,7 +94,10 @@ public sealed class WebhookDispatcher(
         }
         finally
         {
-            lock (_lock) _running[delivery.Endpoint]--;
+            lock (_lock)
+            {
+                _running[delivery.Endpoint]--;
+            }
         }
     }
 
@@ -82,7 +111,10 @@ public sealed class WebhookDispatcher(
         }
 
         var leased = delivery with { DueAt = time.GetUtcNow() + TimeSpan.FromSeconds(endpoint.TimeoutSeconds) + Grace };
-        if (!await store.Deliveries.TryMoveAsync(delivery, leased, cancellationToken)) return;
+        if (!await store.Deliveries.TryMoveAsync(delivery, leased, cancellationToken))
+        {
+            return;
+        }
         var started = time.GetTimestamp();
         var answer = await sender.SendAsync(endpoint, delivery.Event, cancellationToken);
         metrics.Called(endpoint.Name, answer.IsTaken, time.GetElapsedTime(started));
@@ -99,7 +131,10 @@ public sealed class WebhookDispatcher(
         }
         else
         {
-            var next = tried with { DueAt = time.GetUtcNow() + WebhookSchedule.After(tried.Attempts, Random.Shared.NextDouble()) };
+            var next = tried with
+            {
+                DueAt = time.GetUtcNow() + WebhookSchedule.After(tried.Attempts, Random.Shared.NextDouble()),
+            };
             await queue.RecordAsync(next, endedAt: null, problem: "", cancellationToken);
             await store.Deliveries.TryMoveAsync(leased, next, cancellationToken);
             WebhookLog.NotDelivered(logger, delivery.Event.Id, endpoint.Name, tried.Attempts, answer.Problem);
@@ -109,7 +144,10 @@ public sealed class WebhookDispatcher(
     private async Task GiveUpAsync(WebhookDelivery from, WebhookDelivery delivery, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        if (!await store.Deliveries.TryMoveToDeadLetterAsync(from, delivery with { DueAt = now }, cancellationToken)) return;
+        if (!await store.Deliveries.TryMoveToDeadLetterAsync(from, delivery with { DueAt = now }, cancellationToken))
+        {
+            return;
+        }
         await queue.RecordAsync(delivery, now, $"It was given up: {delivery.Problem}.", cancellationToken);
         metrics.GaveUp(delivery.Endpoint);
         WebhookLog.GivenUp(logger, delivery.Event.Id, delivery.Endpoint, delivery.Attempts, delivery.Problem);

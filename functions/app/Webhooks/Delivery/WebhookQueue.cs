@@ -10,7 +10,10 @@ public sealed class WebhookQueue(FleetStore store, HookEvents hooks, TimeProvide
     /// <summary>Queues an event. Done twice, it may arrive twice, with one id.</summary>
     public async Task QueueAsync(HookEvent hook, CancellationToken cancellationToken)
     {
-        foreach (var endpoint in hooks.EndpointsOf(hook)) await QueueAsync(endpoint.Name, hook, cancellationToken);
+        foreach (var endpoint in hooks.EndpointsOf(hook))
+        {
+            await QueueAsync(endpoint.Name, hook, cancellationToken);
+        }
     }
 
     /// <summary>Queues an event for one address.</summary>
@@ -26,21 +29,45 @@ public sealed class WebhookQueue(FleetStore store, HookEvents hooks, TimeProvide
     public async Task<bool> ReplayAsync(WebhookDelivery dead, CancellationToken cancellationToken)
     {
         var again = dead with { Attempts = 0, DueAt = time.GetUtcNow(), Problem = "" };
-        if (!await store.Deliveries.TryReplayAsync(dead, again, cancellationToken)) return false;
+        if (!await store.Deliveries.TryReplayAsync(dead, again, cancellationToken))
+        {
+            return false;
+        }
         await RecordAsync(again, endedAt: null, problem: "", cancellationToken);
         return true;
     }
 
     /// <summary>Writes into the timeline of its recovery how a delivery goes.</summary>
-    internal Task RecordAsync(WebhookDelivery delivery, DateTimeOffset? endedAt, string problem, CancellationToken cancellationToken)
+    internal Task RecordAsync(
+        WebhookDelivery delivery,
+        DateTimeOffset? endedAt,
+        string problem,
+        CancellationToken cancellationToken
+    )
     {
         var hook = delivery.Event;
-        if (hook.Fields.RecoveryUID.Length == 0) return Task.CompletedTask;
-        var how = delivery.Attempts switch { 0 => "", 1 => " (1 attempt)", var many => $" ({many} attempts)" };
+        if (hook.Fields.RecoveryUID.Length == 0)
+        {
+            return Task.CompletedTask;
+        }
+        var how = delivery.Attempts switch
+        {
+            0 => "",
+            1 => " (1 attempt)",
+            var many => $" ({many} attempts)",
+        };
         var waiting = endedAt is null && delivery.Problem.Length > 0 ? $"; the latest: {delivery.Problem}" : "";
         return store.Steps.SaveAsync(
             new RecoveryStepRecord(
-                hook.Fields.RecoveryUID, RecoveryStepRecord.DeliveryPrefix + delivery.Endpoint, Target: null, $"Tell {delivery.Endpoint}: {hook.Point}{how}{waiting}.", hook.At, endedAt, problem),
-            cancellationToken);
+                hook.Fields.RecoveryUID,
+                RecoveryStepRecord.DeliveryPrefix + delivery.Endpoint,
+                Target: null,
+                $"Tell {delivery.Endpoint}: {hook.Point}{how}{waiting}.",
+                hook.At,
+                endedAt,
+                problem
+            ),
+            cancellationToken
+        );
     }
 }

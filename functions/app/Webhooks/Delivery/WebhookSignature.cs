@@ -15,9 +15,16 @@ internal static class WebhookSignature
     /// <summary>The key of a secret; null where it is none.</summary>
     public static byte[]? KeyOf(string secret)
     {
-        if (!secret.StartsWith(Prefix, StringComparison.Ordinal)) return null;
+        if (!secret.StartsWith(Prefix, StringComparison.Ordinal))
+        {
+            return null;
+        }
         var key = new byte[secret.Length];
-        return Convert.TryFromBase64String(secret[Prefix.Length..], key, out var length) && length is >= MinKeyLength and <= MaxKeyLength ? key[..length] : null;
+        return
+            Convert.TryFromBase64String(secret[Prefix.Length..], key, out var length)
+            && length is >= MinKeyLength and <= MaxKeyLength
+            ? key[..length]
+            : null;
     }
 
     /// <summary>The header <c>webhook-signature</c>.</summary>
@@ -28,7 +35,13 @@ internal static class WebhookSignature
     public static string Sign(IReadOnlyList<string> secrets, string id, DateTimeOffset at, ReadOnlySpan<byte> body)
     {
         byte[] signed = [.. Encoding.UTF8.GetBytes($"{id}.{Timestamp(at)}."), .. body];
-        return string.Join(' ', secrets.Select(KeyOf).Where(key => key is not null).Select(key => Version + Convert.ToBase64String(HMACSHA256.HashData(key!, signed))));
+        return string.Join(
+            ' ',
+            secrets
+                .Select(KeyOf)
+                .Where(key => key is not null)
+                .Select(key => Version + Convert.ToBase64String(HMACSHA256.HashData(key!, signed)))
+        );
     }
 
     /// <summary>The header <c>webhook-timestamp</c>: seconds since 1970.</summary>

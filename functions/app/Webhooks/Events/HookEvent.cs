@@ -14,12 +14,14 @@ public sealed record HookEvent(string Id, string Point, DateTimeOffset At, HookF
     public string Successor => Address(Fields.SuccessorHost ?? "", Fields.SuccessorPort ?? 0);
 
     /// <summary>Alias of the cluster, or what it is called where it has none.</summary>
-    public string ClusterTitle => Fields switch
-    {
-        { FailureClusterAlias.Length: > 0 } => Fields.FailureClusterAlias,
-        { FailureCluster.Length: > 0 } => Fields.FailureCluster,
-        _ => Fields.ClusterId,
-    };
+    public string ClusterTitle =>
+        Fields switch
+        {
+            { FailureClusterAlias.Length: > 0 } => Fields.FailureClusterAlias,
+            { FailureCluster.Length: > 0 } => Fields.FailureCluster,
+            _ => Fields.ClusterId,
+        };
 
-    private static string Address(string host, int port) => host.Length == 0 ? "" : new InstanceKey(DatabaseEngine.MySql, host, port).ToString();
+    private static string Address(string host, int port) =>
+        host.Length == 0 ? "" : new InstanceKey(DatabaseEngine.MySql, host, port).ToString();
 }

@@ -42,19 +42,30 @@ public static class HookPoint
     /// <summary>The names that a configuration may have.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
-        Detection, DetectionEnded, PreFailover, PreGracefulTakeover, PostFailover, PostPrimaryFailover, PostIntermediateFailover,
-        PostGracefulTakeover, PostUnsuccessfulFailover, PreTakePrimary, PostTakePrimary,
+        Detection,
+        DetectionEnded,
+        PreFailover,
+        PreGracefulTakeover,
+        PostFailover,
+        PostPrimaryFailover,
+        PostIntermediateFailover,
+        PostGracefulTakeover,
+        PostUnsuccessfulFailover,
+        PreTakePrimary,
+        PostTakePrimary,
     ];
 
     /// <summary>Whether what is about to happen waits for the answer.</summary>
     public static bool Asks(string point) => point is PreFailover or PreGracefulTakeover or PreTakePrimary;
 
     /// <summary>Whether a name in the configuration chooses a moment. As in orchestrator a planned takeover is a failover too.</summary>
-    public static bool Chooses(string name, string point) => name == point || name switch
-    {
-        PreFailover => point == PreGracefulTakeover,
-        PostPrimaryFailover => point == PostGracefulTakeover,
-        PostFailover => point is PostPrimaryFailover or PostIntermediateFailover or PostGracefulTakeover,
-        _ => false,
-    };
+    public static bool Chooses(string name, string point) =>
+        name == point
+        || name switch
+        {
+            PreFailover => point == PreGracefulTakeover,
+            PostPrimaryFailover => point == PostGracefulTakeover,
+            PostFailover => point is PostPrimaryFailover or PostIntermediateFailover or PostGracefulTakeover,
+            _ => false,
+        };
 }

@@ -9,19 +9,31 @@ internal static class RecoverCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var instance = AddressArgument.Create("The instance that is in trouble: a dead primary or intermediate, a primary whose commits wait or that is read-only.");
-        var candidate = AddressArgument.CreateOption("--candidate", "The instance to take over. Default: the best one.");
+        var instance = AddressArgument.Create(
+            "The instance that is in trouble: a dead primary or intermediate, a primary whose commits wait or that is read-only."
+        );
+        var candidate = AddressArgument.CreateOption(
+            "--candidate",
+            "The instance to take over. Default: the best one."
+        );
         return ClientCommand.Create(
-            "recover", "Recover a failed instance now, even if automatic recovery is blocked.", environment, [instance, candidate], async (run, cancellationToken) =>
+            "recover",
+            "Recover a failed instance now, even if automatic recovery is blocked.",
+            environment,
+            [instance, candidate],
+            async (run, cancellationToken) =>
             {
                 var failed = run.Parsed.GetRequiredValue(instance);
                 var path = ApiClient.Path(["recover", .. failed.Parts, .. run.Parsed.GetValue(candidate)?.Parts ?? []]);
-                await run.ShowAsync(
-                    await run.ChangeAsync(path, $"Recovering {failed}", cancellationToken),
-                    done => run.Screen.Line(SafeText.Markup(Sentence(failed, done.Read<InstanceAddress>()), "green")));
-            });
+                await run.ShowAsync(await run.ChangeAsync(path, $"Recovering {failed}", cancellationToken), done =>
+                    run.Screen.Line(SafeText.Markup(Sentence(failed, done.Read<InstanceAddress>()), "green"))
+                );
+            }
+        );
     }
 
     private static string Sentence(InstanceAddress failed, InstanceAddress successor) =>
-        failed == successor ? $"{failed} was recovered and stays the primary." : $"{successor} took over from {failed}.";
+        failed == successor
+            ? $"{failed} was recovered and stays the primary."
+            : $"{successor} took over from {failed}.";
 }

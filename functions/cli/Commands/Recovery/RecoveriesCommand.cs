@@ -9,7 +9,11 @@ internal static class RecoveriesCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var what = new Argument<string>("cluster|uid") { Description = "A cluster, or the recovery whose timeline is shown.", Arity = ArgumentArity.ZeroOrOne };
+        var what = new Argument<string>("cluster|uid")
+        {
+            Description = "A cluster, or the recovery whose timeline is shown.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         return ClientCommand.Create(
             "recoveries",
             "Show recoveries, or one and its timeline.",
@@ -18,9 +22,15 @@ internal static class RecoveriesCommand
                 what,
                 Switch("enable", "Enable automatic recovery, everywhere or for one cluster.", "enable", environment),
                 Switch("disable", "Disable automatic recovery, everywhere or for one cluster.", "disable", environment),
-                Switch("status", "Show whether automatic recovery is enabled, and what blocks it in one cluster.", "check", environment),
+                Switch(
+                    "status",
+                    "Show whether automatic recovery is enabled, and what blocks it in one cluster.",
+                    "check",
+                    environment
+                ),
             ],
-            (run, cancellationToken) => ShowAsync(run, run.Parsed.GetValue(what), cancellationToken));
+            (run, cancellationToken) => ShowAsync(run, run.Parsed.GetValue(what), cancellationToken)
+        );
     }
 
     private static async Task ShowAsync(CommandRun run, string? what, CancellationToken cancellationToken)
@@ -39,14 +49,23 @@ internal static class RecoveriesCommand
 
     private static Command Switch(string name, string description, string verb, CliEnvironment environment)
     {
-        var cluster = new Option<string>("--cluster") { Description = "Of this cluster alone. Its id, name, alias, or one of its instances." };
+        var cluster = new Option<string>("--cluster")
+        {
+            Description = "Of this cluster alone. Its id, name, alias, or one of its instances.",
+        };
         return ClientCommand.Create(name, description, environment, [cluster], async (run, cancellationToken) =>
         {
             var one = run.Parsed.GetValue(cluster);
-            var path = one is null ? ApiClient.Path($"{verb}-global-recoveries") : ApiClient.Path($"{verb}-cluster-recoveries", one);
-            await run.ShowAsync(
-                await run.Api.ChangeAsync(path, cancellationToken),
-                answer => run.Screen.Line(SafeText.Markup(one is null ? $"Automatic recoveries are {answer.Read<string>()}." : $"{answer.Message}.")));
+            var path = one is null
+                ? ApiClient.Path($"{verb}-global-recoveries")
+                : ApiClient.Path($"{verb}-cluster-recoveries", one);
+            await run.ShowAsync(await run.Api.ChangeAsync(path, cancellationToken), answer =>
+                run.Screen.Line(
+                    SafeText.Markup(
+                        one is null ? $"Automatic recoveries are {answer.Read<string>()}." : $"{answer.Message}."
+                    )
+                )
+            );
         });
     }
 }

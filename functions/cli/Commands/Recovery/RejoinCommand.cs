@@ -10,26 +10,47 @@ internal static class RejoinCommand
     public static Command Create(CliEnvironment environment)
     {
         var instance = AddressArgument.Create("The former primary.");
-        var discards = new Option<bool>("--discard") { Description = "Rejoin, and discard the transactions that only this instance has." };
+        var discards = new Option<bool>("--discard")
+        {
+            Description = "Rejoin, and discard the transactions that only this instance has.",
+        };
         return ClientCommand.Create(
-            "rejoin", "Show what a former primary would lose by rejoining; --discard rejoins it.", environment, [instance, discards], async (run, cancellationToken) =>
+            "rejoin",
+            "Show what a former primary would lose by rejoining; --discard rejoins it.",
+            environment,
+            [instance, discards],
+            async (run, cancellationToken) =>
             {
-                var path = ApiClient.Path("v2", "instances", run.Parsed.GetRequiredValue(instance).ToString(), "rejoin") + (run.Parsed.GetValue(discards) ? "" : "?dryRun=true");
-                await run.ShowAsync(await run.Api.PostAsync(path, "{}", cancellationToken), answer => Show(run.Screen, answer.Read<RejoinModel>()));
-            });
+                var path =
+                    ApiClient.Path("v2", "instances", run.Parsed.GetRequiredValue(instance).ToString(), "rejoin")
+                    + (run.Parsed.GetValue(discards) ? "" : "?dryRun=true");
+                await run.ShowAsync(await run.Api.PostAsync(path, "{}", cancellationToken), answer =>
+                    Show(run.Screen, answer.Read<RejoinModel>())
+                );
+            }
+        );
     }
 
     private static void Show(Screen screen, RejoinModel rejoin)
     {
         var instance = SafeText.Markup(rejoin.Instance.ToString());
-        screen.Line(rejoin.Discarded switch
+        screen.Line(
+            rejoin.Discarded switch
+            {
+                null => $"What [bold]{instance}[/] has alone is not known.",
+                "" => $"[bold]{instance}[/] has nothing alone that is known.",
+                var alone => $"[bold]{instance}[/] alone has [yellow]{SafeText.Markup(alone)}[/]",
+            }
+        );
+        if (rejoin.Problem.Length > 0)
         {
-            null => $"What [bold]{instance}[/] has alone is not known.",
-            "" => $"[bold]{instance}[/] has nothing alone that is known.",
-            var alone => $"[bold]{instance}[/] alone has [yellow]{SafeText.Markup(alone)}[/]",
-        });
-        if (rejoin.Problem.Length > 0) screen.Line(SafeText.Markup(rejoin.Problem, "yellow"));
+            screen.Line(SafeText.Markup(rejoin.Problem, "yellow"));
+        }
         var source = rejoin.Source is null ? "the primary" : SafeText.Markup(rejoin.Source.ToString()!);
-        screen.Line(rejoin.IsAccepted ? $"[green]It is set back, and follows {source} then.[/]" : $"With --discard it is set back and follows {source}; that is gone then.");
+        screen.Line(
+            rejoin.IsAccepted
+                ? $"[green]It is set back, and follows {source} then.[/]"
+                : $"With --discard it is set back and follows {source}; that is gone then."
+        );
     }
 }

@@ -17,7 +17,10 @@ internal static class ConfigurationCheck
             var settings = new ConfigurationBuilder().AddEnvironmentVariables().Build();
             var loaded = new OptionsLoader(environment.Variable, Directory.GetCurrentDirectory()).Load(file, settings);
             notes = loaded.Notes;
-            if (loaded.Options.UseSSL) ServerTls.From(loaded.Options);
+            if (loaded.Options.UseSSL)
+            {
+                ServerTls.From(loaded.Options);
+            }
             return notes;
         }
         catch (ConfigurationException exception)

@@ -11,7 +11,10 @@ internal sealed class CopyRemarks(IProgress<string> remarks, TimeProvider time) 
 
     public void Report((string Table, long Rows) value)
     {
-        if (time.GetElapsedTime(_last) < Interval) return;
+        if (time.GetElapsedTime(_last) < Interval)
+        {
+            return;
+        }
         _last = time.GetTimestamp();
         remarks.Report(string.Create(CultureInfo.InvariantCulture, $"{value.Table}: {value.Rows} rows"));
     }

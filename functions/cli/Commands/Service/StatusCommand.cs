@@ -10,13 +10,26 @@ internal static class StatusCommand
     public const string Name = "status";
 
     public static Command Create(CliEnvironment environment) =>
-        ClientCommand.Create(Name, "Show what needs attention, and what to type. The default command.", environment, [], async (run, cancellationToken) =>
-        {
-            await run.ShowAsync(
-                await run.Api.GetAsync(ApiClient.Path("v2", "clusters"), cancellationToken),
-                answer => StatusView.ShowClusters(run.Screen, answer.Read<List<ClusterModel>>()));
-            if (run.AsJson) return;
-            var open = await run.Api.GetAsync(ApiClient.Path("v2", "recoveries") + $"?unacknowledged=true&size={StatusView.Most + 1}", cancellationToken);
-            StatusView.ShowRecoveries(run.Screen, open.Read<List<RecoveryModel>>());
-        });
+        ClientCommand.Create(
+            Name,
+            "Show what needs attention, and what to type. The default command.",
+            environment,
+            [],
+            async (run, cancellationToken) =>
+            {
+                await run.ShowAsync(
+                    await run.Api.GetAsync(ApiClient.Path("v2", "clusters"), cancellationToken),
+                    answer => StatusView.ShowClusters(run.Screen, answer.Read<List<ClusterModel>>())
+                );
+                if (run.AsJson)
+                {
+                    return;
+                }
+                var open = await run.Api.GetAsync(
+                    ApiClient.Path("v2", "recoveries") + $"?unacknowledged=true&size={StatusView.Most + 1}",
+                    cancellationToken
+                );
+                StatusView.ShowRecoveries(run.Screen, open.Read<List<RecoveryModel>>());
+            }
+        );
 }

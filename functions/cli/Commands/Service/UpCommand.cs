@@ -13,26 +13,60 @@ internal static class UpCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var config = new Option<string>("--config") { Description = "Configuration file. Default: ham4db.conf.json in /etc, ./conf and .; later ones override earlier ones.", HelpName = "file" };
-        var listen = ListenOption.Create("Address to serve on. Default: ListenAddress of the configuration, else 127.0.0.1:3000.");
-        var data = new Option<string>("--data") { Description = "Folder for everything that is kept. Default: DataFolder of the configuration, else ~/.local/state/ham4db.", HelpName = "folder" };
-        var command = new Command("up", "Serve the API, watch the fleet, recover it. Ends with Ctrl-C.") { config, listen, data };
-        command.SetAction(async (parsed, cancellationToken) =>
+        var config = new Option<string>("--config")
         {
-            var configuration = Load(environment, parsed.GetValue(config), parsed.GetValue(listen), parsed.GetValue(data));
-            await ServeAsync(environment, configuration, cancellationToken);
-            return ExitCodes.Ok;
-        });
+            Description =
+                "Configuration file. Default: ham4db.conf.json in /etc, ./conf and .; later ones override earlier ones.",
+            HelpName = "file",
+        };
+        var listen = ListenOption.Create(
+            "Address to serve on. Default: ListenAddress of the configuration, else 127.0.0.1:3000."
+        );
+        var data = new Option<string>("--data")
+        {
+            Description =
+                "Folder for everything that is kept. Default: DataFolder of the configuration, else ~/.local/state/ham4db.",
+            HelpName = "folder",
+        };
+        var command = new Command("up", "Serve the API, watch the fleet, recover it. Ends with Ctrl-C.")
+        {
+            config,
+            listen,
+            data,
+        };
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                var configuration = Load(
+                    environment,
+                    parsed.GetValue(config),
+                    parsed.GetValue(listen),
+                    parsed.GetValue(data)
+                );
+                await ServeAsync(environment, configuration, cancellationToken);
+                return ExitCodes.Ok;
+            }
+        );
         return command;
     }
 
-    private static async Task ServeAsync(CliEnvironment environment, ConfigurationState configuration, CancellationToken cancellationToken)
+    private static async Task ServeAsync(
+        CliEnvironment environment,
+        ConfigurationState configuration,
+        CancellationToken cancellationToken
+    )
     {
         var options = configuration.Options;
         using var reload = ReloadSignal.Listen(configuration, environment);
         var level = options.Debug ? LogLevel.Debug : LogLevel.Information;
-        await using var app = await AppHost.StartAsync(configuration, logging => LogLines.Use(logging, environment, level), cancellationToken);
-        new Screen(environment).Line(SafeText.Markup($"Ham4Db serves on {app.Address} and keeps its data in {options.DataFolder}"));
+        await using var app = await AppHost.StartAsync(
+            configuration,
+            logging => LogLines.Use(logging, environment, level),
+            cancellationToken
+        );
+        new Screen(environment).Line(
+            SafeText.Markup($"Ham4Db serves on {app.Address} and keeps its data in {options.DataFolder}")
+        );
         try
         {
             await app.WaitAsync(cancellationToken);
@@ -43,19 +77,32 @@ internal static class UpCommand
             return;
         }
 
-        throw new CliException(ExitCodes.DataFolder, $"The data in {options.DataFolder} cannot be written any more; the log says why.");
+        throw new CliException(
+            ExitCodes.DataFolder,
+            $"The data in {options.DataFolder} cannot be written any more; the log says why."
+        );
     }
 
     private static ConfigurationState Load(CliEnvironment environment, string? file, string? listen, string? data)
     {
         // The command line is stronger than everything else.
         var given = new Dictionary<string, string?>(StringComparer.Ordinal);
-        if (listen is not null) given["Ham4Db:ListenAddress"] = listen;
-        if (data is not null) given["Ham4Db:DataFolder"] = Path.GetFullPath(data);
+        if (listen is not null)
+        {
+            given["Ham4Db:ListenAddress"] = listen;
+        }
+        if (data is not null)
+        {
+            given["Ham4Db:DataFolder"] = Path.GetFullPath(data);
+        }
         try
         {
             var settings = new ConfigurationBuilder().AddEnvironmentVariables().AddInMemoryCollection(given).Build();
-            var configuration = ConfigurationState.Load(new OptionsLoader(environment.Variable, Directory.GetCurrentDirectory()), file, settings);
+            var configuration = ConfigurationState.Load(
+                new OptionsLoader(environment.Variable, Directory.GetCurrentDirectory()),
+                file,
+                settings
+            );
             foreach (var note in configuration.Notes)
             {
                 var word = note.Level == ConfigurationNoteLevel.Warning ? "Warning: " : "";

@@ -12,14 +12,27 @@ internal static class Callers
     public const string Admin = "admin-token-for-the-tests";
 
     /// <summary>A token for each role, no limits of rates.</summary>
-    public static Ham4DbOptions WithTokens(this Ham4DbOptions options) => options with
-    {
-        AuthenticationMethod = "token",
-        AccessTokens = new Dictionary<string, string> { ["v"] = Viewer, ["o"] = Operator, ["a"] = Admin, ["g"] = Agent },
-        AccessRoles = new Dictionary<string, string> { ["token:v"] = "viewer", ["token:o"] = "operator", ["token:a"] = "admin", ["token:g"] = "agent" },
-        HTTPMaxReadsPerSecond = 0,
-        HTTPMaxChangesPerSecond = 0,
-    };
+    public static Ham4DbOptions WithTokens(this Ham4DbOptions options) =>
+        options with
+        {
+            AuthenticationMethod = "token",
+            AccessTokens = new Dictionary<string, string>
+            {
+                ["v"] = Viewer,
+                ["o"] = Operator,
+                ["a"] = Admin,
+                ["g"] = Agent,
+            },
+            AccessRoles = new Dictionary<string, string>
+            {
+                ["token:v"] = "viewer",
+                ["token:o"] = "operator",
+                ["token:a"] = "admin",
+                ["token:g"] = "agent",
+            },
+            HTTPMaxReadsPerSecond = 0,
+            HTTPMaxChangesPerSecond = 0,
+        };
 
     public static (string Name, string Value) Bearer(string token) => ("Authorization", "Bearer " + token);
 

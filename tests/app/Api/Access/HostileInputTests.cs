@@ -51,9 +51,13 @@ public sealed partial class HostileInputTests
             {
                 foreach (var problem in await TryAllAsync(host, endpoint))
                 {
-                    lock (wrong) wrong.Add(problem);
+                    lock (wrong)
+                    {
+                        wrong.Add(problem);
+                    }
                 }
-            });
+            }
+        );
         Assert.Equal([], wrong);
         Assert.Equal(before, await FleetPrint.OfAsync(host));
         Assert.Equal("OK", (await host.GetAsync("/api/_ping")).Raw.GetString());
@@ -63,19 +67,33 @@ public sealed partial class HostileInputTests
     {
         List<string> wrong = [];
         var changes = AccessTable.Of(endpoint)!.Changes;
-        foreach (var method in endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods.Where(m => m != "HEAD"))
+        foreach (
+            var method in endpoint
+                .Metadata.GetRequiredMetadata<IHttpMethodMetadata>()
+                .HttpMethods.Where(m => m != "HEAD")
+        )
         {
             var hasParameters = endpoint.RoutePattern.Parameters.Count > 0;
             foreach (var value in Values)
             {
                 // Without a parameter there is nothing hostile in the path of a change that would be done.
-                if (!hasParameters && changes) break;
-                var query = $"?page={Uri.EscapeDataString(value)}&cluster={Uri.EscapeDataString(value)}&pattern=(&wait={Uri.EscapeDataString(value)}";
+                if (!hasParameters && changes)
+                {
+                    break;
+                }
+                var query =
+                    $"?page={Uri.EscapeDataString(value)}&cluster={Uri.EscapeDataString(value)}&pattern=(&wait={Uri.EscapeDataString(value)}";
                 await AskAsync(method, Fill(endpoint, value) + (method == "GET" ? query : ""), body: null);
             }
 
-            if (method != "POST" || !PathOf(endpoint).StartsWith("/api/v2", StringComparison.Ordinal)) continue;
-            foreach (var body in Bodies) await AskAsync(method, Fill(endpoint, "nosuch"), body);
+            if (method != "POST" || !PathOf(endpoint).StartsWith("/api/v2", StringComparison.Ordinal))
+            {
+                continue;
+            }
+            foreach (var body in Bodies)
+            {
+                await AskAsync(method, Fill(endpoint, "nosuch"), body);
+            }
             await AskTooMuchAsync(method, Fill(endpoint, "nosuch"));
         }
 
@@ -85,31 +103,70 @@ public sealed partial class HostileInputTests
         {
             using var request = new HttpRequestMessage(new HttpMethod(method), path);
             request.Headers.TryAddWithoutValidation("X-Ham4Db-Actor", "<b>' OR 1=1");
-            if (body is not null) request.Content = new StringContent(body, Encoding.UTF8, "application/json");
-            using var response = await host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, ApiHost.Cancellation);
-            var text = response.Content.Headers.ContentType?.MediaType == "text/event-stream" ? "" : await response.Content.ReadAsStringAsync(ApiHost.Cancellation);
-            if (Judge(path, response, text) is { } problem) wrong.Add($"{method} {path[..Math.Min(path.Length, 120)]} {body}: {problem}");
+            if (body is not null)
+            {
+                request.Content = new StringContent(body, Encoding.UTF8, "application/json");
+            }
+            using var response = await host.Http.SendAsync(
+                request,
+                HttpCompletionOption.ResponseHeadersRead,
+                ApiHost.Cancellation
+            );
+            var text =
+                response.Content.Headers.ContentType?.MediaType == "text/event-stream"
+                    ? ""
+                    : await response.Content.ReadAsStringAsync(ApiHost.Cancellation);
+            if (Judge(path, response, text) is { } problem)
+            {
+                wrong.Add($"{method} {path[..Math.Min(path.Length, 120)]} {body}: {problem}");
+            }
         }
 
         async Task AskTooMuchAsync(string method, string path)
         {
-            using var request = new HttpRequestMessage(new HttpMethod(method), path) { Content = new ByteArrayContent(new byte[10 << 20]) };
+            using var request = new HttpRequestMessage(new HttpMethod(method), path)
+            {
+                Content = new ByteArrayContent(new byte[10 << 20]),
+            };
             request.Headers.ExpectContinue = true;
             using var response = await host.Http.SendAsync(request, ApiHost.Cancellation);
-            if (response.StatusCode != HttpStatusCode.RequestEntityTooLarge) wrong.Add($"{method} {path} with 10 MB: {response.StatusCode}");
+            if (response.StatusCode != HttpStatusCode.RequestEntityTooLarge)
+            {
+                wrong.Add($"{method} {path} with 10 MB: {response.StatusCode}");
+            }
         }
     }
 
     private static string? Judge(string path, HttpResponseMessage response, string text)
     {
-        if (response.Headers.Contains("X-Injected")) return "a header was injected";
-        if (text.Contains("<script>", StringComparison.OrdinalIgnoreCase)) return "a script came back as it was";
-        if (text.Contains("Internal error", StringComparison.Ordinal) || text.Contains("   at ", StringComparison.Ordinal)) return text;
-        if ((int)response.StatusCode < 500 || response.StatusCode == HttpStatusCode.BadGateway) return null;
-        return !path.StartsWith("/api/v2", StringComparison.Ordinal) && text.Contains("\"Code\":\"ERROR\"", StringComparison.Ordinal) ? null : $"{response.StatusCode} {text}";
+        if (response.Headers.Contains("X-Injected"))
+        {
+            return "a header was injected";
+        }
+        if (text.Contains("<script>", StringComparison.OrdinalIgnoreCase))
+        {
+            return "a script came back as it was";
+        }
+        if (
+            text.Contains("Internal error", StringComparison.Ordinal)
+            || text.Contains("   at ", StringComparison.Ordinal)
+        )
+        {
+            return text;
+        }
+        if ((int)response.StatusCode < 500 || response.StatusCode == HttpStatusCode.BadGateway)
+        {
+            return null;
+        }
+        return
+            !path.StartsWith("/api/v2", StringComparison.Ordinal)
+            && text.Contains("\"Code\":\"ERROR\"", StringComparison.Ordinal)
+            ? null
+            : $"{response.StatusCode} {text}";
     }
 
-    private static string Fill(RouteEndpoint endpoint, string value) => Parameter().Replace(PathOf(endpoint), _ => Uri.EscapeDataString(value));
+    private static string Fill(RouteEndpoint endpoint, string value) =>
+        Parameter().Replace(PathOf(endpoint), _ => Uri.EscapeDataString(value));
 
     private static string PathOf(RouteEndpoint endpoint) => "/" + endpoint.RoutePattern.RawText!.Trim('/');
 

@@ -33,9 +33,13 @@ internal sealed class LoopbackProvider : IAsyncDisposable
         {
             Interlocked.Increment(ref _reads);
             await Answering;
-            return Results.Json(new Dictionary<string, string> { ["issuer"] = Address, ["jwks_uri"] = Address + "/keys" });
+            return Results.Json(
+                new Dictionary<string, string> { ["issuer"] = Address, ["jwks_uri"] = Address + "/keys" }
+            );
         });
-        _app.MapGet("/tenant/keys", () => Results.Text(JsonSerializer.Serialize(new { keys = _served.Select(Public) }), "application/json"));
+        _app.MapGet("/tenant/keys", () =>
+            Results.Text(JsonSerializer.Serialize(new { keys = _served.Select(Public) }), "application/json")
+        );
         Key = AddKey("first");
     }
 
@@ -66,26 +70,39 @@ internal sealed class LoopbackProvider : IAsyncDisposable
     /// <param name="keepOld">Go on serving the old ones.</param>
     public void Rotate(string id, bool keepOld)
     {
-        if (!keepOld) _served.Clear();
+        if (!keepOld)
+        {
+            _served.Clear();
+        }
         Key = AddKey(id);
     }
 
     /// <summary>Makes a token that is right, but for what is given.</summary>
     public string Token(
-        string? issuer = null, string audience = Audience, SecurityKey? key = null, string algorithm = SecurityAlgorithms.RsaSha256,
-        int validForSeconds = 600, params (string Name, object Value)[] claims)
+        string? issuer = null,
+        string audience = Audience,
+        SecurityKey? key = null,
+        string algorithm = SecurityAlgorithms.RsaSha256,
+        int validForSeconds = 600,
+        params (string Name, object Value)[] claims
+    )
     {
         var now = TimeProvider.System.GetUtcNow().UtcDateTime;
-        return new JsonWebTokenHandler().CreateToken(new SecurityTokenDescriptor
-        {
-            Issuer = issuer ?? Address,
-            Audience = audience,
-            IssuedAt = now.AddHours(-2),
-            NotBefore = now.AddHours(-2),
-            Expires = now.AddSeconds(validForSeconds),
-            Claims = claims.Append(("sub", "4711")).DistinctBy(claim => claim.Item1).ToDictionary(claim => claim.Item1, claim => claim.Item2),
-            SigningCredentials = new SigningCredentials(key ?? Key, algorithm),
-        });
+        return new JsonWebTokenHandler().CreateToken(
+            new SecurityTokenDescriptor
+            {
+                Issuer = issuer ?? Address,
+                Audience = audience,
+                IssuedAt = now.AddHours(-2),
+                NotBefore = now.AddHours(-2),
+                Expires = now.AddSeconds(validForSeconds),
+                Claims = claims
+                    .Append(("sub", "4711"))
+                    .DistinctBy(claim => claim.Item1)
+                    .ToDictionary(claim => claim.Item1, claim => claim.Item2),
+                SigningCredentials = new SigningCredentials(key ?? Key, algorithm),
+            }
+        );
     }
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();

@@ -21,7 +21,12 @@ public sealed class OidcTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _provider = await LoopbackProvider.StartAsync();
-        _options = new Ham4DbOptions { AuthenticationMethod = "oidc", OidcAuthority = _provider.Address, OidcAudiences = ["other", LoopbackProvider.Audience] };
+        _options = new Ham4DbOptions
+        {
+            AuthenticationMethod = "oidc",
+            OidcAuthority = _provider.Address,
+            OidcAudiences = ["other", LoopbackProvider.Audience],
+        };
         _keys = new OidcKeys(_options, _time, NullLogger<OidcKeys>.Instance);
     }
 
@@ -34,7 +39,9 @@ public sealed class OidcTests : IAsyncLifetime
     [Fact]
     public async Task A_token_of_the_provider_says_who_it_is()
     {
-        var token = _provider.Token(claims: [("preferred_username", "alice@example.com"), ("roles", new[] { "Operator", "unknown" })]);
+        var token = _provider.Token(
+            claims: [("preferred_username", "alice@example.com"), ("roles", new[] { "Operator", "unknown" })]
+        );
         var identity = (await AskAsync(token)).Identity!;
         Assert.Equal(("alice@example.com", AccessRole.Operator), (identity.Name, identity.RoleEverywhere));
     }
@@ -51,14 +58,24 @@ public sealed class OidcTests : IAsyncLifetime
     {
         _options = _options with
         {
-            AccessRoles = new Dictionary<string, string> { ["user:4711"] = "viewer", ["group:g1"] = "operator", ["role:Ham4Db.Admin"] = "admin", ["user:root"] = "admin" },
+            AccessRoles = new Dictionary<string, string>
+            {
+                ["user:4711"] = "viewer",
+                ["group:g1"] = "operator",
+                ["role:Ham4Db.Admin"] = "admin",
+                ["user:root"] = "admin",
+            },
         };
-        async Task<AccessRole> RoleAsync(params (string, object)[] claims) => (await AskAsync(_provider.Token(claims: claims))).Identity!.HighestRole;
+        async Task<AccessRole> RoleAsync(params (string, object)[] claims) =>
+            (await AskAsync(_provider.Token(claims: claims))).Identity!.HighestRole;
         Assert.Equal(AccessRole.Viewer, await RoleAsync());
         Assert.Equal(AccessRole.Operator, await RoleAsync(("groups", new[] { "g0", "g1" })));
         Assert.Equal(AccessRole.Admin, await RoleAsync(("roles", new[] { "Ham4Db.Admin" })));
         Assert.Equal(AccessRole.Admin, await RoleAsync(("roles", "Ham4Db.Admin")));
-        Assert.Equal(AccessRole.None, await RoleAsync(("sub", "4712"), ("preferred_username", "root"), ("roles", new[] { "admin" })));
+        Assert.Equal(
+            AccessRole.None,
+            await RoleAsync(("sub", "4712"), ("preferred_username", "root"), ("roles", new[] { "admin" }))
+        );
         Assert.Equal(AccessRole.Admin, await RoleAsync(("sub", "4712"), ("oid", "root")));
     }
 
@@ -69,20 +86,45 @@ public sealed class OidcTests : IAsyncLifetime
         var parts = valid.Split('.');
         var unsigned = Base64UrlEncoder.Encode("""{"alg":"none","typ":"JWT"}""") + "." + parts[1] + ".";
         // Somebody signs with the public key as if it were a shared secret.
-        var shared = new SymmetricSecurityKey(Encoding.UTF8.GetBytes(Base64UrlEncoder.Encode(_provider.Key.Rsa.ExportRSAPublicKey()))) { KeyId = _provider.Key.KeyId };
-        foreach (var (token, problem) in new[]
+        var shared = new SymmetricSecurityKey(
+            Encoding.UTF8.GetBytes(Base64UrlEncoder.Encode(_provider.Key.Rsa.ExportRSAPublicKey()))
+        )
         {
-            (_provider.Token(issuer: "https://evil.example.com"), "the token comes from another issuer."),
-            (_provider.Token(audience: "api://something-else"), "the token is meant for another audience."),
-            (_provider.Token(validForSeconds: -3600), "the token has expired."),
-            (_provider.Token(key: LoopbackProvider.StrangersKey("first")), "the token's signature does not fit to the provider's keys."),
-            (_provider.Token(key: LoopbackProvider.StrangersKey("nobody's")), "the token's signature does not fit to the provider's keys."),
-            (_provider.Token(key: shared, algorithm: SecurityAlgorithms.HmacSha256), "the token's signature does not fit to the provider's keys."),
-            (unsigned, "the token's signature does not fit to the provider's keys."),
-            (parts[0] + "." + Base64UrlEncoder.Encode(Base64UrlEncoder.Decode(parts[1]).Replace("4711", "4712", StringComparison.Ordinal)) + "." + parts[2], "the token's signature does not fit to the provider's keys."),
-            ("not a token", "the bearer token is no JSON web token."),
-            (_provider.Token(claims: [("sub", "")]), "the token does not say whose it is: it has no claim sub."),
-        })
+            KeyId = _provider.Key.KeyId,
+        };
+        foreach (
+            var (token, problem) in new[]
+            {
+                (_provider.Token(issuer: "https://evil.example.com"), "the token comes from another issuer."),
+                (_provider.Token(audience: "api://something-else"), "the token is meant for another audience."),
+                (_provider.Token(validForSeconds: -3600), "the token has expired."),
+                (
+                    _provider.Token(key: LoopbackProvider.StrangersKey("first")),
+                    "the token's signature does not fit to the provider's keys."
+                ),
+                (
+                    _provider.Token(key: LoopbackProvider.StrangersKey("nobody's")),
+                    "the token's signature does not fit to the provider's keys."
+                ),
+                (
+                    _provider.Token(key: shared, algorithm: SecurityAlgorithms.HmacSha256),
+                    "the token's signature does not fit to the provider's keys."
+                ),
+                (unsigned, "the token's signature does not fit to the provider's keys."),
+                (
+                    parts[0]
+                        + "."
+                        + Base64UrlEncoder.Encode(
+                            Base64UrlEncoder.Decode(parts[1]).Replace("4711", "4712", StringComparison.Ordinal)
+                        )
+                        + "."
+                        + parts[2],
+                    "the token's signature does not fit to the provider's keys."
+                ),
+                ("not a token", "the bearer token is no JSON web token."),
+                (_provider.Token(claims: [("sub", "")]), "the token does not say whose it is: it has no claim sub."),
+            }
+        )
         {
             var outcome = await AskAsync(token);
             Assert.Null(outcome.Identity);
@@ -107,10 +149,16 @@ public sealed class OidcTests : IAsyncLifetime
     public async Task Who_invents_keys_does_not_make_the_provider_be_asked_each_time()
     {
         Assert.NotNull((await AskAsync(_provider.Token())).Identity);
-        for (var i = 0; i < 20; i++) Assert.Null((await AskAsync(_provider.Token(key: LoopbackProvider.StrangersKey($"k{i}")))).Identity);
+        for (var i = 0; i < 20; i++)
+        {
+            Assert.Null((await AskAsync(_provider.Token(key: LoopbackProvider.StrangersKey($"k{i}")))).Identity);
+        }
         Assert.Equal(1, _provider.Reads);
         _time.Advance(TimeSpan.FromSeconds(10));
-        for (var i = 0; i < 20; i++) Assert.Null((await AskAsync(_provider.Token(key: LoopbackProvider.StrangersKey($"k{i}")))).Identity);
+        for (var i = 0; i < 20; i++)
+        {
+            Assert.Null((await AskAsync(_provider.Token(key: LoopbackProvider.StrangersKey($"k{i}")))).Identity);
+        }
         Assert.Equal(2, _provider.Reads);
     }
 
@@ -131,7 +179,10 @@ public sealed class OidcTests : IAsyncLifetime
         var answering = new TaskCompletionSource();
         _provider.Answering = answering.Task;
         _time.Advance(TimeSpan.FromHours(2));
-        for (var i = 0; i < 20; i++) Assert.NotNull((await AskAsync(token)).Identity);
+        for (var i = 0; i < 20; i++)
+        {
+            Assert.NotNull((await AskAsync(token)).Identity);
+        }
         await UntilAsync(() => _provider.Reads == 2);
         // Nor does one whose token names a key that there is not.
         var stranger = AskAsync(_provider.Token(key: LoopbackProvider.StrangersKey("nobody's")));
@@ -155,16 +206,28 @@ public sealed class OidcTests : IAsyncLifetime
     [Fact]
     public async Task The_service_accepts_them_and_names_their_owner_in_the_audit()
     {
-        await using var host = await ApiHost.StartAsync(options => options with
-        {
-            AuthenticationMethod = "oidc",
-            OidcAuthority = _provider.Address,
-            OidcAudiences = [LoopbackProvider.Audience],
-        });
-        var admin = Callers.Bearer(_provider.Token(claims: [("preferred_username", "alice"), ("roles", new[] { "admin" })]));
+        await using var host = await ApiHost.StartAsync(options =>
+            options with
+            {
+                AuthenticationMethod = "oidc",
+                OidcAuthority = _provider.Address,
+                OidcAudiences = [LoopbackProvider.Audience],
+            }
+        );
+        var admin = Callers.Bearer(
+            _provider.Token(claims: [("preferred_username", "alice"), ("roles", new[] { "admin" })])
+        );
         _ = (await host.GetAsync("/api/disable-global-recoveries", admin)).Ok;
-        Assert.Equal("alice", (await host.Store.Audit.ListAsync(null, ApiHost.Cancellation).ToListAsync(ApiHost.Cancellation)).Single().Actor);
-        Assert.Equal(HttpStatusCode.Forbidden, (await host.GetAsync("/api/clusters", Callers.Bearer(_provider.Token()))).Status);
+        Assert.Equal(
+            "alice",
+            (await host.Store.Audit.ListAsync(null, ApiHost.Cancellation).ToListAsync(ApiHost.Cancellation))
+                .Single()
+                .Actor
+        );
+        Assert.Equal(
+            HttpStatusCode.Forbidden,
+            (await host.GetAsync("/api/clusters", Callers.Bearer(_provider.Token()))).Status
+        );
         var expired = await host.GetAsync("/api/v2/clusters", Callers.Bearer(_provider.Token(validForSeconds: -3600)));
         Assert.Equal("Unauthorized: the token has expired.", expired.Problem(HttpStatusCode.Unauthorized));
     }
@@ -174,27 +237,38 @@ public sealed class OidcTests : IAsyncLifetime
     {
         var token = _provider.Token();
         await _provider.DisposeAsync();
-        await using var host = await ApiHost.StartAsync(options => options with
-        {
-            AuthenticationMethod = "oidc",
-            OidcAuthority = "http://127.0.0.1:1/tenant",
-            OidcAudiences = [LoopbackProvider.Audience],
-        });
+        await using var host = await ApiHost.StartAsync(options =>
+            options with
+            {
+                AuthenticationMethod = "oidc",
+                OidcAuthority = "http://127.0.0.1:1/tenant",
+                OidcAudiences = [LoopbackProvider.Audience],
+            }
+        );
         var reply = await host.GetAsync("/api/v2/clusters", Callers.Bearer(token));
-        Assert.Contains("cannot be asked for its keys", reply.Problem(HttpStatusCode.ServiceUnavailable), StringComparison.Ordinal);
+        Assert.Contains(
+            "cannot be asked for its keys",
+            reply.Problem(HttpStatusCode.ServiceUnavailable),
+            StringComparison.Ordinal
+        );
         Assert.Equal(HttpStatusCode.OK, (await host.GetAsync("/api/lb-check", Callers.Bearer(token))).Status);
     }
 
     private static async Task UntilAsync(Func<bool> condition)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!condition()) await Task.Delay(20, limit.Token);
+        while (!condition())
+        {
+            await Task.Delay(20, limit.Token);
+        }
     }
 
     private async Task<Authentication> AskAsync(string token)
     {
         var context = new DefaultHttpContext();
         context.Request.Headers.Authorization = "Bearer " + token;
-        return (await new OidcAuthenticator(_options, new RoleMap(_options.AccessRoles), _keys).AuthenticateAsync(context))!;
+        return (
+            await new OidcAuthenticator(_options, new RoleMap(_options.AccessRoles), _keys).AuthenticateAsync(context)
+        )!;
     }
 }

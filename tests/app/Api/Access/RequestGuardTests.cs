@@ -17,9 +17,13 @@ public sealed class RequestGuardTests
     {
         await using var host = await ApiHost.StartAsync();
         using var response = await host.Http.GetAsync(path, ApiHost.Cancellation);
-        string Header(string name) => response.Headers.TryGetValues(name, out var values) ? string.Join('|', values) : "";
+        string Header(string name) =>
+            response.Headers.TryGetValues(name, out var values) ? string.Join('|', values) : "";
         Assert.StartsWith("default-src 'none'", Header("Content-Security-Policy"), StringComparison.Ordinal);
-        Assert.Equal(("nosniff", "DENY", "no-referrer"), (Header("X-Content-Type-Options"), Header("X-Frame-Options"), Header("Referrer-Policy")));
+        Assert.Equal(
+            ("nosniff", "DENY", "no-referrer"),
+            (Header("X-Content-Type-Options"), Header("X-Frame-Options"), Header("Referrer-Policy"))
+        );
         Assert.Equal("", Header("Server"));
     }
 
@@ -29,10 +33,16 @@ public sealed class RequestGuardTests
     public async Task A_body_of_many_megabytes_is_refused(string path)
     {
         await using var host = await ApiHost.StartAsync();
-        using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = new ByteArrayContent(new byte[10 << 20]) };
+        using var request = new HttpRequestMessage(HttpMethod.Post, path)
+        {
+            Content = new ByteArrayContent(new byte[10 << 20]),
+        };
         request.Headers.ExpectContinue = true;
         // It does not begin to send the body while a busy machine takes its time to refuse it.
-        using var client = new HttpClient(new SocketsHttpHandler { Expect100ContinueTimeout = TimeSpan.FromMinutes(1) }) { BaseAddress = host.Http.BaseAddress };
+        using var client = new HttpClient(new SocketsHttpHandler { Expect100ContinueTimeout = TimeSpan.FromMinutes(1) })
+        {
+            BaseAddress = host.Http.BaseAddress,
+        };
         using var response = await client.SendAsync(request, ApiHost.Cancellation);
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, response.StatusCode);
         Assert.Equal("OK", (await host.GetAsync("/api/_ping")).Raw.GetString());
@@ -56,9 +66,17 @@ public sealed class RequestGuardTests
         await host.AddClusterAsync("seen");
         var cluster = (await host.Store.GetClusterIdAsync((await host.AddClusterAsync("left"))[0]))!;
         await BecomesAsync(HttpStatusCode.OK);
-        await host.Store.Clusters.SaveHeartbeatAsync(cluster, new Heartbeat(DateTimeOffset.UtcNow.AddMinutes(-2), "gone"), ApiHost.Cancellation);
+        await host.Store.Clusters.SaveHeartbeatAsync(
+            cluster,
+            new Heartbeat(DateTimeOffset.UtcNow.AddMinutes(-2), "gone"),
+            ApiHost.Cancellation
+        );
         await BecomesAsync(HttpStatusCode.ServiceUnavailable);
-        await host.Store.Clusters.SaveHeartbeatAsync(cluster, new Heartbeat(DateTimeOffset.UtcNow, "another"), ApiHost.Cancellation);
+        await host.Store.Clusters.SaveHeartbeatAsync(
+            cluster,
+            new Heartbeat(DateTimeOffset.UtcNow, "another"),
+            ApiHost.Cancellation
+        );
         await BecomesAsync(HttpStatusCode.OK);
 
         async Task BecomesAsync(HttpStatusCode expected)
@@ -74,7 +92,13 @@ public sealed class RequestGuardTests
     [Fact]
     public async Task Who_asks_too_often_is_told_when_to_come_back_and_changes_are_fewer()
     {
-        await using var host = await ApiHost.StartAsync(options => options.WithTokens() with { HTTPMaxChangesPerSecond = 1, HTTPMaxReadsPerSecond = 1000 });
+        await using var host = await ApiHost.StartAsync(options =>
+            options.WithTokens() with
+            {
+                HTTPMaxChangesPerSecond = 1,
+                HTTPMaxReadsPerSecond = 1000,
+            }
+        );
         Task<ApiReply> AskAsync(string token) => host.GetAsync("/api/enable-global-recoveries", Callers.Bearer(token));
         var replies = await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => AskAsync(Callers.Admin)));
         var refused = replies.First(reply => reply.Status == HttpStatusCode.TooManyRequests);
@@ -89,14 +113,25 @@ public sealed class RequestGuardTests
     [Fact]
     public async Task A_refusal_for_asking_too_often_says_how_long_to_wait()
     {
-        await using var host = await ApiHost.StartAsync(options => options.WithTokens() with { HTTPMaxReadsPerSecond = 1 });
-        var waits = await Task.WhenAll(Enumerable.Range(0, 100).Select(async _ =>
-        {
-            using var request = new HttpRequestMessage(HttpMethod.Get, "/api/v2/clusters");
-            request.Headers.TryAddWithoutValidation("Authorization", "Bearer " + Callers.Viewer);
-            using var response = await host.Http.SendAsync(request, ApiHost.Cancellation);
-            return response.StatusCode == HttpStatusCode.TooManyRequests ? response.Headers.RetryAfter?.Delta : null;
-        }));
+        await using var host = await ApiHost.StartAsync(options =>
+            options.WithTokens() with
+            {
+                HTTPMaxReadsPerSecond = 1,
+            }
+        );
+        var waits = await Task.WhenAll(
+            Enumerable
+                .Range(0, 100)
+                .Select(async _ =>
+                {
+                    using var request = new HttpRequestMessage(HttpMethod.Get, "/api/v2/clusters");
+                    request.Headers.TryAddWithoutValidation("Authorization", "Bearer " + Callers.Viewer);
+                    using var response = await host.Http.SendAsync(request, ApiHost.Cancellation);
+                    return response.StatusCode == HttpStatusCode.TooManyRequests
+                        ? response.Headers.RetryAfter?.Delta
+                        : null;
+                })
+        );
         Assert.Contains(waits, wait => wait >= TimeSpan.FromSeconds(1));
     }
 }

@@ -14,7 +14,10 @@ public sealed class RequestLimitTests(ReadOnlyFleet fleet) : IClassFixture<ReadO
     public async Task A_path_has_eight_thousand_characters(string path, string type)
     {
         var room = RequestGuard.MaxPath - path.Length;
-        Assert.NotEqual(HttpStatusCode.RequestUriTooLong, (await fleet.Host.GetAsync(path + new string('a', room))).Status);
+        Assert.NotEqual(
+            HttpStatusCode.RequestUriTooLong,
+            (await fleet.Host.GetAsync(path + new string('a', room))).Status
+        );
         var refused = await fleet.Host.GetAsync(path + new string('a', room + 1));
         Assert.Equal((HttpStatusCode.RequestUriTooLong, type), (refused.Status, refused.ContentType));
         Assert.Contains("longer than 8192 characters", refused.Text, StringComparison.Ordinal);
@@ -24,7 +27,10 @@ public sealed class RequestLimitTests(ReadOnlyFleet fleet) : IClassFixture<ReadO
     public async Task Headers_have_thirty_two_kibibytes_and_are_a_hundred()
     {
         Assert.Equal(HttpStatusCode.OK, (await AskAsync(("X-Long", new string('a', 30_000)))).Status);
-        Assert.Equal(HttpStatusCode.RequestHeaderFieldsTooLarge, (await AskAsync(("X-Long", new string('a', RequestGuard.MaxHeaders)))).Status);
+        Assert.Equal(
+            HttpStatusCode.RequestHeaderFieldsTooLarge,
+            (await AskAsync(("X-Long", new string('a', RequestGuard.MaxHeaders)))).Status
+        );
         Assert.Equal(HttpStatusCode.OK, (await AskAsync(Many(90))).Status);
         Assert.Equal(HttpStatusCode.RequestHeaderFieldsTooLarge, (await AskAsync(Many(101))).Status);
         static (string, string)[] Many(int count) => [.. Enumerable.Range(0, count).Select(i => ($"X-{i}", "a"))];
@@ -34,7 +40,10 @@ public sealed class RequestLimitTests(ReadOnlyFleet fleet) : IClassFixture<ReadO
     [Fact]
     public async Task A_body_that_does_not_say_its_length_is_cut_off_too()
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, "/api/v2/pools") { Content = new StreamContent(new Endless(3 * RequestGuard.MaxBody)) };
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/api/v2/pools")
+        {
+            Content = new StreamContent(new Endless(3 * RequestGuard.MaxBody)),
+        };
         request.Headers.TransferEncodingChunked = true;
         using var response = await fleet.Host.Http.SendAsync(request, ApiHost.Cancellation);
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, response.StatusCode);
@@ -48,8 +57,13 @@ public sealed class RequestLimitTests(ReadOnlyFleet fleet) : IClassFixture<ReadO
         var deep = await fleet.Host.PostAsync(path, Nested(65));
         Assert.Equal(HttpStatusCode.BadRequest, deep.Status);
         Assert.Contains("nested deeper than 64 levels", deep.Text, StringComparison.Ordinal);
-        Assert.DoesNotContain("nested deeper", (await fleet.Host.PostAsync(path, Nested(64))).Text, StringComparison.Ordinal);
-        static string Nested(int levels) => $$"""{"more":{{new string('[', levels - 1)}}{{new string(']', levels - 1)}}}""";
+        Assert.DoesNotContain(
+            "nested deeper",
+            (await fleet.Host.PostAsync(path, Nested(64))).Text,
+            StringComparison.Ordinal
+        );
+        static string Nested(int levels) =>
+            $$"""{"more":{{new string('[', levels - 1)}}{{new string(']', levels - 1)}}}""";
     }
 
     [Theory]
@@ -60,28 +74,53 @@ public sealed class RequestLimitTests(ReadOnlyFleet fleet) : IClassFixture<ReadO
         await using var host = await ApiHost.StartAsync(options => options with { SupportFuzzyPoolHostnames = true });
         Assert.Equal(HttpStatusCode.OK, (await SubmitAsync(2000)).Status);
         Assert.Contains("a pool may have 2000", (await SubmitAsync(2001)).Text, StringComparison.Ordinal);
-        Assert.Equal(2000, Assert.Single((await host.GetAsync("/api/v2/pools")).Raw.EnumerateArray()).GetProperty("instances").GetArrayLength());
+        Assert.Equal(
+            2000,
+            Assert
+                .Single((await host.GetAsync("/api/v2/pools")).Raw.EnumerateArray())
+                .GetProperty("instances")
+                .GetArrayLength()
+        );
 
         Task<ApiReply> SubmitAsync(int count)
         {
             // As long as the names that clouds give, and written as clients of the older face write them.
-            var names = Enumerable.Range(0, count).Select(i => $"ip-10-0-{i / 250}-{i % 250}.eu-west-1.compute.invalid:3306");
+            var names = Enumerable
+                .Range(0, count)
+                .Select(i => $"ip-10-0-{i / 250}-{i % 250}.eu-west-1.compute.invalid:3306");
             return v2
-                ? host.PostAsync("/api/v2/pools", $$"""{"name":"readers","instances":["{{string.Join("\",\"", names)}}"]}""")
-                : host.GetAsync("/api/submit-pool-instances/readers?instances=" + Uri.EscapeDataString(string.Join(',', names)));
+                ? host.PostAsync(
+                    "/api/v2/pools",
+                    $$"""{"name":"readers","instances":["{{string.Join("\",\"", names)}}"]}"""
+                )
+                : host.GetAsync(
+                    "/api/submit-pool-instances/readers?instances=" + Uri.EscapeDataString(string.Join(',', names))
+                );
         }
     }
 
     [Fact]
     public async Task Of_a_message_a_thousand_alerts_are_read_and_it_is_said_so()
     {
-        var alerts = string.Join(',', Enumerable.Range(0, 1200).Select(i => $$$"""{"labels":{"alertname":"a{{{i}}}","instance":"h{{{i}}}.invalid:1"}}"""));
+        var alerts = string.Join(
+            ',',
+            Enumerable
+                .Range(0, 1200)
+                .Select(i => $$$"""{"labels":{"alertname":"a{{{i}}}","instance":"h{{{i}}}.invalid:1"}}""")
+        );
         var start = Stopwatch.GetTimestamp();
-        var reply = await fleet.Host.PostAsync("/api/v2/alerts/prometheus", $$"""{"version":"4","alerts":[{{alerts}}]}""");
+        var reply = await fleet.Host.PostAsync(
+            "/api/v2/alerts/prometheus",
+            $$"""{"version":"4","alerts":[{{alerts}}]}"""
+        );
         Assert.True(Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(20));
         var ignored = reply.Raw.GetProperty("ignored").EnumerateArray().ToList();
         Assert.Equal(1001, ignored.Count);
-        Assert.Contains("200 further alerts were not read", ignored[^1].GetProperty("reason").GetString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "200 further alerts were not read",
+            ignored[^1].GetProperty("reason").GetString(),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -104,7 +143,11 @@ public sealed class RequestLimitTests(ReadOnlyFleet fleet) : IClassFixture<ReadO
 
         public override long Length => throw new NotSupportedException();
 
-        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+        public override long Position
+        {
+            get => throw new NotSupportedException();
+            set => throw new NotSupportedException();
+        }
 
         public override int Read(byte[] buffer, int offset, int count)
         {
@@ -114,9 +157,7 @@ public sealed class RequestLimitTests(ReadOnlyFleet fleet) : IClassFixture<ReadO
             return read;
         }
 
-        public override void Flush()
-        {
-        }
+        public override void Flush() { }
 
         public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 

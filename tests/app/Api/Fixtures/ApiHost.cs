@@ -58,20 +58,41 @@ internal sealed class ApiHost : IAsyncDisposable
     /// <param name="tables">Its tables; null for a file of its own.</param>
     /// <param name="time">Its clock; null for the machine's.</param>
     public static async Task<ApiHost> StartAsync(
-        Func<Ham4DbOptions, Ham4DbOptions>? change = null, bool realEngine = false, IReadOnlyDictionary<string, string?>? environment = null, ITableStore? tables = null, TimeProvider? time = null)
+        Func<Ham4DbOptions, Ham4DbOptions>? change = null,
+        bool realEngine = false,
+        IReadOnlyDictionary<string, string?>? environment = null,
+        ITableStore? tables = null,
+        TimeProvider? time = null
+    )
     {
         var folder = Directory.CreateTempSubdirectory("ham4db-api-").FullName;
         var fleet = new ScriptedFleet();
-        var options = new Ham4DbOptions { DataFolder = folder, MySQLReplicationUser = "repl", MySQLReplicationPassword = "secret" };
+        var options = new Ham4DbOptions
+        {
+            DataFolder = folder,
+            MySQLReplicationUser = "repl",
+            MySQLReplicationPassword = "secret",
+        };
         var builder = FunctionsApplication.CreateBuilder([]).ConfigureFunctionsWebApplication();
         builder.DataFolder = Path.Combine(folder, "durable");
         builder.Urls.Clear();
         builder.Urls.Add("http://127.0.0.1:0");
         builder.StopTimeout = TimeSpan.FromSeconds(2);
         builder.Logging.ClearProviders();
-        builder.AddFunctions([.. typeof(ApiFunction).Assembly.GetExportedTypes().Where(t => t != typeof(ProbeTimer) && t != typeof(UpkeepTimer)), typeof(SideTimer)]);
-        if (tables is not null) builder.Services.AddSingleton(tables);
-        if (time is not null) builder.Services.AddSingleton(time);
+        builder.AddFunctions([
+            .. typeof(ApiFunction)
+                .Assembly.GetExportedTypes()
+                .Where(t => t != typeof(ProbeTimer) && t != typeof(UpkeepTimer)),
+            typeof(SideTimer),
+        ]);
+        if (tables is not null)
+        {
+            builder.Services.AddSingleton(tables);
+        }
+        if (time is not null)
+        {
+            builder.Services.AddSingleton(time);
+        }
         builder.Services.AddSingleton<IHostQueues, EmbeddedQueues>();
         builder.Services.AddHam4Db(change?.Invoke(options) ?? options);
         builder.Configuration.AddInMemoryCollection(environment ?? new Dictionary<string, string?>());
@@ -95,31 +116,55 @@ internal sealed class ApiHost : IAsyncDisposable
 
     private async Task<ApiReply> SendAsync(HttpRequestMessage request, (string Name, string Value)[] headers)
     {
-        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
-        using var response = await Http.SendAsync(request, Cancellation);
-        return new ApiReply(response.StatusCode, response.Content.Headers.ContentType?.MediaType ?? "", await response.Content.ReadAsStringAsync(Cancellation))
+        foreach (var (name, value) in headers)
         {
-            Headers = response.Headers.ToDictionary(header => header.Key, header => string.Join(", ", header.Value), StringComparer.OrdinalIgnoreCase),
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
+        using var response = await Http.SendAsync(request, Cancellation);
+        return new ApiReply(
+            response.StatusCode,
+            response.Content.Headers.ContentType?.MediaType ?? "",
+            await response.Content.ReadAsStringAsync(Cancellation)
+        )
+        {
+            Headers = response.Headers.ToDictionary(
+                header => header.Key,
+                header => string.Join(", ", header.Value),
+                StringComparer.OrdinalIgnoreCase
+            ),
         };
     }
 
     /// <summary>Posts JSON.</summary>
-    public Task<ApiReply> PostAsync(string path, string body, params (string Name, string Value)[] headers) => SendAsync(HttpMethod.Post, path, body, headers);
+    public Task<ApiReply> PostAsync(string path, string body, params (string Name, string Value)[] headers) =>
+        SendAsync(HttpMethod.Post, path, body, headers);
 
     /// <summary>Sends JSON.</summary>
-    public async Task<ApiReply> SendAsync(HttpMethod method, string path, string body, params (string Name, string Value)[] headers)
+    public async Task<ApiReply> SendAsync(
+        HttpMethod method,
+        string path,
+        string body,
+        params (string Name, string Value)[] headers
+    )
     {
-        using var request = new HttpRequestMessage(method, path) { Content = new StringContent(body, System.Text.Encoding.UTF8, "application/json") };
+        using var request = new HttpRequestMessage(method, path)
+        {
+            Content = new StringContent(body, System.Text.Encoding.UTF8, "application/json"),
+        };
         return await SendAsync(request, headers);
     }
 
-    public Task<ApiReply> GetAsync(string path, params (string Name, string Value)[] headers) => SendAsync(HttpMethod.Get, path, headers);
+    public Task<ApiReply> GetAsync(string path, params (string Name, string Value)[] headers) =>
+        SendAsync(HttpMethod.Get, path, headers);
 
     /// <summary>Adds a cluster of scripted servers, discovers and probes it.</summary>
     public async Task<IReadOnlyList<InstanceKey>> AddClusterAsync(string name, int replicas = 2, string alias = "")
     {
         var keys = Fleet.AddCluster(name, replicas, alias);
-        foreach (var key in keys) _ = (await GetAsync($"/api/discover/{key.Host}/{key.Port}")).Ok;
+        foreach (var key in keys)
+        {
+            _ = (await GetAsync($"/api/discover/{key.Host}/{key.Port}")).Ok;
+        }
         await ProbeAsync();
         return keys;
     }
@@ -135,15 +180,24 @@ internal sealed class ApiHost : IAsyncDisposable
     public async Task TendAsync()
     {
         await ProbeAsync();
-        foreach (var cluster in (await Store.Directory.GetAsync(Cancellation)).Select(entry => entry.ClusterId).Distinct())
+        foreach (
+            var cluster in (await Store.Directory.GetAsync(Cancellation)).Select(entry => entry.ClusterId).Distinct()
+        )
         {
             var members = await Store.Members.ListAsync(cluster, Cancellation);
-            await Services.GetRequiredService<MembershipReconciler>().RunAsync(cluster, members, Services.GetRequiredService<DurableTaskClient>(), Cancellation);
+            await Services
+                .GetRequiredService<MembershipReconciler>()
+                .RunAsync(cluster, members, Services.GetRequiredService<DurableTaskClient>(), Cancellation);
         }
     }
 
     /// <summary>Addresses of all known instances.</summary>
-    public async Task<string[]> KnownAsync() => [.. (await Store.Directory.GetAsync(Cancellation)).Select(entry => entry.Key.ToString()).Order(StringComparer.Ordinal)];
+    public async Task<string[]> KnownAsync() =>
+        [
+            .. (await Store.Directory.GetAsync(Cancellation))
+                .Select(entry => entry.Key.ToString())
+                .Order(StringComparer.Ordinal),
+        ];
 
     /// <summary>Writes what a round of probes sees now, as the prober does.</summary>
     public async Task ProbeAsync()
@@ -153,7 +207,15 @@ internal sealed class ApiHost : IAsyncDisposable
             var now = DateTimeOffset.UtcNow;
             var members = new List<ClusterMember>();
             foreach (var member in await Store.Members.ListAsync(cluster.Key, Cancellation))
-                members.Add(TopologyReader.Apply(member, await Fleet.ProbeAsync(member.Key, TimeSpan.FromSeconds(1), Cancellation), now));
+            {
+                members.Add(
+                    TopologyReader.Apply(
+                        member,
+                        await Fleet.ProbeAsync(member.Key, TimeSpan.FromSeconds(1), Cancellation),
+                        now
+                    )
+                );
+            }
             await Store.Members.SaveAsync(cluster.Key, members, Cancellation);
             await Store.Clusters.SaveHeartbeatAsync(cluster.Key, new Heartbeat(now, "test"), Cancellation);
         }
@@ -164,7 +226,12 @@ internal sealed class ApiHost : IAsyncDisposable
     {
         await ProbeAsync();
         foreach (var id in (await Store.Directory.GetAsync(Cancellation)).Select(entry => entry.ClusterId).Distinct())
-            await new TopologyRecorder(Store, TimeProvider.System).RecordAsync(await Service<TopologyReader>().ReadAsync(id, Cancellation), Cancellation);
+        {
+            await new TopologyRecorder(Store, TimeProvider.System).RecordAsync(
+                await Service<TopologyReader>().ReadAsync(id, Cancellation),
+                Cancellation
+            );
+        }
     }
 
     /// <summary>Analyses a cluster as it was last probed, and writes changes down.</summary>
@@ -172,7 +239,13 @@ internal sealed class ApiHost : IAsyncDisposable
     {
         var topology = await Service<TopologyReader>().ReadAsync(clusterId, Cancellation);
         await recorder.RecordAsync(
-            FailureAnalysis.Analyze(topology, Policies.ForAnalysis(Service<Ham4DbOptions>(), topology), DateTimeOffset.UtcNow), Cancellation);
+            FailureAnalysis.Analyze(
+                topology,
+                Policies.ForAnalysis(Service<Ham4DbOptions>(), topology),
+                DateTimeOffset.UtcNow
+            ),
+            Cancellation
+        );
     }
 
     /// <summary>A service of the app.</summary>

@@ -15,7 +15,10 @@ internal static class FleetPrint
             parts.Add(FleetJson.Write(await host.Store.Tags.ListAsync(entry.Key, ApiHost.Cancellation)));
         }
 
-        parts.AddRange(host.Fleet.Servers.OrderBy(s => s.Key).Select(s => $"{s.Key} {s.Source} {s.IsReadOnly} {s.IsReceiving} {s.IsApplying}"));
+        parts.AddRange(
+            host.Fleet.Servers.OrderBy(s => s.Key)
+                .Select(s => $"{s.Key} {s.Source} {s.IsReadOnly} {s.IsReceiving} {s.IsApplying}")
+        );
         return string.Join('\n', parts);
     }
 }

@@ -6,5 +6,6 @@ namespace Ham4Db.Functions.Tests.Api.Fixtures;
 internal static class NoFileWatching
 {
     [ModuleInitializer]
-    internal static void Begin() => Environment.SetEnvironmentVariable("DOTNET_hostBuilder__reloadConfigOnChange", "false");
+    internal static void Begin() =>
+        Environment.SetEnvironmentVariable("DOTNET_hostBuilder__reloadConfigOnChange", "false");
 }

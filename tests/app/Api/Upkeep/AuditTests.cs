@@ -20,7 +20,10 @@ public sealed class AuditTests
         for (var i = 0; i < 60; i++)
         {
             var instance = i % 5 == 4 ? null : (InstanceKey?)ScriptedFleet.Key(i % 2 == 0 ? "even" : "odd");
-            await host.Store.Audit.AddAsync(new AuditRecord(start.AddSeconds(i), "x", "c", instance, "me", $"m{i}"), ApiHost.Cancellation);
+            await host.Store.Audit.AddAsync(
+                new AuditRecord(start.AddSeconds(i), "x", "c", instance, "me", $"m{i}"),
+                ApiHost.Cancellation
+            );
         }
 
         Assert.Equal(["m59", "m40", "m39", "m20", "m19", "m0"], await EdgesAsync(host, "audit", 3));
@@ -28,7 +31,11 @@ public sealed class AuditTests
         Assert.Equal("[]", (await host.GetAsync("/api/audit/3")).Raw.GetRawText());
         Assert.Equal("[]", (await host.GetAsync("/api/audit/instance/other/3306")).Raw.GetRawText());
         Assert.StartsWith("Invalid page: -1", (await host.GetAsync("/api/audit/-1")).Error, StringComparison.Ordinal);
-        Assert.StartsWith("Invalid port: x", (await host.GetAsync("/api/audit/instance/even/x")).Error, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Invalid port: x",
+            (await host.GetAsync("/api/audit/instance/even/x")).Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -51,9 +58,31 @@ public sealed class AuditTests
     public async Task A_maintenance_that_is_begun_twice_because_its_process_died_has_one_number()
     {
         using var folder = new StoreFolder();
-        var first = new MaintenanceRecord(7, "c", ScriptedFleet.Key("db1"), "ops", "why", DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddHours(1));
-        foreach (var _ in new[] { 1, 2 }) Assert.Equal(7, (await folder.Store.Maintenance.AddAsync(first, ApiHost.Cancellation)).Id);
-        Assert.Equal(8, (await folder.Store.Maintenance.AddAsync(first with { Key = ScriptedFleet.Key("db2") }, ApiHost.Cancellation)).Id);
+        var first = new MaintenanceRecord(
+            7,
+            "c",
+            ScriptedFleet.Key("db1"),
+            "ops",
+            "why",
+            DateTimeOffset.UnixEpoch,
+            DateTimeOffset.UnixEpoch.AddHours(1)
+        );
+        foreach (var _ in new[] { 1, 2 })
+        {
+            Assert.Equal(7, (await folder.Store.Maintenance.AddAsync(first, ApiHost.Cancellation)).Id);
+        }
+        Assert.Equal(
+            8,
+            (
+                await folder.Store.Maintenance.AddAsync(
+                    first with
+                    {
+                        Key = ScriptedFleet.Key("db2"),
+                    },
+                    ApiHost.Cancellation
+                )
+            ).Id
+        );
         Assert.Equal([7, 8], (await folder.Store.Maintenance.ListAsync(ApiHost.Cancellation)).Select(m => m.Id));
     }
 
@@ -63,7 +92,10 @@ public sealed class AuditTests
         var edges = new List<string>();
         for (var page = 0; page < pages; page++)
         {
-            var messages = (await host.GetAsync($"/api/{path}/{page}")).Raw.EnumerateArray().Select(a => a.GetProperty("Message").GetString()!.Split(' ')[0]).ToList();
+            var messages = (await host.GetAsync($"/api/{path}/{page}"))
+                .Raw.EnumerateArray()
+                .Select(a => a.GetProperty("Message").GetString()!.Split(' ')[0])
+                .ToList();
             edges.AddRange([messages[0], messages[^1]]);
         }
 

@@ -19,9 +19,22 @@ public sealed class DetectionTests
         await SaveAsync(host, "a", "shop", Now.AddHours(-3));
         await SaveAsync(host, "a", "shop", Now.AddMinutes(-10));
         await SaveAsync(host, "b", "blog", Now.AddMinutes(-5));
-        foreach (var (uid, startedAt) in new[] { ("early", Now.AddHours(-4)), ("first", Now.AddMinutes(-10).AddSeconds(-1)), ("second", Now.AddMinutes(-8)) })
+        foreach (
+            var (uid, startedAt) in new[]
+            {
+                ("early", Now.AddHours(-4)),
+                ("first", Now.AddMinutes(-10).AddSeconds(-1)),
+                ("second", Now.AddMinutes(-8)),
+            }
+        )
         {
-            var recovery = new RecoveryRecord { Uid = uid, ClusterId = "id-a", Failed = ScriptedFleet.Key("a1"), StartedAt = startedAt };
+            var recovery = new RecoveryRecord
+            {
+                Uid = uid,
+                ClusterId = "id-a",
+                Failed = ScriptedFleet.Key("a1"),
+                StartedAt = startedAt,
+            };
             await host.Store.Recoveries.SaveAsync(recovery, ApiHost.Cancellation);
         }
 
@@ -30,27 +43,52 @@ public sealed class DetectionTests
         var recoveries = (await host.GetAsync("/api/audit-recovery")).Raw;
         Assert.Equal(recoveries[0].Names(), found[0].Names());
         Assert.Equal(recoveries[0].GetProperty("AnalysisEntry").Names(), found[0].GetProperty("AnalysisEntry").Names());
-        Assert.Equal([0, recoveries[1].GetProperty("Id").GetInt64(), 0], found.EnumerateArray().Select(d => d.GetProperty("RelatedRecoveryId").GetInt64()));
+        Assert.Equal(
+            [0, recoveries[1].GetProperty("Id").GetInt64(), 0],
+            found.EnumerateArray().Select(d => d.GetProperty("RelatedRecoveryId").GetInt64())
+        );
         Assert.Equal([true, true, false], found.EnumerateArray().Select(d => d.GetProperty("IsActive").GetBoolean()));
         Assert.Equal("DeadMaster", found[0].GetProperty("AnalysisEntry").GetProperty("Analysis").GetString());
-        Assert.Equal("b2:3306", Assert.Single(found[0].GetProperty("AnalysisEntry").GetProperty("Replicas").EnumerateArray()).Key());
+        Assert.Equal(
+            "b2:3306",
+            Assert.Single(found[0].GetProperty("AnalysisEntry").GetProperty("Replicas").EnumerateArray()).Key()
+        );
 
         var id = found[1].GetProperty("Id").GetInt64();
-        Assert.Equal(found[1].GetRawText(), Assert.Single((await host.GetAsync($"/api/audit-failure-detection/id/{id}")).Raw.EnumerateArray()).GetRawText());
+        Assert.Equal(
+            found[1].GetRawText(),
+            Assert
+                .Single((await host.GetAsync($"/api/audit-failure-detection/id/{id}")).Raw.EnumerateArray())
+                .GetRawText()
+        );
         Assert.Equal("[]", (await host.GetAsync("/api/audit-failure-detection/id/1")).Raw.GetRawText());
         Assert.Equal("[]", (await host.GetAsync($"/api/audit-failure-detection/id/{long.MaxValue}")).Raw.GetRawText());
-        Assert.Equal("a1:3306 a1:3306", Instances((await host.GetAsync("/api/audit-failure-detection/alias/shop")).Raw));
+        Assert.Equal(
+            "a1:3306 a1:3306",
+            Instances((await host.GetAsync("/api/audit-failure-detection/alias/shop")).Raw)
+        );
         Assert.Equal("", Instances((await host.GetAsync("/api/audit-failure-detection/alias/shop/1")).Raw));
         Assert.Equal("", Instances((await host.GetAsync("/api/audit-failure-detection/1")).Raw));
-        Assert.StartsWith("Invalid detection id: x", (await host.GetAsync("/api/audit-failure-detection/id/x")).Error, StringComparison.Ordinal);
-        Assert.StartsWith("Invalid page: x", (await host.GetAsync("/api/audit-failure-detection/x")).Error, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Invalid detection id: x",
+            (await host.GetAsync("/api/audit-failure-detection/id/x")).Error,
+            StringComparison.Ordinal
+        );
+        Assert.StartsWith(
+            "Invalid page: x",
+            (await host.GetAsync("/api/audit-failure-detection/x")).Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task Pages_have_twenty_rows()
     {
         await using var host = await ApiHost.StartAsync();
-        for (var i = 0; i < 45; i++) await SaveAsync(host, $"n{i:D2}", "shop", Now.AddSeconds(-i));
+        for (var i = 0; i < 45; i++)
+        {
+            await SaveAsync(host, $"n{i:D2}", "shop", Now.AddSeconds(-i));
+        }
         foreach (var (page, first, count) in new[] { (0, "n00", 20), (1, "n20", 20), (2, "n40", 5) })
         {
             var rows = (await host.GetAsync($"/api/audit-failure-detection/{page}")).Raw;
@@ -85,14 +123,22 @@ public sealed class DetectionTests
     }
 
     private static string Instances(JsonElement rows) =>
-        string.Join(' ', rows.EnumerateArray().Select(d => d.GetProperty("AnalysisEntry").GetProperty("AnalyzedInstanceKey").Key()));
+        string.Join(
+            ' ',
+            rows.EnumerateArray().Select(d => d.GetProperty("AnalysisEntry").GetProperty("AnalyzedInstanceKey").Key())
+        );
 
-    private static Task SaveAsync(ApiHost host, string name, string alias, DateTimeOffset at) => host.Store.Detections.SaveAsync(
-        new DetectionRecord("id-" + name, new Detection(ScriptedFleet.Key(name + "1"), AnalysisCode.DeadPrimary, "It is dead.", at)
-        {
-            ClusterName = name + "1:3306",
-            ClusterAlias = alias,
-            Replicas = [ScriptedFleet.Key(name + "2")],
-        }),
-        ApiHost.Cancellation);
+    private static Task SaveAsync(ApiHost host, string name, string alias, DateTimeOffset at) =>
+        host.Store.Detections.SaveAsync(
+            new DetectionRecord(
+                "id-" + name,
+                new Detection(ScriptedFleet.Key(name + "1"), AnalysisCode.DeadPrimary, "It is dead.", at)
+                {
+                    ClusterName = name + "1:3306",
+                    ClusterAlias = alias,
+                    Replicas = [ScriptedFleet.Key(name + "2")],
+                }
+            ),
+            ApiHost.Cancellation
+        );
 }

@@ -26,16 +26,24 @@ public sealed class HistoryTests
         var past = (await host.GetAsync($"/api/v2/clusters/shop/history?at={Uri.EscapeDataString($"{before:O}")}")).Raw;
         Assert.Equal("clusterId at changedAt firstAt primary instances", past.Names());
         Assert.Equal("db1 0, db2 1, db3 1", Tree(past));
-        var now = (await host.GetAsync($"/api/v2/clusters/shop/history?at={DateTimeOffset.UtcNow:yyyy-MM-ddTHH:mm:ss.fffffffZ}")).Raw;
+        var now = (
+            await host.GetAsync(
+                $"/api/v2/clusters/shop/history?at={DateTimeOffset.UtcNow:yyyy-MM-ddTHH:mm:ss.fffffffZ}"
+            )
+        ).Raw;
         Assert.Equal("db1 0, db2 1, db3 2", Tree(now));
         Assert.Equal("db1", now.GetProperty("primary").GetProperty("host").GetString());
         Assert.Equal(
             "key role source isAnswering isReplicating isReadOnly isDemoted alias version dataCenter",
-            now.GetProperty("instances")[0].GetProperty("instance").Names());
+            now.GetProperty("instances")[0].GetProperty("instance").Names()
+        );
 
         var id = history.GetProperty("clusterId").GetString();
         _ = (await host.GetAsync("/api/forget-cluster/shop")).Ok;
-        Assert.Equal("db1 0, db2 1, db3 1", Tree((await host.GetAsync($"/api/v2/clusters/{id}/history?at={Uri.EscapeDataString($"{before:O}")}")).Raw));
+        Assert.Equal(
+            "db1 0, db2 1, db3 1",
+            Tree((await host.GetAsync($"/api/v2/clusters/{id}/history?at={Uri.EscapeDataString($"{before:O}")}")).Raw)
+        );
     }
 
     [Theory]
@@ -51,11 +59,20 @@ public sealed class HistoryTests
         await host.AddClusterAsync("db", replicas: 0, alias: "shop");
         await host.RecordAsync();
         await host.AddClusterAsync("young", replicas: 0);
-        Assert.Contains(why, (await host.GetAsync("/api/v2/clusters/" + path)).Problem(status), StringComparison.Ordinal);
+        Assert.Contains(
+            why,
+            (await host.GetAsync("/api/v2/clusters/" + path)).Problem(status),
+            StringComparison.Ordinal
+        );
     }
 
     private static string Host(JsonElement instance) => instance.GetProperty("key").GetProperty("host").GetString()!;
 
-    private static string Tree(JsonElement past) => string.Join(
-        ", ", past.GetProperty("instances").EnumerateArray().Select(i => $"{Host(i.GetProperty("instance"))} {i.GetProperty("depth").GetInt32()}"));
+    private static string Tree(JsonElement past) =>
+        string.Join(
+            ", ",
+            past.GetProperty("instances")
+                .EnumerateArray()
+                .Select(i => $"{Host(i.GetProperty("instance"))} {i.GetProperty("depth").GetInt32()}")
+        );
 }

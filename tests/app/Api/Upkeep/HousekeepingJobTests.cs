@@ -30,9 +30,18 @@ public sealed class HousekeepingJobTests
         var (state, version) = await host.Store.States.GetVersionedAsync(id, ApiHost.Cancellation);
         state = state with
         {
-            Downtimes = new Dictionary<string, Downtime>(state.Downtimes) { [row] = state.Downtimes[row] with { EndsAt = past } },
-            Maintenance = new Dictionary<string, MaintenanceRecord>(state.Maintenance) { [row] = state.Maintenance[row] with { EndsAt = past } },
-            PromotionRules = new Dictionary<string, RegisteredPromotionRule>(state.PromotionRules) { [row] = state.PromotionRules[row] with { ExpiresAt = past } },
+            Downtimes = new Dictionary<string, Downtime>(state.Downtimes)
+            {
+                [row] = state.Downtimes[row] with { EndsAt = past },
+            },
+            Maintenance = new Dictionary<string, MaintenanceRecord>(state.Maintenance)
+            {
+                [row] = state.Maintenance[row] with { EndsAt = past },
+            },
+            PromotionRules = new Dictionary<string, RegisteredPromotionRule>(state.PromotionRules)
+            {
+                [row] = state.PromotionRules[row] with { ExpiresAt = past },
+            },
         };
         Assert.True(await host.Store.States.TrySaveAsync(id, state, version, ApiHost.Cancellation));
         await RunAsync(host);
@@ -45,7 +54,10 @@ public sealed class HousekeepingJobTests
 
         var after = await host.Store.States.GetAsync(id, ApiHost.Cancellation);
         Assert.Equal(before.Maintenance[FleetTables.RowKey(keys[1])], after.Maintenance.Values.Single());
-        Assert.Equal("db2:3306", Assert.Single((await host.GetAsync("/api/maintenance")).Raw.EnumerateArray()).GetProperty("Key").Key());
+        Assert.Equal(
+            "db2:3306",
+            Assert.Single((await host.GetAsync("/api/maintenance")).Raw.EnumerateArray()).GetProperty("Key").Key()
+        );
         Assert.Equal(keys[1], Assert.Single(await host.Store.Maintenance.ListAsync(ApiHost.Cancellation)).Key);
     }
 
@@ -54,14 +66,31 @@ public sealed class HousekeepingJobTests
     [InlineData(6, 1)]
     public async Task Topologies_are_snapshotted_as_often_as_configured(int hours, int snapshots)
     {
-        await using var host = await ApiHost.StartAsync(options => options with { SnapshotTopologiesIntervalHours = hours });
+        await using var host = await ApiHost.StartAsync(options =>
+            options with
+            {
+                SnapshotTopologiesIntervalHours = hours,
+            }
+        );
         var keys = await host.AddClusterAsync("db", replicas: 0);
         var id = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
-        for (var i = 0; i < 3; i++) await RunAsync(host);
+        for (var i = 0; i < 3; i++)
+        {
+            await RunAsync(host);
+        }
         Assert.Equal(snapshots, await CountAsync(host, id));
-        if (snapshots == 0) return;
+        if (snapshots == 0)
+        {
+            return;
+        }
         var head = await host.Store.TopologyHistory.FindHeadAsync(id, ApiHost.Cancellation);
-        await host.Store.TopologyHistory.SaveHeadAsync(head! with { SnapshotAt = DateTimeOffset.UtcNow.AddHours(-hours) }, ApiHost.Cancellation);
+        await host.Store.TopologyHistory.SaveHeadAsync(
+            head! with
+            {
+                SnapshotAt = DateTimeOffset.UtcNow.AddHours(-hours),
+            },
+            ApiHost.Cancellation
+        );
         await RunAsync(host);
         Assert.Equal(2, await CountAsync(host, id));
     }
@@ -70,7 +99,10 @@ public sealed class HousekeepingJobTests
         (state.Downtimes.Count, state.Maintenance.Count, state.PromotionRules.Count);
 
     private static async Task<int> CountAsync(ApiHost host, string id) =>
-        await host.Store.TopologyHistory.ListAsync(id, DateTimeOffset.MaxValue, ApiHost.Cancellation).CountAsync(ApiHost.Cancellation);
+        await host
+            .Store.TopologyHistory.ListAsync(id, DateTimeOffset.MaxValue, ApiHost.Cancellation)
+            .CountAsync(ApiHost.Cancellation);
 
-    private static Task RunAsync(ApiHost host) => host.Service<HousekeepingJob>().RunAsync(host.Service<DurableTaskClient>(), ApiHost.Cancellation);
+    private static Task RunAsync(ApiHost host) =>
+        host.Service<HousekeepingJob>().RunAsync(host.Service<DurableTaskClient>(), ApiHost.Cancellation);
 }

@@ -22,12 +22,22 @@ public sealed class KeyValueTests
         Assert.Equal("Key Value", submitted.Ok[0].Names());
         Assert.Equal(
             "mysql/master/shop=127.0.0.1:3306 mysql/master/shop/hostname=127.0.0.1 mysql/master/shop/port=3306 mysql/master/shop/ipv4=127.0.0.1 mysql/master/shop/ipv6=",
-            string.Join(' ', submitted.Ok.EnumerateArray().Select(p => $"{p.GetProperty("Key").GetString()}={p.GetProperty("Value").GetString()}")));
+            string.Join(
+                ' ',
+                submitted
+                    .Ok.EnumerateArray()
+                    .Select(p => $"{p.GetProperty("Key").GetString()}={p.GetProperty("Value").GetString()}")
+            )
+        );
         Assert.Equal("127.0.0.1:3306", await ValueAsync(host, "mysql/master/shop"));
         Assert.Equal("127.0.0.1", await ValueAsync(host, "mysql/master/shop/ipv4"));
         Assert.Equal(5, (await host.GetAsync("/api/v2/kv")).Raw.GetArrayLength());
         Assert.Equal(1, (await host.GetAsync("/api/v2/kv?prefix=mysql/master/shop/h")).Raw.GetArrayLength());
-        Assert.Contains("There is no key mysql/master/blog", (await host.GetAsync("/api/v2/kv/mysql/master/blog")).Problem(HttpStatusCode.NotFound), StringComparison.Ordinal);
+        Assert.Contains(
+            "There is no key mysql/master/blog",
+            (await host.GetAsync("/api/v2/kv/mysql/master/blog")).Problem(HttpStatusCode.NotFound),
+            StringComparison.Ordinal
+        );
         _ = (await host.GetAsync("/api/v2/kv/mysql/master/shop/nosuch")).Problem(HttpStatusCode.NotFound);
 
         await host.KillAsync(keys[0]);
@@ -82,15 +92,33 @@ public sealed class KeyValueTests
         // As a server says it (DetectClusterAliasQuery), or as it was set long ago.
         var others = await AddAsync(host, "127.0.1.", alias);
         var id = (await host.Store.Directory.FindAsync(others[0], ApiHost.Cancellation))!.ClusterId;
-        Assert.True(await host.Store.PrimaryEndpoints.TrySaveAsync(new PrimaryEndpoint("mysql/master/" + alias, id, others[0], "", ""), version: null, ApiHost.Cancellation));
+        Assert.True(
+            await host.Store.PrimaryEndpoints.TrySaveAsync(
+                new PrimaryEndpoint("mysql/master/" + alias, id, others[0], "", ""),
+                version: null,
+                ApiHost.Cancellation
+            )
+        );
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores")).Ok;
         Assert.Equal("127.0.0.1", await ValueAsync(host, "mysql/master/shop/hostname"));
         Assert.Equal("127.0.1.1:3306", await ValueAsync(host, "mysql/master/" + id));
         Assert.Equal(10, (await host.GetAsync("/api/v2/kv")).Raw.GetArrayLength());
         // It is still called so, and its other settings can be changed.
-        Assert.Contains($"\"alias\":\"{alias}\"", (await host.GetAsync("/api/v2/clusters/" + id)).Text, StringComparison.Ordinal);
-        Assert.Contains("cannot be an alias", (await host.GetAsync($"/api/set-cluster-alias/{id}?alias={alias}")).Message, StringComparison.Ordinal);
-        Assert.True((await host.PostAsync($"/api/v2/clusters/{id}/settings", """{"areRecoveriesDisabled":true}""")).Raw.GetProperty("areRecoveriesDisabled").GetBoolean());
+        Assert.Contains(
+            $"\"alias\":\"{alias}\"",
+            (await host.GetAsync("/api/v2/clusters/" + id)).Text,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "cannot be an alias",
+            (await host.GetAsync($"/api/set-cluster-alias/{id}?alias={alias}")).Message,
+            StringComparison.Ordinal
+        );
+        Assert.True(
+            (await host.PostAsync($"/api/v2/clusters/{id}/settings", """{"areRecoveriesDisabled":true}"""))
+                .Raw.GetProperty("areRecoveriesDisabled")
+                .GetBoolean()
+        );
     }
 
     [Fact]
@@ -121,8 +149,15 @@ public sealed class KeyValueTests
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores")).Ok;
         var (old, version) = await host.Store.PrimaryEndpoints.FindAsync("mysql/master/shop", ApiHost.Cancellation);
         var plan = RecoveryPlanner.PlanTakeover(
-            await host.Service<TopologyReader>().ReadAsync(old!.ClusterId, ApiHost.Cancellation), Policies.ForRecovery(new(), new ClusterTopology("c", [])), keys[1], choose: false);
-        for (var i = 0; i < 2; i++) await PromotionSequence.PublishAsync(host.Store, plan, ApiHost.Cancellation);
+            await host.Service<TopologyReader>().ReadAsync(old!.ClusterId, ApiHost.Cancellation),
+            Policies.ForRecovery(new(), new ClusterTopology("c", [])),
+            keys[1],
+            choose: false
+        );
+        for (var i = 0; i < 2; i++)
+        {
+            await PromotionSequence.PublishAsync(host.Store, plan, ApiHost.Cancellation);
+        }
         Assert.False(await host.Store.PrimaryEndpoints.TrySaveAsync(old, version, ApiHost.Cancellation));
         Assert.Equal("127.0.0.2:3306", await ValueAsync(host, "mysql/master/shop"));
     }
@@ -137,7 +172,15 @@ public sealed class KeyValueTests
         var id = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
         var name = keys[0].ToString();
         await host.Store.Clusters.SaveAsync(
-            new ClusterRecord { ClusterId = id, Name = name, Alias = alias.Length > 0 ? alias : name, Primary = keys[0] }, ApiHost.Cancellation);
+            new ClusterRecord
+            {
+                ClusterId = id,
+                Name = name,
+                Alias = alias.Length > 0 ? alias : name,
+                Primary = keys[0],
+            },
+            ApiHost.Cancellation
+        );
         return keys;
     }
 }

@@ -8,8 +8,7 @@ namespace Ham4Db.Functions.Tests.Api.Upkeep;
 
 public sealed class MeasurementTests
 {
-    private const string Names =
-        """
+    private const string Names = """
         FirstSeen LastSeen CountDistinctInstanceKeys CountDistinctOkInstanceKeys CountDistinctFailedInstanceKeys FailedDiscoveries SuccessfulDiscoveries
         MeanTotalSeconds MeanBackendSeconds MeanInstanceSeconds FailedMeanTotalSeconds FailedMeanBackendSeconds FailedMeanInstanceSeconds
         MaxTotalSeconds MaxBackendSeconds MaxInstanceSeconds FailedMaxTotalSeconds FailedMaxBackendSeconds FailedMaxInstanceSeconds
@@ -22,27 +21,51 @@ public sealed class MeasurementTests
     {
         await using var host = await ApiHost.StartAsync();
         Assert.Equal("[]", (await host.GetAsync("/api/discovery-metrics-raw/60")).Raw.GetRawText());
-        Assert.Equal(0, (await host.GetAsync("/api/discovery-metrics-aggregated/60")).Raw.GetProperty("SuccessfulDiscoveries").GetInt32());
+        Assert.Equal(
+            0,
+            (await host.GetAsync("/api/discovery-metrics-aggregated/60"))
+                .Raw.GetProperty("SuccessfulDiscoveries")
+                .GetInt32()
+        );
         var measurements = host.Service<ProbeMeasurements>();
-        for (var i = 1; i <= 20; i++) measurements.Add(ScriptedFleet.Key($"db{i % 2}"), TimeSpan.FromMilliseconds(i), "");
+        for (var i = 1; i <= 20; i++)
+        {
+            measurements.Add(ScriptedFleet.Key($"db{i % 2}"), TimeSpan.FromMilliseconds(i), "");
+        }
         measurements.Add(ScriptedFleet.Key("db2"), TimeSpan.FromSeconds(1), "It did not answer.");
 
         var raw = (await host.GetAsync("/api/discovery-metrics-raw/60")).Raw;
-        Assert.Equal("Timestamp Hostname Port BackendLatencySeconds InstanceLatencySeconds TotalLatencySeconds Err", raw[0].Names());
+        Assert.Equal(
+            "Timestamp Hostname Port BackendLatencySeconds InstanceLatencySeconds TotalLatencySeconds Err",
+            raw[0].Names()
+        );
         Assert.Equal((21, "It did not answer."), (raw.GetArrayLength(), raw[20].GetProperty("Err").GetString()));
         var summary = (await host.GetAsync("/api/discovery-metrics-aggregated/60")).Raw;
         Assert.Equal(JsonShape.OneLine(Names), summary.Names());
-        foreach (var (name, value) in new[]
-        {
-            ("CountDistinctInstanceKeys", 3), ("CountDistinctOkInstanceKeys", 2), ("CountDistinctFailedInstanceKeys", 1), ("SuccessfulDiscoveries", 20),
-            ("FailedDiscoveries", 1), ("MedianTotalSeconds", 0.010), ("P95InstanceSeconds", 0.019), ("MaxTotalSeconds", 0.020), ("MeanInstanceSeconds", 0.0105),
-            ("FailedP95TotalSeconds", 1),
-        })
+        foreach (
+            var (name, value) in new[]
+            {
+                ("CountDistinctInstanceKeys", 3),
+                ("CountDistinctOkInstanceKeys", 2),
+                ("CountDistinctFailedInstanceKeys", 1),
+                ("SuccessfulDiscoveries", 20),
+                ("FailedDiscoveries", 1),
+                ("MedianTotalSeconds", 0.010),
+                ("P95InstanceSeconds", 0.019),
+                ("MaxTotalSeconds", 0.020),
+                ("MeanInstanceSeconds", 0.0105),
+                ("FailedP95TotalSeconds", 1),
+            }
+        )
         {
             Assert.Equal(value, summary.GetProperty(name).GetDouble(), tolerance: 1e-9);
         }
 
-        Assert.StartsWith("Invalid seconds: x", (await host.GetAsync("/api/discovery-metrics-raw/x")).Error, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Invalid seconds: x",
+            (await host.GetAsync("/api/discovery-metrics-raw/x")).Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

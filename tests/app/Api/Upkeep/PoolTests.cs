@@ -12,12 +12,21 @@ public sealed class PoolTests
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db");
         await host.AddClusterAsync("other", replicas: 0);
-        Assert.Equal("read", (await host.GetAsync("/api/submit-pool-instances/read?instances=db2:3306,b3,other1")).Ok.GetString());
-        Assert.Equal("slow", (await host.GetAsync("/api/submit-pool-instances/slow?instances=db3:3306,unknown:1")).Ok.GetString());
+        Assert.Equal(
+            "read",
+            (await host.GetAsync("/api/submit-pool-instances/read?instances=db2:3306,b3,other1")).Ok.GetString()
+        );
+        Assert.Equal(
+            "slow",
+            (await host.GetAsync("/api/submit-pool-instances/slow?instances=db3:3306,unknown:1")).Ok.GetString()
+        );
 
         var pools = (await host.GetAsync("/api/cluster-pool-instances/db1:3306")).Ok;
         Assert.Equal("read slow", pools.Names());
-        Assert.Equal("db2:3306 db3:3306", string.Join(' ', pools.GetProperty("read").EnumerateArray().Select(k => k.Key())));
+        Assert.Equal(
+            "db2:3306 db3:3306",
+            string.Join(' ', pools.GetProperty("read").EnumerateArray().Select(k => k.Key()))
+        );
         Assert.Equal("slow", (await host.GetAsync("/api/cluster-pool-instances/db1:3306/slow")).Ok.Names());
         Assert.Equal("", (await host.GetAsync("/api/cluster-pool-instances/db1:3306/nosuch")).Ok.Names());
         Assert.Equal("read", (await host.GetAsync("/api/cluster-pool-instances/other1:3306")).Ok.Names());
@@ -25,15 +34,34 @@ public sealed class PoolTests
         host.Fleet[keys[1]].LagSeconds = 2;
         host.Fleet[keys[2]].LagSeconds = 7;
         await host.ProbeAsync();
-        Assert.Equal("db2:3306 db3:3306", string.Join(' ', (await host.GetAsync("/api/heuristic-cluster-pool-instances/db1:3306")).Ok.Keys()));
+        Assert.Equal(
+            "db2:3306 db3:3306",
+            string.Join(' ', (await host.GetAsync("/api/heuristic-cluster-pool-instances/db1:3306")).Ok.Keys())
+        );
         Assert.Equal(7, (await host.GetAsync("/api/heuristic-cluster-pool-lag/db1:3306/read")).Ok.GetInt32());
         await host.KillAsync(keys[2]);
-        Assert.Equal("db2:3306", string.Join(' ', (await host.GetAsync("/api/heuristic-cluster-pool-instances/db1:3306/read")).Ok.Keys()));
+        Assert.Equal(
+            "db2:3306",
+            string.Join(' ', (await host.GetAsync("/api/heuristic-cluster-pool-instances/db1:3306/read")).Ok.Keys())
+        );
         Assert.Equal(2, (await host.GetAsync("/api/heuristic-cluster-pool-lag/db1:3306")).Ok.GetInt32());
-        Assert.Contains("is in a pool slow", (await host.GetAsync("/api/heuristic-cluster-pool-lag/db1:3306/slow")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "is in a pool slow",
+            (await host.GetAsync("/api/heuristic-cluster-pool-lag/db1:3306/slow")).Error,
+            StringComparison.Ordinal
+        );
 
         _ = (await host.GetAsync("/api/submit-pool-instances/read?instances=db1:3306")).Ok;
-        Assert.Equal("db1:3306", Assert.Single((await host.GetAsync("/api/cluster-pool-instances/db1:3306/read")).Ok.GetProperty("read").EnumerateArray()).Key());
+        Assert.Equal(
+            "db1:3306",
+            Assert
+                .Single(
+                    (await host.GetAsync("/api/cluster-pool-instances/db1:3306/read"))
+                        .Ok.GetProperty("read")
+                        .EnumerateArray()
+                )
+                .Key()
+        );
         _ = (await host.GetAsync("/api/submit-pool-instances/read?instances=")).Ok;
         Assert.Equal("slow", (await host.GetAsync("/api/cluster-pool-instances/db1:3306")).Ok.Names());
     }
@@ -41,11 +69,23 @@ public sealed class PoolTests
     [Fact]
     public async Task A_pool_that_has_run_out_holds_nobody()
     {
-        await using var host = await ApiHost.StartAsync(options => options with { InstancePoolExpiryMinutes = 5, SupportFuzzyPoolHostnames = false });
+        await using var host = await ApiHost.StartAsync(options =>
+            options with
+            {
+                InstancePoolExpiryMinutes = 5,
+                SupportFuzzyPoolHostnames = false,
+            }
+        );
         await host.AddClusterAsync("db", replicas: 0);
         var submitted = DateTimeOffset.UtcNow.AddMinutes(-4);
-        await host.Store.Pools.SaveAsync(new InstancePool("young", [ScriptedFleet.Key("db1")], submitted), ApiHost.Cancellation);
-        await host.Store.Pools.SaveAsync(new InstancePool("old", [ScriptedFleet.Key("db1")], submitted.AddMinutes(-2)), ApiHost.Cancellation);
+        await host.Store.Pools.SaveAsync(
+            new InstancePool("young", [ScriptedFleet.Key("db1")], submitted),
+            ApiHost.Cancellation
+        );
+        await host.Store.Pools.SaveAsync(
+            new InstancePool("old", [ScriptedFleet.Key("db1")], submitted.AddMinutes(-2)),
+            ApiHost.Cancellation
+        );
         Assert.Equal("young", (await host.GetAsync("/api/cluster-pool-instances/db1:3306")).Ok.Names());
         _ = (await host.GetAsync("/api/submit-pool-instances/part?instances=b1")).Ok;
         Assert.Equal("", (await host.GetAsync("/api/cluster-pool-instances/db1:3306/part")).Ok.Names());
@@ -67,13 +107,29 @@ public sealed class PoolTests
     [Fact]
     public async Task Control_replicas_come_from_every_tier()
     {
-        await using var host = await ApiHost.StartAsync(options => options with { OSCIgnoreHostnameFilters = ["^db6:"] });
+        await using var host = await ApiHost.StartAsync(options =>
+            options with
+            {
+                OSCIgnoreHostnameFilters = ["^db6:"],
+            }
+        );
         var keys = host.Fleet.AddCluster("db", replicas: 8);
         // 2 has 5 and 6 below it, 3 has 7, which has 8; 4 and 9 are leaves.
-        foreach (var (replica, source) in new[] { (5, 2), (6, 2), (7, 3), (8, 7) }) host.Fleet[keys[replica - 1]].Source = keys[source - 1];
-        foreach (var key in keys) _ = (await host.GetAsync($"/api/discover/{key.Host}/{key.Port}")).Ok;
+        foreach (var (replica, source) in new[] { (5, 2), (6, 2), (7, 3), (8, 7) })
+        {
+            host.Fleet[keys[replica - 1]].Source = keys[source - 1];
+        }
+        foreach (var key in keys)
+        {
+            _ = (await host.GetAsync($"/api/discover/{key.Host}/{key.Port}")).Ok;
+        }
         await host.ProbeAsync();
         foreach (var path in new[] { "cluster-osc-slaves", "cluster-osc-replicas" })
-            Assert.Equal("db2 db3 db5 db7 db8 db4 db9", string.Join(' ', (await host.GetAsync($"/api/{path}/db1:3306")).Raw.Keys().Select(k => k.Split(':')[0])));
+        {
+            Assert.Equal(
+                "db2 db3 db5 db7 db8 db4 db9",
+                string.Join(' ', (await host.GetAsync($"/api/{path}/db1:3306")).Raw.Keys().Select(k => k.Split(':')[0]))
+            );
+        }
     }
 }

@@ -32,15 +32,29 @@ public sealed class CurrentAnswerTests
         var same = await host.GetAsync(path, tag);
         Assert.Equal((HttpStatusCode.NotModified, ""), (same.Status, same.Text));
 
-        await using var other = new SqliteTableStore(Path.Combine(host.Service<Ham4DbOptions>().DataFolder, "fleet.db"));
+        await using var other = new SqliteTableStore(
+            Path.Combine(host.Service<Ham4DbOptions>().DataFolder, "fleet.db")
+        );
         var store = new FleetStore(other);
         var cluster = (await store.Directory.GetAsync(ApiHost.Cancellation)).First().ClusterId;
         var members = await store.Members.ListAsync(cluster, ApiHost.Cancellation);
-        await store.Members.SaveAsync(cluster, [members[1] with { Snapshot = members[1].Snapshot with { Version = "99.9.9", IsReadOnly = false, Replication = null } }], ApiHost.Cancellation);
+        await store.Members.SaveAsync(
+            cluster,
+            [
+                members[1] with
+                {
+                    Snapshot = members[1].Snapshot with { Version = "99.9.9", IsReadOnly = false, Replication = null },
+                },
+            ],
+            ApiHost.Cancellation
+        );
         var changed = await host.GetAsync(path, tag);
         Assert.Equal(HttpStatusCode.OK, changed.Status);
         Assert.NotEqual(first.Headers["ETag"], changed.Headers["ETag"]);
-        if (!path.Contains("clusters", StringComparison.Ordinal) || path.Contains("shop", StringComparison.Ordinal)) Assert.NotEqual(first.Text, changed.Text);
+        if (!path.Contains("clusters", StringComparison.Ordinal) || path.Contains("shop", StringComparison.Ordinal))
+        {
+            Assert.NotEqual(first.Text, changed.Text);
+        }
     }
 
     [Fact]
@@ -48,13 +62,39 @@ public sealed class CurrentAnswerTests
     {
         using var folder = new ConfigurationFolder();
         await using var tables = new SqliteTableStore(Path.Combine(folder.Working, "fleet.db"));
-        await using var host = await ApiHost.StartAsync(options => options with { InstancePollSeconds = Period }, tables: new SilentFeedStore(tables) { IsImmediate = false });
+        await using var host = await ApiHost.StartAsync(
+            options => options with { InstancePollSeconds = Period },
+            tables: new SilentFeedStore(tables) { IsImmediate = false }
+        );
         await host.AddClusterAsync("db", alias: "shop");
-        foreach (var path in (string[])["v2/clusters", "v2/clusters/shop", "v2/instances", "v2/analysis", "clusters-info", "cluster/shop", "all-instances", "topology/shop", "replication-analysis"])
+        foreach (
+            var path in (string[])
+                [
+                    "v2/clusters",
+                    "v2/clusters/shop",
+                    "v2/instances",
+                    "v2/analysis",
+                    "clusters-info",
+                    "cluster/shop",
+                    "all-instances",
+                    "topology/shop",
+                    "replication-analysis",
+                ]
+        )
         {
             // Some tell ages in seconds, and a second may end between two questions.
             List<HttpStatusCode> answers = [];
-            for (var i = 0; i < 4; i++) answers.Add((await host.GetAsync("/api/" + path, ("If-None-Match", (await host.GetAsync("/api/" + path)).Headers["ETag"]))).Status);
+            for (var i = 0; i < 4; i++)
+            {
+                answers.Add(
+                    (
+                        await host.GetAsync(
+                            "/api/" + path,
+                            ("If-None-Match", (await host.GetAsync("/api/" + path)).Headers["ETag"])
+                        )
+                    ).Status
+                );
+            }
             Assert.True(answers.Contains(HttpStatusCode.NotModified), path);
         }
 
@@ -80,7 +120,10 @@ public sealed class CurrentAnswerTests
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db", alias: "shop");
         Assert.Equal(3, (await host.GetAsync("/api/v2/instances")).Raw.GetArrayLength());
-        Assert.Equal(HttpStatusCode.NoContent, (await host.SendAsync(HttpMethod.Delete, "/api/v2/instances/db3:3306")).Status);
+        Assert.Equal(
+            HttpStatusCode.NoContent,
+            (await host.SendAsync(HttpMethod.Delete, "/api/v2/instances/db3:3306")).Status
+        );
         Assert.Equal(2, (await host.GetAsync("/api/v2/instances")).Raw.GetArrayLength());
         await host.AddClusterAsync("pay");
         Assert.Equal(5, (await host.GetAsync("/api/v2/instances")).Raw.GetArrayLength());

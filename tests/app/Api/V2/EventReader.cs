@@ -16,13 +16,31 @@ internal sealed class EventReader : IDisposable
         _reader = new StreamReader(stream);
     }
 
-    public static async Task<EventReader> StartAsync(ApiHost host, string query = "", string? lastId = null, params (string Name, string Value)[] headers)
+    public static async Task<EventReader> StartAsync(
+        ApiHost host,
+        string query = "",
+        string? lastId = null,
+        params (string Name, string Value)[] headers
+    )
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, "/api/v2/events" + query);
-        if (lastId is not null) request.Headers.Add("Last-Event-ID", lastId);
-        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
-        var response = await host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, ApiHost.Cancellation);
-        Assert.Equal((HttpStatusCode.OK, "text/event-stream"), (response.StatusCode, response.Content.Headers.ContentType!.MediaType));
+        if (lastId is not null)
+        {
+            request.Headers.Add("Last-Event-ID", lastId);
+        }
+        foreach (var (name, value) in headers)
+        {
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
+        var response = await host.Http.SendAsync(
+            request,
+            HttpCompletionOption.ResponseHeadersRead,
+            ApiHost.Cancellation
+        );
+        Assert.Equal(
+            (HttpStatusCode.OK, "text/event-stream"),
+            (response.StatusCode, response.Content.Headers.ContentType!.MediaType)
+        );
         var reader = new EventReader(response, await response.Content.ReadAsStreamAsync(ApiHost.Cancellation));
         Assert.Equal("ready", (await reader.NextAsync()).Type);
         return reader;
@@ -36,10 +54,22 @@ internal sealed class EventReader : IDisposable
         var (id, type, data) = ("", "", "");
         while (await _reader.ReadLineAsync(limit.Token) is { } line)
         {
-            if (line.StartsWith("id: ", StringComparison.Ordinal)) id = line[4..];
-            else if (line.StartsWith("event: ", StringComparison.Ordinal)) type = line[7..];
-            else if (line.StartsWith("data: ", StringComparison.Ordinal)) data = line[6..];
-            else if (line.Length == 0 && type.Length > 0) return (id, type, JsonDocument.Parse(data).RootElement);
+            if (line.StartsWith("id: ", StringComparison.Ordinal))
+            {
+                id = line[4..];
+            }
+            else if (line.StartsWith("event: ", StringComparison.Ordinal))
+            {
+                type = line[7..];
+            }
+            else if (line.StartsWith("data: ", StringComparison.Ordinal))
+            {
+                data = line[6..];
+            }
+            else if (line.Length == 0 && type.Length > 0)
+            {
+                return (id, type, JsonDocument.Parse(data).RootElement);
+            }
         }
 
         throw new EndOfStreamException();
@@ -51,7 +81,10 @@ internal sealed class EventReader : IDisposable
         while (true)
         {
             var next = await NextAsync();
-            if (next.Type == type && isMeant?.Invoke(next.Data) != false) return (next.Id, next.Data);
+            if (next.Type == type && isMeant?.Invoke(next.Data) != false)
+            {
+                return (next.Id, next.Data);
+            }
         }
     }
 

@@ -20,8 +20,12 @@ public sealed class EventTests
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db", alias: "shop");
         using var events = await EventReader.StartAsync(host);
-        var uid = (await host.PostAsync("/api/v2/clusters/shop/takeover?wait=60", """{"to":"db2:3306"}""")).Raw.GetProperty("uid").GetString();
-        await events.UntilAsync("recovery", e => e.GetProperty("uid").GetString() == uid && e.GetProperty("status").GetString() == "succeeded");
+        var uid = (await host.PostAsync("/api/v2/clusters/shop/takeover?wait=60", """{"to":"db2:3306"}"""))
+            .Raw.GetProperty("uid")
+            .GetString();
+        await events.UntilAsync("recovery", e =>
+            e.GetProperty("uid").GetString() == uid && e.GetProperty("status").GetString() == "succeeded"
+        );
     }
 
     [Fact]
@@ -54,12 +58,22 @@ public sealed class EventTests
 
         _ = (await host.PostAsync("/api/v2/pools", """{"name":"two","instances":["db3:3306"]}""")).Raw;
         using (var events = await EventReader.StartAsync(host, lastId: last))
+        {
             Assert.Equal("two", (await events.UntilAsync("pool")).Data.GetProperty("name").GetString());
+        }
         using (var events = await EventReader.StartAsync(host, "?after=" + last))
+        {
             Assert.Equal("two", (await events.UntilAsync("pool")).Data.GetProperty("name").GetString());
+        }
         using (var events = await EventReader.StartAsync(host, lastId: "999999999"))
+        {
             Assert.Equal("reset", (await events.NextAsync()).Type);
-        Assert.Contains("'x' is no id of an event", (await host.GetAsync("/api/v2/events?after=x")).Problem(HttpStatusCode.BadRequest), StringComparison.Ordinal);
+        }
+        Assert.Contains(
+            "'x' is no id of an event",
+            (await host.GetAsync("/api/v2/events?after=x")).Problem(HttpStatusCode.BadRequest),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -68,9 +82,17 @@ public sealed class EventTests
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db", alias: "shop");
         using var events = await EventReader.StartAsync(host);
-        await using var other = new SqliteTableStore(Path.Combine(host.Service<Ham4DbOptions>().DataFolder, "fleet.db"));
-        await new FleetStore(other).GlobalSwitch.SaveAsync(new GlobalSwitch(AreRecoveriesDisabled: true, "another process", DateTimeOffset.UtcNow), ApiHost.Cancellation);
-        Assert.Equal("another process", (await events.UntilAsync("settings")).Data.GetProperty("changedBy").GetString());
+        await using var other = new SqliteTableStore(
+            Path.Combine(host.Service<Ham4DbOptions>().DataFolder, "fleet.db")
+        );
+        await new FleetStore(other).GlobalSwitch.SaveAsync(
+            new GlobalSwitch(AreRecoveriesDisabled: true, "another process", DateTimeOffset.UtcNow),
+            ApiHost.Cancellation
+        );
+        Assert.Equal(
+            "another process",
+            (await events.UntilAsync("settings")).Data.GetProperty("changedBy").GetString()
+        );
         Assert.True((await host.GetAsync("/api/v2/settings")).Raw.GetProperty("areRecoveriesDisabled").GetBoolean());
     }
 
@@ -95,7 +117,19 @@ public sealed class EventTests
             // The other one reads all the while: it would be cut off too, where writing takes a second.
             var reading = events.UntilAsync("audit", e => e.GetProperty("type").GetString() == type);
             for (var j = 19; j >= 0; j--)
-                await host.Store.Audit.AddAsync(new AuditRecord(DateTimeOffset.UtcNow, j == 0 ? type : "filler", "", Instance: null, "ann", new string('x', 20_000)), ApiHost.Cancellation);
+            {
+                await host.Store.Audit.AddAsync(
+                    new AuditRecord(
+                        DateTimeOffset.UtcNow,
+                        j == 0 ? type : "filler",
+                        "",
+                        Instance: null,
+                        "ann",
+                        new string('x', 20_000)
+                    ),
+                    ApiHost.Cancellation
+                );
+            }
             await reading;
         }
 
@@ -113,13 +147,18 @@ public sealed class EventTests
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, "/api/v2/events");
             request.Headers.TryAddWithoutValidation("Authorization", "Bearer " + token);
-            open.Add(await host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, ApiHost.Cancellation));
+            open.Add(
+                await host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, ApiHost.Cancellation)
+            );
             return open[^1].StatusCode;
         }
 
         try
         {
-            for (var i = 0; i < 100; i++) Assert.Equal(HttpStatusCode.OK, await OpenAsync(Callers.Viewer));
+            for (var i = 0; i < 100; i++)
+            {
+                Assert.Equal(HttpStatusCode.OK, await OpenAsync(Callers.Viewer));
+            }
             Assert.Equal(HttpStatusCode.TooManyRequests, await OpenAsync(Callers.Viewer));
             Assert.Equal(HttpStatusCode.OK, await OpenAsync(Callers.Operator));
             open[0].Dispose();
@@ -141,13 +180,22 @@ public sealed class EventTests
         using var events = await EventReader.StartAsync(host, "?cluster=pay");
         _ = (await host.PostAsync("/api/v2/instances/db2:3306/downtime", """{"reason":"disk"}""")).Raw;
         _ = (await host.PostAsync("/api/v2/instances/pay2:3306/downtime", """{"reason":"cable"}""")).Raw;
-        Assert.Equal("cable", (await events.UntilAsync("decisions")).Data.GetProperty("downtimes")[0].GetProperty("reason").GetString());
-        Assert.Contains("clusterHint=nosuch", (await host.GetAsync("/api/v2/events?cluster=nosuch")).Problem(HttpStatusCode.NotFound), StringComparison.Ordinal);
+        Assert.Equal(
+            "cable",
+            (await events.UntilAsync("decisions")).Data.GetProperty("downtimes")[0].GetProperty("reason").GetString()
+        );
+        Assert.Contains(
+            "clusterHint=nosuch",
+            (await host.GetAsync("/api/v2/events?cluster=nosuch")).Problem(HttpStatusCode.NotFound),
+            StringComparison.Ordinal
+        );
     }
 
     private static async Task WaitAsync(Func<bool> condition)
     {
         for (var end = DateTimeOffset.UtcNow.AddSeconds(60); !condition(); await Task.Delay(20, ApiHost.Cancellation))
+        {
             Assert.True(DateTimeOffset.UtcNow < end, "It did not become so.");
+        }
     }
 }

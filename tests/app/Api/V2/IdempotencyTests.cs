@@ -18,18 +18,25 @@ public sealed class IdempotencyTests
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db", alias: "shop");
         var release = OperationResourceTests.Hold(host, out var reached);
-        var replies = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => host.PostAsync(Operations, Relocate, Key("k1"))));
+        var replies = await Task.WhenAll(
+            Enumerable.Range(0, 4).Select(_ => host.PostAsync(Operations, Relocate, Key("k1")))
+        );
         Assert.All(replies, reply => Assert.Equal(HttpStatusCode.Accepted, reply.Status));
         var uid = Assert.Single(replies.Select(reply => reply.Json.GetProperty("uid").GetString()).Distinct());
         Assert.Equal(3, replies.Count(reply => reply.Headers.ContainsKey(RepeatedAnswer.Header)));
         await reached;
-        Assert.Equal("running", (await host.PostAsync(Operations, Relocate, Key("k1"))).Json.GetProperty("status").GetString());
+        Assert.Equal(
+            "running",
+            (await host.PostAsync(Operations, Relocate, Key("k1"))).Json.GetProperty("status").GetString()
+        );
         release.SetResult();
 
         var ended = await host.PostAsync(Operations + "?wait=60", Relocate, Key("k1"));
         Assert.Equal((HttpStatusCode.OK, uid), (ended.Status, ended.Raw.GetProperty("uid").GetString()));
         Assert.Single((await host.GetAsync("/api/v2/operations")).Raw.EnumerateArray());
-        Assert.Single((await host.GetAsync("/api/audit")).Raw.EnumerateArray(), row => row.GetProperty("AuditType").GetString() == "relocate");
+        Assert.Single((await host.GetAsync("/api/audit")).Raw.EnumerateArray(), row =>
+            row.GetProperty("AuditType").GetString() == "relocate"
+        );
     }
 
     [Fact]
@@ -40,12 +47,27 @@ public sealed class IdempotencyTests
         var first = await host.PostAsync(Operations + "?wait=60", Relocate, Key("k1"));
         Assert.Equal(HttpStatusCode.OK, first.Status);
         var other = await host.PostAsync(Operations, """{"kind":"stop-replica","instance":"db3:3306"}""", Key("k1"));
-        Assert.Contains("'k1' came with another request", other.Problem(HttpStatusCode.UnprocessableEntity), StringComparison.Ordinal);
+        Assert.Contains(
+            "'k1' came with another request",
+            other.Problem(HttpStatusCode.UnprocessableEntity),
+            StringComparison.Ordinal
+        );
         Assert.Equal("idempotency-key-reused", other.ProblemKind);
-        var somebodyElse = await host.PostAsync(Operations + "?wait=60", """{"kind":"stop-replica","instance":"db3:3306"}""", Key("k1"), ("X-Ham4Db-Actor", "ann"));
+        var somebodyElse = await host.PostAsync(
+            Operations + "?wait=60",
+            """{"kind":"stop-replica","instance":"db3:3306"}""",
+            Key("k1"),
+            ("X-Ham4Db-Actor", "ann")
+        );
         Assert.Equal(HttpStatusCode.OK, somebodyElse.Status);
         foreach (var wrong in new[] { "", "a b", new string('x', 256) })
-            Assert.Contains("Idempotency-Key is not right", (await host.PostAsync(Operations, Relocate, Key(wrong))).Problem(HttpStatusCode.BadRequest), StringComparison.Ordinal);
+        {
+            Assert.Contains(
+                "Idempotency-Key is not right",
+                (await host.PostAsync(Operations, Relocate, Key(wrong))).Problem(HttpStatusCode.BadRequest),
+                StringComparison.Ordinal
+            );
+        }
     }
 
     [Fact]
@@ -54,7 +76,11 @@ public sealed class IdempotencyTests
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db", alias: "shop");
         const string Recover = "/api/v2/clusters/shop/recover?wait=60";
-        Assert.Contains("is well", (await host.PostAsync(Recover, "", Key("k1"))).Problem(HttpStatusCode.UnprocessableEntity), StringComparison.Ordinal);
+        Assert.Contains(
+            "is well",
+            (await host.PostAsync(Recover, "", Key("k1"))).Problem(HttpStatusCode.UnprocessableEntity),
+            StringComparison.Ordinal
+        );
         await host.KillAsync(keys[0]);
         Assert.Equal("succeeded", (await host.PostAsync(Recover, "", Key("k1"))).Raw.GetProperty("status").GetString());
         Assert.Equal("succeeded", (await host.PostAsync(Recover, "", Key("k1"))).Raw.GetProperty("status").GetString());
@@ -67,7 +93,21 @@ public sealed class IdempotencyTests
         await using var host = await ApiHost.StartAsync();
         var (now, row) = (DateTimeOffset.UtcNow, IdempotencyKey.Row("api", "old"));
         foreach (var (id, at) in new[] { (row, now.AddHours(-25)), ("young", now.AddHours(-23)) })
-            Assert.NotNull(await host.Store.Calls.TrySaveAsync(id, new IdempotentCall { Fingerprint = "f", Uid = "u", At = at }, version: null, ApiHost.Cancellation));
+        {
+            Assert.NotNull(
+                await host.Store.Calls.TrySaveAsync(
+                    id,
+                    new IdempotentCall
+                    {
+                        Fingerprint = "f",
+                        Uid = "u",
+                        At = at,
+                    },
+                    version: null,
+                    ApiHost.Cancellation
+                )
+            );
+        }
         await host.Service<Purge>().RunAsync(100, ApiHost.Cancellation);
         Assert.Null(await host.Store.Calls.FindAsync(row, ApiHost.Cancellation));
         Assert.NotNull(await host.Store.Calls.FindAsync("young", ApiHost.Cancellation));
@@ -82,16 +122,41 @@ public sealed class IdempotencyTests
         var first = await host.PostAsync(Operations + "?wait=60", Relocate, Key("k1"));
         _ = (await host.PostAsync(Operations + "?wait=60", """{"kind":"move-up","instance":"db3:3306"}""")).Raw;
 
-        var (call, _) = (await host.Store.Calls.FindAsync(IdempotencyKey.Row("api", "k1"), ApiHost.Cancellation))!.Value;
-        Assert.NotNull(await host.Store.Calls.TrySaveAsync(IdempotencyKey.Row("api", "k2"), call with { Uid = "feed", BusyUntil = call.At }, version: null, ApiHost.Cancellation));
+        var (call, _) = (
+            await host.Store.Calls.FindAsync(IdempotencyKey.Row("api", "k1"), ApiHost.Cancellation)
+        )!.Value;
+        Assert.NotNull(
+            await host.Store.Calls.TrySaveAsync(
+                IdempotencyKey.Row("api", "k2"),
+                call with
+                {
+                    Uid = "feed",
+                    BusyUntil = call.At,
+                },
+                version: null,
+                ApiHost.Cancellation
+            )
+        );
         if (wasAccepted)
         {
             var accepted = (await host.Store.Accepted.FindAsync(call.Uid, ApiHost.Cancellation))!;
-            await host.Store.Accepted.AddAsync(accepted with { Uid = "feed", OpenedAt = null, PlannedSteps = null, Order = accepted.Order! with { Uid = "feed" } }, ApiHost.Cancellation);
+            await host.Store.Accepted.AddAsync(
+                accepted with
+                {
+                    Uid = "feed",
+                    OpenedAt = null,
+                    PlannedSteps = null,
+                    Order = accepted.Order! with { Uid = "feed" },
+                },
+                ApiHost.Cancellation
+            );
         }
 
         var again = await host.PostAsync(Operations + "?wait=60", Relocate, Key("k2"));
-        Assert.Equal(("feed", "succeeded"), (again.Raw.GetProperty("uid").GetString(), again.Raw.GetProperty("status").GetString()));
+        Assert.Equal(
+            ("feed", "succeeded"),
+            (again.Raw.GetProperty("uid").GetString(), again.Raw.GetProperty("status").GetString())
+        );
         Assert.NotEqual(first.Raw.GetProperty("uid").GetString(), again.Raw.GetProperty("uid").GetString());
         Assert.Equal(3, (await host.GetAsync("/api/v2/operations")).Raw.GetArrayLength());
     }

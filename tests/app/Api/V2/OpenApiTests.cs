@@ -24,8 +24,15 @@ public sealed class OpenApiTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFl
     {
         var document = (await fleet.Host.GetAsync("/api/v2/openapi.json")).Raw;
         var described = Operations(document).Select(o => $"{o.Method.ToUpperInvariant()} {o.Path}").Order().ToList();
-        var mapped = fleet.Host.Pipeline.Endpoints.Where(e => Path(e).StartsWith("/api/v2/", StringComparison.Ordinal))
-            .SelectMany(e => e.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods.Where(method => method != "HEAD").Select(method => $"{method} {Path(e)}")).Order().ToList();
+        var mapped = fleet
+            .Host.Pipeline.Endpoints.Where(e => Path(e).StartsWith("/api/v2/", StringComparison.Ordinal))
+            .SelectMany(e =>
+                e.Metadata.GetRequiredMetadata<IHttpMethodMetadata>()
+                    .HttpMethods.Where(method => method != "HEAD")
+                    .Select(method => $"{method} {Path(e)}")
+            )
+            .Order()
+            .ToList();
         Assert.Equal(mapped, described);
 
         List<string> wrong = [];
@@ -34,21 +41,55 @@ public sealed class OpenApiTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFl
         {
             void Check(bool isRight, string what)
             {
-                if (!isRight) wrong.Add($"{method} {path}: {what}");
+                if (!isRight)
+                {
+                    wrong.Add($"{method} {path}: {what}");
+                }
             }
 
-            Check(operation.TryGetProperty("operationId", out var id) && ids.Add(id.GetString()!), "it has no name of its own");
+            Check(
+                operation.TryGetProperty("operationId", out var id) && ids.Add(id.GetString()!),
+                "it has no name of its own"
+            );
             Check(operation.GetProperty("summary").GetString()!.EndsWith('.'), "its summary is no sentence");
-            Check(operation.GetProperty("x-ham4db-role").GetString() is "known" or "agent" or "viewer" or "operator" or "admin", "it names no role");
+            Check(
+                operation.GetProperty("x-ham4db-role").GetString()
+                    is "known"
+                        or "agent"
+                        or "viewer"
+                        or "operator"
+                        or "admin",
+                "it names no role"
+            );
             var parameters = operation.TryGetProperty("parameters", out var all) ? all.EnumerateArray().ToList() : [];
-            var inPath = parameters.Where(p => p.GetProperty("in").GetString() == "path").Select(p => p.GetProperty("name").GetString()).ToList();
-            Check(path.Split('{').Skip(1).Select(part => part.Split('}')[0]).SequenceEqual(inPath!), "its path has other parameters");
-            Check(parameters.All(p => p.GetProperty("description").GetString()!.Length > 0 && p.TryGetProperty("schema", out _)), "a parameter is not described");
+            var inPath = parameters
+                .Where(p => p.GetProperty("in").GetString() == "path")
+                .Select(p => p.GetProperty("name").GetString())
+                .ToList();
+            Check(
+                path.Split('{').Skip(1).Select(part => part.Split('}')[0]).SequenceEqual(inPath!),
+                "its path has other parameters"
+            );
+            Check(
+                parameters.All(p =>
+                    p.GetProperty("description").GetString()!.Length > 0 && p.TryGetProperty("schema", out _)
+                ),
+                "a parameter is not described"
+            );
             var responses = operation.GetProperty("responses");
             Check(responses.EnumerateObject().Any(r => r.Name.StartsWith('2')), "it has no answer");
-            foreach (var status in new[] { "400", "401", "403", "404", "429", "500" }) Check(responses.TryGetProperty(status, out _), $"it has no {status}");
-            foreach (var good in responses.EnumerateObject().Where(r => r.Name is "200" or "201")) Check(good.Value.TryGetProperty("content", out _), $"its {good.Name} has no content");
-            Check(method == "get" || parameters.Any(p => p.GetProperty("name").GetString() == "Idempotency-Key"), "it takes no key");
+            foreach (var status in new[] { "400", "401", "403", "404", "429", "500" })
+            {
+                Check(responses.TryGetProperty(status, out _), $"it has no {status}");
+            }
+            foreach (var good in responses.EnumerateObject().Where(r => r.Name is "200" or "201"))
+            {
+                Check(good.Value.TryGetProperty("content", out _), $"its {good.Name} has no content");
+            }
+            Check(
+                method == "get" || parameters.Any(p => p.GetProperty("name").GetString() == "Idempotency-Key"),
+                "it takes no key"
+            );
         }
 
         Assert.Equal([], wrong);
@@ -73,8 +114,15 @@ public sealed class OpenApiTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFl
     public async Task Answers_have_the_members_that_it_says(string path, string described)
     {
         var document = (await fleet.Host.GetAsync("/api/v2/openapi.json")).Raw;
-        var schema = document.GetProperty("paths").GetProperty("/api/v2" + described).GetProperty("get").GetProperty("responses").GetProperty("200")
-            .GetProperty("content").GetProperty("application/json").GetProperty("schema");
+        var schema = document
+            .GetProperty("paths")
+            .GetProperty("/api/v2" + described)
+            .GetProperty("get")
+            .GetProperty("responses")
+            .GetProperty("200")
+            .GetProperty("content")
+            .GetProperty("application/json")
+            .GetProperty("schema");
         List<string> wrong = [];
         Compare((await fleet.Host.GetAsync("/api/v2/" + path)).Raw, schema, document, "$", wrong);
         Assert.Equal([], wrong);
@@ -88,41 +136,76 @@ public sealed class OpenApiTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFl
         Assert.DoesNotContain("<script", reply.Text, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain("http://", reply.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("https://", reply.Text, StringComparison.Ordinal);
-        foreach (var part in new[] { "/api/v2/clusters/{id}/takeover", "urn:ham4db:problem:idempotency-key-reused", "Last-Event-ID", "id=\"schema-InstanceView\"" })
+        foreach (
+            var part in new[]
+            {
+                "/api/v2/clusters/{id}/takeover",
+                "urn:ham4db:problem:idempotency-key-reused",
+                "Last-Event-ID",
+                "id=\"schema-InstanceView\"",
+            }
+        )
+        {
             Assert.Contains(part, reply.Text, StringComparison.Ordinal);
+        }
         var policy = reply.Headers["Content-Security-Policy"];
         Assert.StartsWith("default-src 'none'; style-src 'sha256-", policy, StringComparison.Ordinal);
-        Assert.Equal(HttpStatusCode.NotModified, (await fleet.Host.GetAsync("/api/v2/docs", ("If-None-Match", reply.Headers["ETag"]))).Status);
+        Assert.Equal(
+            HttpStatusCode.NotModified,
+            (await fleet.Host.GetAsync("/api/v2/docs", ("If-None-Match", reply.Headers["ETag"]))).Status
+        );
     }
 
     internal static IEnumerable<(string Path, string Method, JsonElement Operation)> Operations(JsonElement document) =>
-        document.GetProperty("paths").EnumerateObject().SelectMany(path => path.Value.EnumerateObject().Select(method => (path.Name, method.Name, method.Value)));
+        document
+            .GetProperty("paths")
+            .EnumerateObject()
+            .SelectMany(path => path.Value.EnumerateObject().Select(method => (path.Name, method.Name, method.Value)));
 
     internal static JsonElement Resolve(JsonElement schema, JsonElement document)
     {
         while (schema.ValueKind == JsonValueKind.Object && schema.TryGetProperty("$ref", out var reference))
         {
             var found = document;
-            foreach (var part in reference.GetString()!.Split('/').Skip(1)) found = found.GetProperty(part);
+            foreach (var part in reference.GetString()!.Split('/').Skip(1))
+            {
+                found = found.GetProperty(part);
+            }
             schema = found;
         }
 
         return schema;
     }
 
-    private static void Compare(JsonElement value, JsonElement schema, JsonElement document, string at, List<string> wrong)
+    private static void Compare(
+        JsonElement value,
+        JsonElement schema,
+        JsonElement document,
+        string at,
+        List<string> wrong
+    )
     {
         schema = Resolve(schema, document);
-        if (schema.ValueKind != JsonValueKind.Object) return;
+        if (schema.ValueKind != JsonValueKind.Object)
+        {
+            return;
+        }
         if (schema.TryGetProperty("anyOf", out var any))
         {
-            List<List<string>> tries = [.. any.EnumerateArray().Select(one =>
+            List<List<string>> tries =
+            [
+                .. any.EnumerateArray()
+                    .Select(one =>
+                    {
+                        List<string> tried = [];
+                        Compare(value, one, document, at, tried);
+                        return tried;
+                    }),
+            ];
+            if (tries.All(tried => tried.Count > 0))
             {
-                List<string> tried = [];
-                Compare(value, one, document, at, tried);
-                return tried;
-            })];
-            if (tries.All(tried => tried.Count > 0)) wrong.AddRange(tries.MinBy(tried => tried.Count)!);
+                wrong.AddRange(tries.MinBy(tried => tried.Count)!);
+            }
             return;
         }
 
@@ -137,22 +220,45 @@ public sealed class OpenApiTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFl
         };
         if (schema.TryGetProperty("type", out var wanted))
         {
-            List<string> types = [.. (wanted.ValueKind == JsonValueKind.Array ? wanted.EnumerateArray().Select(t => t.GetString()!) : [wanted.GetString()!]).Select(t => t == "integer" ? "number" : t)];
-            if (!types.Contains(type)) wrong.Add($"{at} is {type}, not {string.Join('|', types)}");
+            List<string> types =
+            [
+                .. (
+                    wanted.ValueKind == JsonValueKind.Array
+                        ? wanted.EnumerateArray().Select(t => t.GetString()!)
+                        : [wanted.GetString()!]
+                ).Select(t => t == "integer" ? "number" : t),
+            ];
+            if (!types.Contains(type))
+            {
+                wrong.Add($"{at} is {type}, not {string.Join('|', types)}");
+            }
         }
 
         if (type == "array" && schema.TryGetProperty("items", out var items))
         {
-            foreach (var (index, item) in value.EnumerateArray().Index()) Compare(item, items, document, $"{at}[{index}]", wrong);
+            foreach (var (index, item) in value.EnumerateArray().Index())
+            {
+                Compare(item, items, document, $"{at}[{index}]", wrong);
+            }
         }
 
-        if (type != "object" || !schema.TryGetProperty("properties", out var properties)) return;
+        if (type != "object" || !schema.TryGetProperty("properties", out var properties))
+        {
+            return;
+        }
         foreach (var member in value.EnumerateObject())
         {
-            if (properties.TryGetProperty(member.Name, out var property)) Compare(member.Value, property, document, $"{at}.{member.Name}", wrong);
-            else wrong.Add($"{at}.{member.Name} is not described");
+            if (properties.TryGetProperty(member.Name, out var property))
+            {
+                Compare(member.Value, property, document, $"{at}.{member.Name}", wrong);
+            }
+            else
+            {
+                wrong.Add($"{at}.{member.Name} is not described");
+            }
         }
     }
 
-    private static string Path(RouteEndpoint endpoint) => "/" + endpoint.RoutePattern.RawText!.Trim('/').Replace("{**", "{", StringComparison.Ordinal);
+    private static string Path(RouteEndpoint endpoint) =>
+        "/" + endpoint.RoutePattern.RawText!.Trim('/').Replace("{**", "{", StringComparison.Ordinal);
 }

@@ -23,13 +23,34 @@ public sealed class OperationResourceTests
 
         await reached;
         var running = (await host.GetAsync(accepted.Headers["Location"])).Raw;
-        Assert.Equal(("running", "relocate", "ann", false), (Status(running), running.GetProperty("kind").GetString(), running.GetProperty("actor").GetString(), running.GetProperty("isDone").GetBoolean()));
+        Assert.Equal(
+            ("running", "relocate", "ann", false),
+            (
+                Status(running),
+                running.GetProperty("kind").GetString(),
+                running.GetProperty("actor").GetString(),
+                running.GetProperty("isDone").GetBoolean()
+            )
+        );
         Assert.Equal(1, running.GetProperty("progress").GetProperty("stepsPlanned").GetInt32());
 
         release.SetResult();
         var ended = (await host.GetAsync(accepted.Headers["Location"] + "?wait=60")).Raw;
-        Assert.Equal(("succeeded", true, 1), (Status(ended), ended.GetProperty("isDone").GetBoolean(), ended.GetProperty("progress").GetProperty("stepsDone").GetInt32()));
-        Assert.Equal("db3", Assert.Single(ended.GetProperty("operation").GetProperty("done").EnumerateArray()).GetProperty("host").GetString());
+        Assert.Equal(
+            ("succeeded", true, 1),
+            (
+                Status(ended),
+                ended.GetProperty("isDone").GetBoolean(),
+                ended.GetProperty("progress").GetProperty("stepsDone").GetInt32()
+            )
+        );
+        Assert.Equal(
+            "db3",
+            Assert
+                .Single(ended.GetProperty("operation").GetProperty("done").EnumerateArray())
+                .GetProperty("host")
+                .GetString()
+        );
         Assert.Equal(JsonValueKind.Null, ended.GetProperty("recovery").ValueKind);
     }
 
@@ -42,8 +63,15 @@ public sealed class OperationResourceTests
     {
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db", alias: "shop");
-        if (status == HttpStatusCode.Accepted) _ = Hold(host, out _, releaseLater: true);
-        var reply = await host.PostAsync("/api/v2/clusters/shop/operations" + query, Relocate, prefer is null ? [] : [("Prefer", prefer)]);
+        if (status == HttpStatusCode.Accepted)
+        {
+            _ = Hold(host, out _, releaseLater: true);
+        }
+        var reply = await host.PostAsync(
+            "/api/v2/clusters/shop/operations" + query,
+            Relocate,
+            prefer is null ? [] : [("Prefer", prefer)]
+        );
         Assert.Equal(status, reply.Status);
     }
 
@@ -77,7 +105,13 @@ public sealed class OperationResourceTests
         Assert.Equal("db3", ended.GetProperty("recovery").GetProperty("successor").GetProperty("host").GetString());
         Assert.Null(host.Fleet[keys[2]].Source);
         var uid = accepted.Json.GetProperty("uid").GetString();
-        Assert.Equal(uid, (await host.GetAsync($"/api/v2/recoveries/{uid}")).Raw.GetProperty("recovery").GetProperty("uid").GetString());
+        Assert.Equal(
+            uid,
+            (await host.GetAsync($"/api/v2/recoveries/{uid}"))
+                .Raw.GetProperty("recovery")
+                .GetProperty("uid")
+                .GetString()
+        );
     }
 
     [Theory]
@@ -91,26 +125,46 @@ public sealed class OperationResourceTests
         await host.KillAsync(keys[0]);
         var ended = (await host.PostAsync($"/api/v2/clusters/shop/{verb}?wait=60", body)).Raw;
         Assert.Equal("succeeded", Status(ended));
-        Assert.Equal(body.Contains("db3", StringComparison.Ordinal) ? "db3" : "db2", ended.GetProperty("recovery").GetProperty("successor").GetProperty("host").GetString());
+        Assert.Equal(
+            body.Contains("db3", StringComparison.Ordinal) ? "db3" : "db2",
+            ended.GetProperty("recovery").GetProperty("successor").GetProperty("host").GetString()
+        );
     }
 
     [Theory]
     [InlineData("recover", """{"instance":"db1:3306"}""", HttpStatusCode.UnprocessableEntity, "db1:3306 is well")]
-    [InlineData("recover", """{"instance":"pay1:3306"}""", HttpStatusCode.UnprocessableEntity, "pay1:3306 is not an instance of cluster")]
+    [InlineData(
+        "recover",
+        """{"instance":"pay1:3306"}""",
+        HttpStatusCode.UnprocessableEntity,
+        "pay1:3306 is not an instance of cluster"
+    )]
     [InlineData("takeover", """{"to":"nosuch:3306"}""", HttpStatusCode.NotFound, "nosuch:3306 is not a known instance")]
     [InlineData("takeover", """{"too":"db2:3306"}""", HttpStatusCode.BadRequest, "What stands at $.too is not known.")]
     [InlineData("takeover", """{"auto":"yes"}""", HttpStatusCode.BadRequest, "What stands at $.auto cannot be read.")]
     [InlineData("takeover?wait=x", "{}", HttpStatusCode.BadRequest, "'x' is no wait; use a number from 0 to 3600.")]
     [InlineData("takeover?dryRun=maybe", """{"auto":true}""", HttpStatusCode.BadRequest, "'maybe' is no dryRun")]
-    public async Task What_makes_no_sense_is_refused_in_words(string verb, string body, HttpStatusCode status, string part)
+    public async Task What_makes_no_sense_is_refused_in_words(
+        string verb,
+        string body,
+        HttpStatusCode status,
+        string part
+    )
     {
         await using var host = await ApiHost.StartAsync();
         await host.AddClusterAsync("db", alias: "shop");
         await host.AddClusterAsync("pay");
-        Assert.Contains(part, (await host.PostAsync("/api/v2/clusters/shop/" + verb, body)).Problem(status), StringComparison.Ordinal);
+        Assert.Contains(
+            part,
+            (await host.PostAsync("/api/v2/clusters/shop/" + verb, body)).Problem(status),
+            StringComparison.Ordinal
+        );
         Assert.Empty((await host.GetAsync("/api/v2/recoveries")).Raw.EnumerateArray());
         // One that was started all the same would still run, and this one be refused.
-        Assert.Equal(HttpStatusCode.Accepted, (await host.PostAsync("/api/v2/clusters/shop/takeover", """{"to":"db3:3306"}""")).Status);
+        Assert.Equal(
+            HttpStatusCode.Accepted,
+            (await host.PostAsync("/api/v2/clusters/shop/takeover", """{"to":"db3:3306"}""")).Status
+        );
     }
 
     [Fact]
@@ -121,12 +175,29 @@ public sealed class OperationResourceTests
         var release = Hold(host, out var reached);
         var first = await host.PostAsync("/api/v2/clusters/shop/operations", Relocate);
         await reached;
-        var refused = await host.PostAsync("/api/v2/clusters/shop/operations", """{"kind":"stop-replica","instance":"db2:3306"}""");
-        Assert.Contains("one at a time per cluster", refused.Problem(HttpStatusCode.Conflict), StringComparison.Ordinal);
+        var refused = await host.PostAsync(
+            "/api/v2/clusters/shop/operations",
+            """{"kind":"stop-replica","instance":"db2:3306"}"""
+        );
+        Assert.Contains(
+            "one at a time per cluster",
+            refused.Problem(HttpStatusCode.Conflict),
+            StringComparison.Ordinal
+        );
         Assert.Equal("conflict", refused.ProblemKind);
         release.SetResult();
         Assert.Equal("succeeded", Status((await host.GetAsync(first.Headers["Location"] + "?wait=60")).Raw));
-        Assert.Equal("succeeded", Status((await host.PostAsync("/api/v2/clusters/shop/operations?wait=60", """{"kind":"stop-replica","instance":"db2:3306"}""")).Raw));
+        Assert.Equal(
+            "succeeded",
+            Status(
+                (
+                    await host.PostAsync(
+                        "/api/v2/clusters/shop/operations?wait=60",
+                        """{"kind":"stop-replica","instance":"db2:3306"}"""
+                    )
+                ).Raw
+            )
+        );
     }
 
     [Fact]
@@ -134,25 +205,45 @@ public sealed class OperationResourceTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db", replicas: 4, alias: "shop");
-        foreach (var key in keys) host.Fleet[key].UsesGtid = false;
+        foreach (var key in keys)
+        {
+            host.Fleet[key].UsesGtid = false;
+        }
         host.Fleet[keys[3]].Source = host.Fleet[keys[4]].Source = keys[1];
         await host.ProbeAsync();
         var release = Hold(host, out var reached);
         // By position: all stop, are moved one by one, and start again.
-        var accepted = await host.PostAsync("/api/v2/clusters/shop/operations", """{"kind":"move-up-replicas","instance":"db2:3306"}""");
+        var accepted = await host.PostAsync(
+            "/api/v2/clusters/shop/operations",
+            """{"kind":"move-up-replicas","instance":"db2:3306"}"""
+        );
         await reached;
         var uid = accepted.Json.GetProperty("uid").GetString();
         var cancelled = await host.PostAsync($"/api/v2/operations/{uid}/cancel", "", ("X-Ham4Db-Actor", "ann"));
-        Assert.Equal((HttpStatusCode.Accepted, "ann"), (cancelled.Status, cancelled.Json.GetProperty("cancel").GetProperty("by").GetString()));
+        Assert.Equal(
+            (HttpStatusCode.Accepted, "ann"),
+            (cancelled.Status, cancelled.Json.GetProperty("cancel").GetProperty("by").GetString())
+        );
         release.SetResult();
 
         var ended = (await host.GetAsync(accepted.Headers["Location"] + "?wait=60")).Raw;
         Assert.Equal("cancelled", Status(ended));
-        Assert.Contains("It was cancelled by ann", ended.GetProperty("errors")[0].GetString(), StringComparison.Ordinal);
-        Assert.True(ended.GetProperty("progress").GetProperty("stepsDone").GetInt32() < ended.GetProperty("progress").GetProperty("stepsPlanned").GetInt32());
-        Assert.All(host.Fleet.Servers.Where(s => s.Source is not null), s => Assert.True(s is { IsReceiving: true, IsApplying: true }, $"{s.Key} stands still"));
+        Assert.Contains(
+            "It was cancelled by ann",
+            ended.GetProperty("errors")[0].GetString(),
+            StringComparison.Ordinal
+        );
+        Assert.True(
+            ended.GetProperty("progress").GetProperty("stepsDone").GetInt32()
+                < ended.GetProperty("progress").GetProperty("stepsPlanned").GetInt32()
+        );
+        Assert.All(host.Fleet.Servers.Where(s => s.Source is not null), s =>
+            Assert.True(s is { IsReceiving: true, IsApplying: true }, $"{s.Key} stands still")
+        );
         Assert.Equal([keys[1], keys[1]], keys.Skip(3).Select(key => host.Fleet[key].Source!.Value));
-        Assert.Contains((await host.GetAsync("/api/audit")).Raw.EnumerateArray(), row => row.GetProperty("AuditType").GetString() == "cancel-operation");
+        Assert.Contains((await host.GetAsync("/api/audit")).Raw.EnumerateArray(), row =>
+            row.GetProperty("AuditType").GetString() == "cancel-operation"
+        );
 
         var late = await host.PostAsync($"/api/v2/operations/{uid}/cancel", "");
         Assert.Contains("It has ended.", late.Problem(HttpStatusCode.Conflict), StringComparison.Ordinal);
@@ -167,8 +258,15 @@ public sealed class OperationResourceTests
         var release = Hold(host, out var reached);
         var accepted = await host.PostAsync("/api/v2/clusters/shop/takeover", """{"to":"db2:3306"}""");
         await reached;
-        var refused = await host.PostAsync($"/api/v2/operations/{accepted.Json.GetProperty("uid").GetString()}/cancel", "");
-        Assert.Contains("without a writable primary", refused.Problem(HttpStatusCode.Conflict), StringComparison.Ordinal);
+        var refused = await host.PostAsync(
+            $"/api/v2/operations/{accepted.Json.GetProperty("uid").GetString()}/cancel",
+            ""
+        );
+        Assert.Contains(
+            "without a writable primary",
+            refused.Problem(HttpStatusCode.Conflict),
+            StringComparison.Ordinal
+        );
         release.SetResult();
         Assert.Equal("succeeded", Status((await host.GetAsync(accepted.Headers["Location"] + "?wait=60")).Raw));
     }

@@ -26,10 +26,25 @@ public sealed class ShardBalanceTests
     [InlineData("you me he", true, 0, false)]
     [InlineData("you he", true, 0, false)] //             nothing to share
     [InlineData("you you he", true, 0, true)]
-    public void A_process_takes_a_shard_where_nobody_is_to_have_it_rather(string owners, bool isOffer, int passes, bool takes)
+    public void A_process_takes_a_shard_where_nobody_is_to_have_it_rather(
+        string owners,
+        bool isOffer,
+        int passes,
+        bool takes
+    )
     {
-        var leases = owners.Split(' ').Select((owner, shard) => new ShardLease(shard, owner == "-" ? "" : owner, Term: 1, Beat: 7, default)).ToList();
-        Assert.Equal(takes, ShardBalance.Takes(leases, "me", new ShardMessage(Shard: 0, leases.Count, Term: 1, isOffer ? null : 7, passes)));
+        var leases = owners
+            .Split(' ')
+            .Select((owner, shard) => new ShardLease(shard, owner == "-" ? "" : owner, Term: 1, Beat: 7, default))
+            .ToList();
+        Assert.Equal(
+            takes,
+            ShardBalance.Takes(
+                leases,
+                "me",
+                new ShardMessage(Shard: 0, leases.Count, Term: 1, isOffer ? null : 7, passes)
+            )
+        );
     }
 
     [Theory]
@@ -38,8 +53,19 @@ public sealed class ShardBalanceTests
     [InlineData(4, 8, 4, 7L, false)] //   it lives after all
     [InlineData(5, 7, 4, 7L, false)]
     [InlineData(5, 0, 4, null, false)] // somebody has taken it since
-    public void A_message_is_void_when_things_are_not_as_they_were(int term, int beat, int sentTerm, long? sentBeat, bool fits) =>
-        Assert.Equal(fits, new ShardMessage(Shard: 0, Of: 4, sentTerm, sentBeat).Fits(new ShardLease(Shard: 0, "you", term, beat, default)));
+    public void A_message_is_void_when_things_are_not_as_they_were(
+        int term,
+        int beat,
+        int sentTerm,
+        long? sentBeat,
+        bool fits
+    ) =>
+        Assert.Equal(
+            fits,
+            new ShardMessage(Shard: 0, Of: 4, sentTerm, sentBeat).Fits(
+                new ShardLease(Shard: 0, "you", term, beat, default)
+            )
+        );
 
     [Theory, InlineData(1), InlineData(2), InlineData(7), InlineData(32)]
     public void Every_cluster_is_in_one_shard_and_shards_are_about_as_large(int count)

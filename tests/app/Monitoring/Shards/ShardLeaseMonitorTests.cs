@@ -20,7 +20,14 @@ public sealed class ShardLeaseMonitorTests : IDisposable
     public ShardLeaseMonitorTests()
     {
         _store = new FleetStore(_folder.Tables);
-        _board = new ShardLeaseMonitor(_store, _queue, new ThisManager(isOneOfSeveral: false), new Ham4DbOptions { ProbeShards = 2 }, _time, NullLogger<ShardLeaseMonitor>.Instance);
+        _board = new ShardLeaseMonitor(
+            _store,
+            _queue,
+            new ThisManager(isOneOfSeveral: false),
+            new Ham4DbOptions { ProbeShards = 2 },
+            _time,
+            NullLogger<ShardLeaseMonitor>.Instance
+        );
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -32,7 +39,10 @@ public sealed class ShardLeaseMonitorTests : IDisposable
     {
         await LookAsync();
         Assert.Equal([new(0, 2, 0, 0), new(1, 2, 0, 0)], _queue.Take());
-        for (var second = 0; second < 2; second++) await LookAsync();
+        for (var second = 0; second < 2; second++)
+        {
+            await LookAsync();
+        }
         Assert.Empty(_queue.Take());
         await LookAsync();
         Assert.Equal([new(0, 2, 0, 0), new(1, 2, 0, 0)], _queue.Take());
@@ -41,28 +51,50 @@ public sealed class ShardLeaseMonitorTests : IDisposable
     [Fact]
     public async Task One_whose_owner_gives_no_sign_of_life_is_asked_for_whatever_the_owner_s_clock_says()
     {
-        var first = await SaveAsync(new ShardLease(0, "you", Term: 3, Beat: 9, _time.GetUtcNow().AddDays(-1)), version: null);
-        var second = await SaveAsync(new ShardLease(1, "you", Term: 1, Beat: 1, _time.GetUtcNow().AddDays(1)), version: null);
+        var first = await SaveAsync(
+            new ShardLease(0, "you", Term: 3, Beat: 9, _time.GetUtcNow().AddDays(-1)),
+            version: null
+        );
+        var second = await SaveAsync(
+            new ShardLease(1, "you", Term: 1, Beat: 1, _time.GetUtcNow().AddDays(1)),
+            version: null
+        );
         for (var beat = 2; beat < 8; beat++)
         {
             await LookAsync();
             second = await SaveAsync(new ShardLease(1, "you", Term: 1, beat, default), second);
-            if (beat < 5) Assert.Empty(_queue.Take());
+            if (beat < 5)
+            {
+                Assert.Empty(_queue.Take());
+            }
         }
 
         Assert.Equal([new(0, 2, 3, 9)], _queue.Take());
         // What was seen is what the message names: once the owner is heard again it is void.
         Assert.NotNull(await SaveAsync(new ShardLease(0, "you", Term: 3, Beat: 10, default), first));
         Assert.False(new ShardMessage(0, 2, 3, 9).Fits((await _store.ShardLeases.GetAsync(2, 0, Token)).Lease));
-        for (var look = 0; look < 2; look++) await LookAsync();
+        for (var look = 0; look < 2; look++)
+        {
+            await LookAsync();
+        }
         Assert.DoesNotContain(_queue.Take(), message => message.Shard == 0);
     }
 
     [Fact]
     public async Task Among_managers_a_lease_is_asked_for_the_moment_it_ends()
     {
-        var board = new ShardLeaseMonitor(_store, _queue, new ThisManager(isOneOfSeveral: true), new Ham4DbOptions { ProbeShards = 2 }, _time, NullLogger<ShardLeaseMonitor>.Instance);
-        foreach (var shard in (int[])[0, 1]) await SaveAsync(new ShardLease(shard, "you", Term: 3, Beat: 9, default), version: null);
+        var board = new ShardLeaseMonitor(
+            _store,
+            _queue,
+            new ThisManager(isOneOfSeveral: true),
+            new Ham4DbOptions { ProbeShards = 2 },
+            _time,
+            NullLogger<ShardLeaseMonitor>.Instance
+        );
+        foreach (var shard in (int[])[0, 1])
+        {
+            await SaveAsync(new ShardLease(shard, "you", Term: 3, Beat: 9, default), version: null);
+        }
         for (var look = 0; look < 4; look++)
         {
             Assert.Empty(_queue.Take());
@@ -79,12 +111,19 @@ public sealed class ShardLeaseMonitorTests : IDisposable
     {
         var lease = new ShardLease(0, "you", Term: 1, Beat: 1, default);
         var version = await SaveAsync(lease, version: null);
-        var won = await Task.WhenAll(Enumerable.Range(0, 8).Select(number => _store.ShardLeases.TrySaveAsync(2, lease with { Owner = $"{number}", Term = 2 }, version, Token)));
+        var won = await Task.WhenAll(
+            Enumerable
+                .Range(0, 8)
+                .Select(number =>
+                    _store.ShardLeases.TrySaveAsync(2, lease with { Owner = $"{number}", Term = 2 }, version, Token)
+                )
+        );
         Assert.Single(won, saved => saved is not null);
         Assert.Null(await _store.ShardLeases.TrySaveAsync(2, lease, version: null, Token));
     }
 
-    private async Task<string> SaveAsync(ShardLease lease, string? version) => (await _store.ShardLeases.TrySaveAsync(2, lease, version, Token))!;
+    private async Task<string> SaveAsync(ShardLease lease, string? version) =>
+        (await _store.ShardLeases.TrySaveAsync(2, lease, version, Token))!;
 
     private async Task LookAsync()
     {

@@ -23,7 +23,14 @@ internal sealed class Receiver : IAsyncDisposable
             using var body = new MemoryStream();
             await context.Request.Body.CopyToAsync(body);
             var received = new Received(
-                context.Request.Path, context.Request.Headers.ToDictionary(h => h.Key, h => h.Value.ToString(), StringComparer.OrdinalIgnoreCase), body.ToArray());
+                context.Request.Path,
+                context.Request.Headers.ToDictionary(
+                    h => h.Key,
+                    h => h.Value.ToString(),
+                    StringComparer.OrdinalIgnoreCase
+                ),
+                body.ToArray()
+            );
             _all.Enqueue(received);
             await Answer(context, _all.Count);
         });
@@ -40,7 +47,10 @@ internal sealed class Receiver : IAsyncDisposable
     public static async Task<Receiver> StartAsync(Func<HttpContext, int, Task>? answer = null)
     {
         var receiver = new Receiver();
-        if (answer is not null) receiver.Answer = answer;
+        if (answer is not null)
+        {
+            receiver.Answer = answer;
+        }
         await receiver._app.StartAsync(TestContext.Current.CancellationToken);
         return receiver;
     }
@@ -61,7 +71,10 @@ internal sealed class Receiver : IAsyncDisposable
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (!condition(All))
         {
-            Assert.False(limit.IsCancellationRequested, $"{All.Count} requests came: {string.Join('\n', All.Select(r => r.Text))}");
+            Assert.False(
+                limit.IsCancellationRequested,
+                $"{All.Count} requests came: {string.Join('\n', All.Select(r => r.Text))}"
+            );
             await Task.Delay(20, TestContext.Current.CancellationToken);
         }
 

@@ -15,7 +15,15 @@ internal sealed partial class ChannelScript(FakeVersion version)
 
     /// <summary>The answer to SHOW REPLICA STATUS and its older forms.</summary>
     public FakeAnswer Status(IReadOnlyDictionary<string, string> variables) =>
-        new(version.Status.Columns, _exists ? [[.. version.Status.Columns.Select(column => Value(column, variables))]] : []);
+        new(
+            version.Status.Columns,
+            _exists
+                ?
+                [
+                    [.. version.Status.Columns.Select(column => Value(column, variables))],
+                ]
+                : []
+        );
 
     /// <summary>Does what a statement of the version's grammar says.</summary>
     public void Change(string statement)
@@ -23,8 +31,14 @@ internal sealed partial class ChannelScript(FakeVersion version)
         var word = statement.Split(' ')[0];
         if (word is "STOP" or "START")
         {
-            if (!statement.Contains("SQL_THREAD", StringComparison.Ordinal)) _receives = word == "START";
-            if (!statement.Contains("IO_THREAD", StringComparison.Ordinal)) _applies = word == "START";
+            if (!statement.Contains("SQL_THREAD", StringComparison.Ordinal))
+            {
+                _receives = word == "START";
+            }
+            if (!statement.Contains("IO_THREAD", StringComparison.Ordinal))
+            {
+                _applies = word == "START";
+            }
         }
         else if (word == "RESET")
         {
@@ -49,7 +63,9 @@ internal sealed partial class ChannelScript(FakeVersion version)
     }
 
     private string? Value(string column, IReadOnlyDictionary<string, string> variables) =>
-        column.Replace("Source", "Master", StringComparison.Ordinal).Replace("Replica_", "Slave_", StringComparison.Ordinal) switch
+        column
+            .Replace("Source", "Master", StringComparison.Ordinal)
+            .Replace("Replica_", "Slave_", StringComparison.Ordinal) switch
         {
             "Connection_name" or "Channel_Name" => "",
             "Master_Host" => _host,
@@ -80,6 +96,10 @@ internal sealed partial class ChannelScript(FakeVersion version)
             _ => "",
         };
 
-    [GeneratedRegex(@"(MASTER|SOURCE)_(?<name>[A-Z_]+) = (?<value>'[^']*'|[^,\s]+)", RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        @"(MASTER|SOURCE)_(?<name>[A-Z_]+) = (?<value>'[^']*'|[^,\s]+)",
+        RegexOptions.CultureInvariant,
+        1000
+    )]
     private static partial Regex Option();
 }

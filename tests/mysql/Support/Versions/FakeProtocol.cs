@@ -37,20 +37,51 @@ internal static class FakeProtocol
         }
 
         await FakeServer.SendAsync(stream, sequence++, [(byte)answer.Columns.Count]);
-        foreach (var column in answer.Columns) await FakeServer.SendAsync(stream, sequence++, Definition(column));
+        foreach (var column in answer.Columns)
+        {
+            await FakeServer.SendAsync(stream, sequence++, Definition(column));
+        }
         await FakeServer.SendAsync(stream, sequence++, [0xfe, 0, 0, status, 0]);
-        foreach (var row in answer.Rows) await FakeServer.SendAsync(stream, sequence++, [.. row.SelectMany(Text)]);
+        foreach (var row in answer.Rows)
+        {
+            await FakeServer.SendAsync(stream, sequence++, [.. row.SelectMany(Text)]);
+        }
         await FakeServer.SendAsync(stream, sequence++, [0xfe, 0, 0, status, 0]);
         return sequence;
     }
 
     private static byte[] Definition(string column) =>
-        [.. Text("def"), .. Text(""), .. Text(""), .. Text(""), .. Text(column), .. Text(column), 0x0c, Utf8, 0, 0xff, 0, 0, 0, VarString, 0, 0, 0, 0, 0];
+        [
+            .. Text("def"),
+            .. Text(""),
+            .. Text(""),
+            .. Text(""),
+            .. Text(column),
+            .. Text(column),
+            0x0c,
+            Utf8,
+            0,
+            0xff,
+            0,
+            0,
+            0,
+            VarString,
+            0,
+            0,
+            0,
+            0,
+            0,
+        ];
 
     private static byte[] Text(string? text)
     {
-        if (text is null) return [0xfb];
+        if (text is null)
+        {
+            return [0xfb];
+        }
         var bytes = Encoding.UTF8.GetBytes(text);
-        return bytes.Length < 0xfb ? [(byte)bytes.Length, .. bytes] : [0xfc, (byte)bytes.Length, (byte)(bytes.Length >> 8), .. bytes];
+        return bytes.Length < 0xfb
+            ? [(byte)bytes.Length, .. bytes]
+            : [0xfc, (byte)bytes.Length, (byte)(bytes.Length >> 8), .. bytes];
     }
 }

@@ -34,10 +34,14 @@ internal sealed record FakeVersion
     public bool IsMariaDb => Version.Contains("MariaDB", StringComparison.Ordinal);
 
     /// <summary>Session variable that limits how long statements run; none before MySQL 5.7.8.</summary>
-    public string StatementLimit => IsMariaDb ? "max_statement_time" : Version.StartsWith("5.6", StringComparison.Ordinal) ? "" : "max_execution_time";
+    public string StatementLimit =>
+        IsMariaDb ? "max_statement_time"
+        : Version.StartsWith("5.6", StringComparison.Ordinal) ? ""
+        : "max_execution_time";
 
     /// <summary>Greeting: MariaDB before 11 pretends to be an old MySQL for the sake of old replicas.</summary>
-    public string Greeting => IsMariaDb && Version.StartsWith("10.", StringComparison.Ordinal) ? "5.5.5-" + Version : Version;
+    public string Greeting =>
+        IsMariaDb && Version.StartsWith("10.", StringComparison.Ordinal) ? "5.5.5-" + Version : Version;
 
     public override string ToString() => Name;
 }

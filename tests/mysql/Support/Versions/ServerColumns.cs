@@ -13,13 +13,21 @@ internal static class ServerColumns
         """;
 
     /// <summary>SHOW SLAVE STATUS of MySQL 5.6.</summary>
-    public static readonly string[] MySql56 = Split($"""
+    public static readonly string[] MySql56 = Split(
+        $"""
         {Classic} Master_UUID Master_Info_File SQL_Delay SQL_Remaining_Delay Slave_SQL_Running_State Master_Retry_Count Master_Bind
         Last_IO_Error_Timestamp Last_SQL_Error_Timestamp Master_SSL_Crl Master_SSL_Crlpath Retrieved_Gtid_Set Executed_Gtid_Set Auto_Position
-        """);
+        """
+    );
 
     /// <summary>SHOW SLAVE STATUS of MySQL 5.7.</summary>
-    public static readonly string[] MySql57 = [.. MySql56, "Replicate_Rewrite_DB", "Channel_Name", "Master_TLS_Version"];
+    public static readonly string[] MySql57 =
+    [
+        .. MySql56,
+        "Replicate_Rewrite_DB",
+        "Channel_Name",
+        "Master_TLS_Version",
+    ];
 
     /// <summary>SHOW SLAVE STATUS of MySQL 8.0 up to 8.0.21.</summary>
     public static readonly string[] MySql80 = [.. MySql57, "Master_public_key_path", "Get_master_public_key"];
@@ -31,15 +39,22 @@ internal static class ServerColumns
     public static readonly string[] MariaDb102 = MariaDb("", "");
 
     /// <summary>SHOW ALL SLAVES STATUS of MariaDB 10.3 to 10.10.</summary>
-    public static readonly string[] MariaDb103 = MariaDb("Slave_DDL_Groups Slave_Non_Transactional_Groups Slave_Transactional_Groups", "");
+    public static readonly string[] MariaDb103 = MariaDb(
+        "Slave_DDL_Groups Slave_Non_Transactional_Groups Slave_Transactional_Groups",
+        ""
+    );
 
     /// <summary>SHOW ALL SLAVES STATUS of MariaDB 10.11 to 11.5.</summary>
-    public static readonly string[] MariaDb1011 = MariaDb("Slave_DDL_Groups Slave_Non_Transactional_Groups Slave_Transactional_Groups Replicate_Rewrite_DB", "");
+    public static readonly string[] MariaDb1011 = MariaDb(
+        "Slave_DDL_Groups Slave_Non_Transactional_Groups Slave_Transactional_Groups Replicate_Rewrite_DB",
+        ""
+    );
 
     /// <summary>SHOW ALL SLAVES STATUS of MariaDB 11.6 and later.</summary>
     public static readonly string[] MariaDb116 = MariaDb(
         "Slave_DDL_Groups Slave_Non_Transactional_Groups Slave_Transactional_Groups Replicate_Rewrite_DB",
-        "Master_last_event_time Slave_last_event_time Master_Slave_time_diff");
+        "Master_last_event_time Slave_last_event_time Master_Slave_time_diff"
+    );
 
     /// <summary>SHOW SLAVE HOSTS of MySQL up to 8.0.21.</summary>
     public static readonly string[] SlaveHosts = ["Server_id", "Host", "Port", "Master_id", "Slave_UUID"];
@@ -51,21 +66,33 @@ internal static class ServerColumns
     public static readonly string[] MariaDbSlaveHosts = ["Server_id", "Host", "Port", "Master_id"];
 
     /// <summary>SHOW MASTER STATUS and SHOW BINARY LOG STATUS of MySQL.</summary>
-    public static readonly string[] BinlogStatus = ["File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB", "Executed_Gtid_Set"];
+    public static readonly string[] BinlogStatus =
+    [
+        "File",
+        "Position",
+        "Binlog_Do_DB",
+        "Binlog_Ignore_DB",
+        "Executed_Gtid_Set",
+    ];
 
     /// <summary>SHOW MASTER STATUS of MariaDB.</summary>
     public static readonly string[] MariaDbBinlogStatus = ["File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB"];
 
-    private static string[] MariaDb(string groups, string times) => Split($"""
-        Connection_name Slave_SQL_State {Classic} Master_SSL_Crl Master_SSL_Crlpath Using_Gtid Gtid_IO_Pos Replicate_Do_Domain_Ids
-        Replicate_Ignore_Domain_Ids Parallel_Mode SQL_Delay SQL_Remaining_Delay Slave_SQL_Running_State {groups}
-        Retried_transactions Max_relay_log_size Executed_log_entries Slave_received_heartbeats Slave_heartbeat_period Gtid_Slave_Pos {times}
-        """);
+    private static string[] MariaDb(string groups, string times) =>
+        Split(
+            $"""
+            Connection_name Slave_SQL_State {Classic} Master_SSL_Crl Master_SSL_Crlpath Using_Gtid Gtid_IO_Pos Replicate_Do_Domain_Ids
+            Replicate_Ignore_Domain_Ids Parallel_Mode SQL_Delay SQL_Remaining_Delay Slave_SQL_Running_State {groups}
+            Retried_transactions Max_relay_log_size Executed_log_entries Slave_received_heartbeats Slave_heartbeat_period Gtid_Slave_Pos {times}
+            """
+        );
 
-    private static string InNewWords(string column) => column
-        .Replace("Master", "Source", StringComparison.Ordinal)
-        .Replace("Get_master", "Get_Source", StringComparison.Ordinal)
-        .Replace("Slave", "Replica", StringComparison.Ordinal);
+    private static string InNewWords(string column) =>
+        column
+            .Replace("Master", "Source", StringComparison.Ordinal)
+            .Replace("Get_master", "Get_Source", StringComparison.Ordinal)
+            .Replace("Slave", "Replica", StringComparison.Ordinal);
 
-    private static string[] Split(string names) => names.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
+    private static string[] Split(string names) =>
+        names.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
 }

@@ -54,12 +54,18 @@ internal sealed partial class VersionServer : IAsyncDisposable
         while (true)
         {
             var packet = await FakeServer.ReadPacketAsync(stream, cancellationToken);
-            if (packet[0] != 3) return;
+            if (packet[0] != 3)
+            {
+                return;
+            }
             List<FakeAnswer> answers = [];
             foreach (var statement in Encoding.UTF8.GetString(packet, 1, packet.Length - 1).Split("; "))
             {
                 answers.Add(Answer(statement));
-                if (answers[^1].ErrorNumber == 0) continue;
+                if (answers[^1].ErrorNumber == 0)
+                {
+                    continue;
+                }
                 _refusals.Enqueue($"{statement}: {answers[^1].ErrorText}");
                 break;
             }
@@ -70,30 +76,70 @@ internal sealed partial class VersionServer : IAsyncDisposable
 
     private FakeAnswer Answer(string statement)
     {
-        if (statement.StartsWith("SET NAMES", StringComparison.OrdinalIgnoreCase)) return FakeAnswer.Done;
+        if (statement.StartsWith("SET NAMES", StringComparison.OrdinalIgnoreCase))
+        {
+            return FakeAnswer.Done;
+        }
         _statements.Enqueue(statement);
-        return Override(statement) ?? Read(statement) ?? Change(statement)
+        return Override(statement)
+            ?? Read(statement)
+            ?? Change(statement)
             ?? FakeAnswer.Error(ParseError, $"You have an error in your SQL syntax near '{statement}'");
     }
 
     private FakeAnswer? Read(string statement)
     {
-        if (statement == _version.Status.Statement) return _channel.Status(_variables);
+        if (statement == _version.Status.Statement)
+        {
+            return _channel.Status(_variables);
+        }
         if (statement == _version.Binlog.Statement)
-            return Row(_version.Binlog.Columns, column => column switch { "File" => "binlog.000007", "Position" => "4711", "Executed_Gtid_Set" => _variables["gtid_executed"], _ => "" });
+        {
+            return Row(_version.Binlog.Columns, column => column switch
+                {
+                    "File" => "binlog.000007",
+                    "Position" => "4711",
+                    "Executed_Gtid_Set" => _variables["gtid_executed"],
+                    _ => "",
+                });
+        }
         if (statement == _version.Replicas.Statement)
-            return Row(_version.Replicas.Columns, column => column switch { "Host" => "db3.example", "Port" => "3307", _ when column.EndsWith("_UUID", StringComparison.Ordinal) => FakeVersions.Uuid, _ => "3" });
-        if (VariablesPattern().Match(statement) is { Success: true } variables) return Variables(variables.Groups[1].Value);
-        if (ShowPattern().Match(statement) is { Success: true } show) return Show(show.Groups[1].Value);
+        {
+            return Row(_version.Replicas.Columns, column => column switch
+                {
+                    "Host" => "db3.example",
+                    "Port" => "3307",
+                    _ when column.EndsWith("_UUID", StringComparison.Ordinal) => FakeVersions.Uuid,
+                    _ => "3",
+                });
+        }
+        if (VariablesPattern().Match(statement) is { Success: true } variables)
+        {
+            return Variables(variables.Groups[1].Value);
+        }
+        if (ShowPattern().Match(statement) is { Success: true } show)
+        {
+            return Show(show.Groups[1].Value);
+        }
         return statement switch
         {
             "SHOW BINLOG EVENTS LIMIT 4" when _version.IsMariaDb => new(
-                ["Log_name", "Pos", "Event_type", "Server_id", "End_log_pos", "Info"], [["b.1", "256", "Gtid_list", "2", "299", "[0-1-12]"]]),
-            "SELECT 1 FROM mysql.slave_master_info WHERE User_name <> '' LIMIT 1" when !_version.IsMariaDb => FakeAnswer.Cell("1"),
+                ["Log_name", "Pos", "Event_type", "Server_id", "End_log_pos", "Info"],
+                [
+                    ["b.1", "256", "Gtid_list", "2", "299", "[0-1-12]"],
+                ]
+            ),
+            "SELECT 1 FROM mysql.slave_master_info WHERE User_name <> '' LIMIT 1" when !_version.IsMariaDb =>
+                FakeAnswer.Cell("1"),
             _ when statement.Contains("GET_LOCK(", StringComparison.Ordinal) => FakeAnswer.Cell("1"),
-            _ when statement.StartsWith("SELECT GTID_SUBSET(", StringComparison.Ordinal) && !_version.IsMariaDb => FakeAnswer.Cell("1"),
-            _ when statement.Contains("FROM information_schema.PROCESSLIST", StringComparison.Ordinal) => new(["ID"], []),
-            _ when WaitPattern().Match(statement) is { Success: true } wait && _version.WaitFunctions.Contains(wait.Groups[1].Value) => FakeAnswer.Cell("1"),
+            _ when statement.StartsWith("SELECT GTID_SUBSET(", StringComparison.Ordinal) && !_version.IsMariaDb =>
+                FakeAnswer.Cell("1"),
+            _ when statement.Contains("FROM information_schema.PROCESSLIST", StringComparison.Ordinal) => new(
+                ["ID"],
+                []
+            ),
+            _ when WaitPattern().Match(statement) is { Success: true } wait
+                    && _version.WaitFunctions.Contains(wait.Groups[1].Value) => FakeAnswer.Cell("1"),
             _ => null,
         };
     }
@@ -103,13 +149,22 @@ internal sealed partial class VersionServer : IAsyncDisposable
         if (SettingPattern().Match(statement) is { Success: true } setting)
         {
             var (name, value) = (setting.Groups[1].Value, setting.Groups[2].Value);
-            if (!_variables.ContainsKey(name)) return FakeAnswer.Error(UnknownVariable, $"Unknown system variable '{name}'");
+            if (!_variables.ContainsKey(name))
+            {
+                return FakeAnswer.Error(UnknownVariable, $"Unknown system variable '{name}'");
+            }
             _variables[name] = value;
             return FakeAnswer.Done;
         }
 
-        if (statement.StartsWith("SET SESSION ", StringComparison.Ordinal)) return SetSession(statement);
-        if (!_version.Grammar.Any(pattern => Regex.IsMatch(statement, $"^{pattern}$", RegexOptions.NonBacktracking))) return null;
+        if (statement.StartsWith("SET SESSION ", StringComparison.Ordinal))
+        {
+            return SetSession(statement);
+        }
+        if (!_version.Grammar.Any(pattern => Regex.IsMatch(statement, $"^{pattern}$", RegexOptions.NonBacktracking)))
+        {
+            return null;
+        }
         _channel.Change(statement);
         return FakeAnswer.Done;
     }
@@ -117,31 +172,59 @@ internal sealed partial class VersionServer : IAsyncDisposable
     private FakeAnswer SetSession(string statement)
     {
         var known = _version.StatementLimit;
-        return ((string[])["max_execution_time", "max_statement_time"]).FirstOrDefault(name => name != known && statement.Contains(name, StringComparison.Ordinal)) is { } unknown
+        return
+            ((string[])["max_execution_time", "max_statement_time"]).FirstOrDefault(name =>
+                name != known && statement.Contains(name, StringComparison.Ordinal)
+            )
+                is { } unknown
             ? FakeAnswer.Error(UnknownVariable, $"Unknown system variable '{unknown}'")
             : FakeAnswer.Done;
     }
 
     private FakeAnswer Variables(string list)
     {
-        var names = list.Split(", ").Select(item => item.Split(" AS ")[0].Replace("@@global.", "", StringComparison.Ordinal)).ToList();
+        var names = list.Split(", ")
+            .Select(item => item.Split(" AS ")[0].Replace("@@global.", "", StringComparison.Ordinal))
+            .ToList();
         return names.Find(name => !_variables.ContainsKey(name)) is { } unknown
             ? FakeAnswer.Error(UnknownVariable, $"Unknown system variable '{unknown}'")
-            : new(names, [[.. names.Select(name => _variables[name])]]);
+            : new(
+                names,
+                [
+                    [.. names.Select(name => _variables[name])],
+                ]
+            );
     }
 
-    private FakeAnswer Show(string condition) => new(
-        ["Variable_name", "Value"],
-        [.. _variables.Append(new("Uptime", "86400")).Append(new("Rpl_semi_sync_slave_status", "ON")).Append(new("Rpl_semi_sync_replica_status", "ON"))
-            .Where(pair => condition.Contains($"'{pair.Key}'", StringComparison.OrdinalIgnoreCase))
-            .Select(pair => (IReadOnlyList<string?>)[pair.Key, pair.Value])]);
+    private FakeAnswer Show(string condition) =>
+        new(
+            ["Variable_name", "Value"],
+            [
+                .. _variables
+                    .Append(new("Uptime", "86400"))
+                    .Append(new("Rpl_semi_sync_slave_status", "ON"))
+                    .Append(new("Rpl_semi_sync_replica_status", "ON"))
+                    .Where(pair => condition.Contains($"'{pair.Key}'", StringComparison.OrdinalIgnoreCase))
+                    .Select(pair => (IReadOnlyList<string?>)[pair.Key, pair.Value]),
+            ]
+        );
 
-    private static FakeAnswer Row(string[] columns, Func<string, string?> value) => new(columns, [[.. columns.Select(value)]]);
+    private static FakeAnswer Row(string[] columns, Func<string, string?> value) =>
+        new(
+            columns,
+            [
+                [.. columns.Select(value)],
+            ]
+        );
 
     [GeneratedRegex(@"^SELECT ((@@global\.\w+( AS \w+)?(, )?)+)$", RegexOptions.CultureInvariant, 1000)]
     private static partial Regex VariablesPattern();
 
-    [GeneratedRegex(@"^SHOW GLOBAL (?:VARIABLES|STATUS) (?:WHERE Variable_name IN \(|LIKE )(.*?)\)?$", RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        @"^SHOW GLOBAL (?:VARIABLES|STATUS) (?:WHERE Variable_name IN \(|LIKE )(.*?)\)?$",
+        RegexOptions.CultureInvariant,
+        1000
+    )]
     private static partial Regex ShowPattern();
 
     [GeneratedRegex(@"^SELECT (?:IF\()?(\w+_WAIT|WAIT_\w+)\(", RegexOptions.CultureInvariant, 1000)]

@@ -9,12 +9,10 @@ namespace Ham4Db.Functions.Api.Legacy.Calls;
 internal sealed class BulkCalls(FleetStore store, TimeProvider time) : ILegacyRoutes
 {
     public IEnumerable<LegacyRoute> Routes =>
-    [
-        Read("bulk-instances", InstancesAsync),
-        Read("bulk-promotion-rules", PromotionRulesAsync),
-    ];
+        [Read("bulk-instances", InstancesAsync), Read("bulk-promotion-rules", PromotionRulesAsync)];
 
-    public async Task<LegacyAnswer> InstancesAsync(LegacyCall call) => LegacyAnswer.Raw(LegacyKey.List((await DirectoryAsync(call)).Select(entry => entry.Key)));
+    public async Task<LegacyAnswer> InstancesAsync(LegacyCall call) =>
+        LegacyAnswer.Raw(LegacyKey.List((await DirectoryAsync(call)).Select(entry => entry.Key)));
 
     public async Task<LegacyAnswer> PromotionRulesAsync(LegacyCall call)
     {
@@ -27,12 +25,17 @@ internal sealed class BulkCalls(FleetStore store, TimeProvider time) : ILegacyRo
                 from entry in instances[clusterId]
                 let registered = state.PromotionRules.GetValueOrDefault(FleetTables.RowKey(entry.Key))
                 where registered?.ExpiresAt > now
-                select LegacyCandidate.Of(entry.Key, registered));
+                select LegacyCandidate.Of(entry.Key, registered)
+            );
         }
 
-        return LegacyAnswer.Raw(rules.OrderBy(rule => rule.Hostname, StringComparer.Ordinal).ThenBy(rule => rule.Port).ToList());
+        return LegacyAnswer.Raw(
+            rules.OrderBy(rule => rule.Hostname, StringComparer.Ordinal).ThenBy(rule => rule.Port).ToList()
+        );
     }
 
     private async Task<IEnumerable<DirectoryEntry>> DirectoryAsync(LegacyCall call) =>
-        (await store.Directory.GetAsync(call.Cancellation)).Where(entry => call.Engine is null || entry.Key.Engine == call.Engine);
+        (await store.Directory.GetAsync(call.Cancellation)).Where(entry =>
+            call.Engine is null || entry.Key.Engine == call.Engine
+        );
 }

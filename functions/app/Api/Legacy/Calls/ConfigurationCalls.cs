@@ -8,10 +8,7 @@ namespace Ham4Db.Functions.Api.Legacy.Calls;
 /// <summary>Calls about the configuration of this process.</summary>
 internal sealed class ConfigurationCalls(ConfigurationState configuration, Audit audit) : ILegacyRoutes
 {
-    public IEnumerable<LegacyRoute> Routes =>
-    [
-        Change("reload-configuration", ReloadAsync),
-    ];
+    public IEnumerable<LegacyRoute> Routes => [Change("reload-configuration", ReloadAsync)];
 
     public async Task<LegacyAnswer> ReloadAsync(LegacyCall call)
     {

@@ -14,24 +14,32 @@ internal sealed class DecisionCalls(CallTargets targets, Decisions decisions, Ha
     private static readonly TimeSpan DefaultDowntime = TimeSpan.FromMinutes(10);
 
     public IEnumerable<LegacyRoute> Routes =>
-    [
-        Change("begin-downtime/{host}/{port}/{owner}/{reason}/{duration?}", BeginDowntimeAsync),
-        Change("end-downtime/{host}/{port}", EndDowntimeAsync),
-        Change("register-candidate/{host}/{port}/{rule}", RegisterRuleAsync),
-        Change("enable-global-recoveries", EnableRecoveriesAsync),
-        Change("disable-global-recoveries", DisableRecoveriesAsync),
-        Read("check-global-recoveries", CheckRecoveriesAsync),
-        Change("enable-cluster-recoveries/{hint}", EnableClusterAsync),
-        Change("disable-cluster-recoveries/{hint}", DisableClusterAsync),
-        Read("check-cluster-recoveries/{hint}", CheckClusterAsync),
-        Read("automated-recovery-filters", FiltersAsync),
-    ];
+        [
+            Change("begin-downtime/{host}/{port}/{owner}/{reason}/{duration?}", BeginDowntimeAsync),
+            Change("end-downtime/{host}/{port}", EndDowntimeAsync),
+            Change("register-candidate/{host}/{port}/{rule}", RegisterRuleAsync),
+            Change("enable-global-recoveries", EnableRecoveriesAsync),
+            Change("disable-global-recoveries", DisableRecoveriesAsync),
+            Read("check-global-recoveries", CheckRecoveriesAsync),
+            Change("enable-cluster-recoveries/{hint}", EnableClusterAsync),
+            Change("disable-cluster-recoveries/{hint}", DisableClusterAsync),
+            Read("check-cluster-recoveries/{hint}", CheckClusterAsync),
+            Read("automated-recovery-filters", FiltersAsync),
+        ];
 
     public async Task<LegacyAnswer> BeginDowntimeAsync(LegacyCall call)
     {
         var duration = call.Has("duration") ? Durations.Parse(call["duration"]) : DefaultDowntime;
         var instance = await targets.InstanceAsync(call);
-        await decisions.BeginDowntimeAsync(instance, call["owner"], call["reason"], duration, isConditional: false, call.Caller, call.Cancellation);
+        await decisions.BeginDowntimeAsync(
+            instance,
+            call["owner"],
+            call["reason"],
+            duration,
+            isConditional: false,
+            call.Caller,
+            call.Cancellation
+        );
         return LegacyAnswer.Ok($"Downtime begun: {instance.Key}", LegacyKey.Of(instance.Key));
     }
 
@@ -57,7 +65,10 @@ internal sealed class DecisionCalls(CallTargets targets, Decisions decisions, Ha
     public async Task<LegacyAnswer> CheckRecoveriesAsync(LegacyCall call)
     {
         var isDisabled = (await decisions.GetSwitchAsync(call.Cancellation)).AreRecoveriesDisabled;
-        return LegacyAnswer.Ok($"Global recoveries {(isDisabled ? Disabled : Enabled)}", isDisabled ? Disabled : Enabled);
+        return LegacyAnswer.Ok(
+            $"Global recoveries {(isDisabled ? Disabled : Enabled)}",
+            isDisabled ? Disabled : Enabled
+        );
     }
 
     public Task<LegacyAnswer> EnableClusterAsync(LegacyCall call) => SwitchClusterAsync(disabled: false, call);
@@ -68,18 +79,32 @@ internal sealed class DecisionCalls(CallTargets targets, Decisions decisions, Ha
     {
         var view = await targets.ViewAsync(call);
         var state = LegacyClusterRecoveries.Of(view, await decisions.GetSwitchAsync(call.Cancellation));
-        return LegacyAnswer.Ok($"Recoveries of {view.Record.Name} {(state.Enabled ? Enabled : Disabled)}{(state.Reason.Length > 0 ? $". Now held back: {state.Reason}" : "")}", state);
+        return LegacyAnswer.Ok(
+            $"Recoveries of {view.Record.Name} {(state.Enabled ? Enabled : Disabled)}{(state.Reason.Length > 0 ? $". Now held back: {state.Reason}" : "")}",
+            state
+        );
     }
 
-    public Task<LegacyAnswer> FiltersAsync(LegacyCall call) => Task.FromResult(LegacyAnswer.Ok(
-        "Automated recovery configuration details",
-        new LegacyRecoveryFilters(options.RecoverMasterClusterFilters, options.RecoverIntermediateMasterClusterFilters, options.RecoveryIgnoreHostnameFilters)));
+    public Task<LegacyAnswer> FiltersAsync(LegacyCall call) =>
+        Task.FromResult(
+            LegacyAnswer.Ok(
+                "Automated recovery configuration details",
+                new LegacyRecoveryFilters(
+                    options.RecoverMasterClusterFilters,
+                    options.RecoverIntermediateMasterClusterFilters,
+                    options.RecoveryIgnoreHostnameFilters
+                )
+            )
+        );
 
     private async Task<LegacyAnswer> SwitchClusterAsync(bool disabled, LegacyCall call)
     {
         var cluster = await targets.ClusterAsync(call);
         await decisions.SwitchClusterAsync(cluster, disabled, call.Caller, call.Cancellation);
-        var state = LegacyClusterRecoveries.Of(await targets.ViewAsync(call), await decisions.GetSwitchAsync(call.Cancellation));
+        var state = LegacyClusterRecoveries.Of(
+            await targets.ViewAsync(call),
+            await decisions.GetSwitchAsync(call.Cancellation)
+        );
         return LegacyAnswer.Ok($"Recoveries of {cluster.Name} {(disabled ? Disabled : Enabled)}", state);
     }
 
@@ -89,9 +114,13 @@ internal sealed class DecisionCalls(CallTargets targets, Decisions decisions, Ha
         return LegacyAnswer.Ok($"Globally {(disabled ? Disabled : Enabled)} recoveries", disabled ? Disabled : Enabled);
     }
 
-    private static PromotionRule ParseRule(string text) => text switch
-    {
-        "must" => throw OperationException.Invalid("Promotion rule must is not supported yet; use prefer."),
-        _ => PromotionRules.TryParse(text) ?? throw OperationException.Invalid($"Invalid promotion rule: {text}; allowed: prefer, neutral, prefer_not, must_not."),
-    };
+    private static PromotionRule ParseRule(string text) =>
+        text switch
+        {
+            "must" => throw OperationException.Invalid("Promotion rule must is not supported yet; use prefer."),
+            _ => PromotionRules.TryParse(text)
+                ?? throw OperationException.Invalid(
+                    $"Invalid promotion rule: {text}; allowed: prefer, neutral, prefer_not, must_not."
+                ),
+        };
 }

@@ -8,26 +8,31 @@ namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about what happened.</summary>
 internal sealed class HistoryCalls(
-    CallTargets targets, RecoveryHistory history, RecoveryScope scope, Ham4DbOptions options, TimeProvider time) : ILegacyRoutes
+    CallTargets targets,
+    RecoveryHistory history,
+    RecoveryScope scope,
+    Ham4DbOptions options,
+    TimeProvider time
+) : ILegacyRoutes
 {
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
 
     public IEnumerable<LegacyRoute> Routes =>
-    [
-        Read("audit-recovery/{page?}", RecoveriesAsync),
-        Read("audit-recovery/id/{id}", RecoveriesAsync),
-        Read("audit-recovery/uid/{uid}", RecoveriesAsync),
-        Read("audit-recovery/cluster/{cluster}/{page?}", RecoveriesAsync),
-        Read("audit-recovery/alias/{alias}/{page?}", RecoveriesAsync),
-        Read("audit-recovery-steps/{uid}", StepsAsync),
-        Read("active-cluster-recovery/{cluster}", ActiveAsync),
-        Read("recently-active-cluster-recovery/{cluster}", RecentlyActiveAsync),
-        Read("recently-active-instance-recovery/{host}/{port}", RecentlyPromotedAsync),
-        Read("blocked-recoveries", BlockedAsync),
-        Read("blocked-recoveries/cluster/{cluster}", BlockedAsync),
-        Read("audit/{page?}", AuditAsync),
-        Read("audit/instance/{host}/{port}/{page?}", AuditAsync),
-    ];
+        [
+            Read("audit-recovery/{page?}", RecoveriesAsync),
+            Read("audit-recovery/id/{id}", RecoveriesAsync),
+            Read("audit-recovery/uid/{uid}", RecoveriesAsync),
+            Read("audit-recovery/cluster/{cluster}/{page?}", RecoveriesAsync),
+            Read("audit-recovery/alias/{alias}/{page?}", RecoveriesAsync),
+            Read("audit-recovery-steps/{uid}", StepsAsync),
+            Read("active-cluster-recovery/{cluster}", ActiveAsync),
+            Read("recently-active-cluster-recovery/{cluster}", RecentlyActiveAsync),
+            Read("recently-active-instance-recovery/{host}/{port}", RecentlyPromotedAsync),
+            Read("blocked-recoveries", BlockedAsync),
+            Read("blocked-recoveries/cluster/{cluster}", BlockedAsync),
+            Read("audit/{page?}", AuditAsync),
+            Read("audit/instance/{host}/{port}/{page?}", AuditAsync),
+        ];
 
     public async Task<LegacyAnswer> RecoveriesAsync(LegacyCall call)
     {
@@ -64,9 +69,17 @@ internal sealed class HistoryCalls(
     {
         var name = call["cluster"];
         var blocked = await history.BlockedAsync(call.Engine, call.Cancellation);
-        return LegacyAnswer.Raw(blocked
-            .Where(view => name.Length == 0 || view.Record.Name == name || view.Record.Alias == name || view.Record.ClusterId == name)
-            .Select(RecoveryMapper.MapBlock).ToList());
+        return LegacyAnswer.Raw(
+            blocked
+                .Where(view =>
+                    name.Length == 0
+                    || view.Record.Name == name
+                    || view.Record.Alias == name
+                    || view.Record.ClusterId == name
+                )
+                .Select(RecoveryMapper.MapBlock)
+                .ToList()
+        );
     }
 
     public async Task<LegacyAnswer> AuditAsync(LegacyCall call)
@@ -84,8 +97,14 @@ internal sealed class HistoryCalls(
             return r => r.Uid == uid;
         }
 
-        if (call.Has("id")) return RecoveryScope.WithId(call["id"]);
-        if (call.Has("cluster")) return await scope.OfClusterAsync(call["cluster"], call);
+        if (call.Has("id"))
+        {
+            return RecoveryScope.WithId(call["id"]);
+        }
+        if (call.Has("cluster"))
+        {
+            return await scope.OfClusterAsync(call["cluster"], call);
+        }
         return call.Has("alias") ? await scope.OfClusterAsync(call["alias"], call) : _ => true;
     }
 

@@ -8,23 +8,28 @@ using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls about instances.</summary>
-internal sealed class InstanceCalls(CallTargets targets, LegacyBodies bodies, Instances instances, Ham4DbOptions options) : ILegacyRoutes
+internal sealed class InstanceCalls(
+    CallTargets targets,
+    LegacyBodies bodies,
+    Instances instances,
+    Ham4DbOptions options
+) : ILegacyRoutes
 {
     public IEnumerable<LegacyRoute> Routes =>
-    [
-        Change("discover/{host}/{port}", DiscoverAsync),
-        Change("async-discover/{host}/{port}", DiscoverLaterAsync),
-        Change("refresh/{host}/{port}", RefreshAsync),
-        Change("forget/{host}/{port}", ForgetAsync),
-        Change("forget-cluster/{hint}", ForgetClusterAsync),
-        Read("instance/{host}/{port}", GetAsync),
-        Read("instance-replicas/{host}/{port}", ReplicasAsync),
-        Read("all-instances", AllAsync),
-        Read("search", SearchAsync),
-        Read("search/{text}", SearchAsync),
-        Read("problems/{hint?}", ProblemsAsync),
-        Read("downtimed/{hint?}", DowntimedAsync),
-    ];
+        [
+            Change("discover/{host}/{port}", DiscoverAsync),
+            Change("async-discover/{host}/{port}", DiscoverLaterAsync),
+            Change("refresh/{host}/{port}", RefreshAsync),
+            Change("forget/{host}/{port}", ForgetAsync),
+            Change("forget-cluster/{hint}", ForgetClusterAsync),
+            Read("instance/{host}/{port}", GetAsync),
+            Read("instance-replicas/{host}/{port}", ReplicasAsync),
+            Read("all-instances", AllAsync),
+            Read("search", SearchAsync),
+            Read("search/{text}", SearchAsync),
+            Read("problems/{hint?}", ProblemsAsync),
+            Read("downtimed/{hint?}", DowntimedAsync),
+        ];
 
     public async Task<LegacyAnswer> DiscoverAsync(LegacyCall call)
     {
@@ -66,15 +71,20 @@ internal sealed class InstanceCalls(CallTargets targets, LegacyBodies bodies, In
         return LegacyAnswer.Ok($"Cluster forgotten: {cluster.Name}");
     }
 
-    public async Task<LegacyAnswer> GetAsync(LegacyCall call) => LegacyAnswer.Raw(InstanceMapper.Map(await targets.InstanceAsync(call)));
+    public async Task<LegacyAnswer> GetAsync(LegacyCall call) =>
+        LegacyAnswer.Raw(InstanceMapper.Map(await targets.InstanceAsync(call)));
 
     public async Task<LegacyAnswer> ReplicasAsync(LegacyCall call)
     {
         var source = await targets.InstanceAsync(call);
-        return InstanceMapper.List(source.Cluster.Topology.ReplicasOf(source.Key).Select(r => new KnownInstance(source.Cluster, r)));
+        return InstanceMapper.List(
+            source.Cluster.Topology.ReplicasOf(source.Key).Select(r => new KnownInstance(source.Cluster, r))
+        );
     }
 
-    public async Task<LegacyAnswer> AllAsync(LegacyCall call) => await bodies.AllAsync(call, InstanceMapper.Kind, InstanceMapper.MapAll) ?? LegacyBodies.Versioned(InstanceMapper.List(await AllInstancesAsync(call)));
+    public async Task<LegacyAnswer> AllAsync(LegacyCall call) =>
+        await bodies.AllAsync(call, InstanceMapper.Kind, InstanceMapper.MapAll)
+        ?? LegacyBodies.Versioned(InstanceMapper.List(await AllInstancesAsync(call)));
 
     public async Task<LegacyAnswer> SearchAsync(LegacyCall call)
     {
@@ -82,10 +92,13 @@ internal sealed class InstanceCalls(CallTargets targets, LegacyBodies bodies, In
         return InstanceMapper.List((await AllInstancesAsync(call)).Where(instance => Matches(instance, text)));
     }
 
-    public async Task<LegacyAnswer> ProblemsAsync(LegacyCall call) => InstanceMapper.List(
-        (await AllInstancesAsync(call)).Where(instance =>
-            instance is { Member.Downtime: null, Problems.Count: > 0 }
-            && !HostFilters.Matches(options.ProblemIgnoreHostnameFilters, instance.Key.Host, instance.Key.Port)));
+    public async Task<LegacyAnswer> ProblemsAsync(LegacyCall call) =>
+        InstanceMapper.List(
+            (await AllInstancesAsync(call)).Where(instance =>
+                instance is { Member.Downtime: null, Problems.Count: > 0 }
+                && !HostFilters.Matches(options.ProblemIgnoreHostnameFilters, instance.Key.Host, instance.Key.Port)
+            )
+        );
 
     public async Task<LegacyAnswer> DowntimedAsync(LegacyCall call) =>
         InstanceMapper.List((await AllInstancesAsync(call)).Where(instance => instance.Member.Downtime is not null));
@@ -96,9 +109,18 @@ internal sealed class InstanceCalls(CallTargets targets, LegacyBodies bodies, In
     private static bool Matches(KnownInstance instance, string text)
     {
         var (record, snapshot) = (instance.Cluster.Record, instance.Member.Snapshot);
-        string[] names = [instance.Key.ToString(), record.Name, record.Alias, snapshot.InstanceAlias, snapshot.Version, snapshot.VersionComment];
+        string[] names =
+        [
+            instance.Key.ToString(),
+            record.Name,
+            record.Alias,
+            snapshot.InstanceAlias,
+            snapshot.Version,
+            snapshot.VersionComment,
+        ];
         // A part of an id would be found by chance: they are hexadecimal.
         string[] ids = [snapshot.ServerId, snapshot.ServerNumber.ToString()];
-        return names.Any(name => name.Contains(text, StringComparison.OrdinalIgnoreCase)) || ids.Contains(text, StringComparer.OrdinalIgnoreCase);
+        return names.Any(name => name.Contains(text, StringComparison.OrdinalIgnoreCase))
+            || ids.Contains(text, StringComparer.OrdinalIgnoreCase);
     }
 }

@@ -5,7 +5,12 @@ using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that operate on a single instance.</summary>
-internal sealed class InstanceOperationCalls(OperationCalls calls, CallTargets targets, ErrantReporter errants, EngineRegistry engines) : ILegacyRoutes
+internal sealed class InstanceOperationCalls(
+    OperationCalls calls,
+    CallTargets targets,
+    ErrantReporter errants,
+    EngineRegistry engines
+) : ILegacyRoutes
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
@@ -24,7 +29,11 @@ internal sealed class InstanceOperationCalls(OperationCalls calls, CallTargets t
         new("enable-gtid", "enable-gtid", "Enabled GTID on"),
         new("disable-gtid", "disable-gtid", "Disabled GTID on"),
         new("gtid-errant-reset-master", "gtid-errant-reset-master", "Errant transactions forgotten on"),
-        new("gtid-errant-inject-empty", "gtid-errant-inject-empty", "Empty transactions injected for the errant ones of"),
+        new(
+            "gtid-errant-inject-empty",
+            "gtid-errant-inject-empty",
+            "Empty transactions injected for the errant ones of"
+        ),
         new("flush-binary-logs", "flush-binary-logs", "Binary logs flushed on:"),
         new("enable-semi-sync-master", "enable-semi-sync-master", "Semi-sync master enabled:"),
         new("disable-semi-sync-master", "disable-semi-sync-master", "Semi-sync master disabled:"),
@@ -40,14 +49,17 @@ internal sealed class InstanceOperationCalls(OperationCalls calls, CallTargets t
     ];
 
     public IEnumerable<LegacyRoute> Routes =>
-    [
-        .. Forms.SelectMany(form => Names(form.Path), (form, name) => Change(name + One, Run(form))),
-        Change($"purge-binary-logs{One}/{{logFile}}", Run(new("purge-binary-logs", "purge-binary-logs", "Binary logs purged on:", "logFile:file", "force"))),
-        Change($"kill-query{One}/{{process}}", Run(new("kill-query", "kill-query", "Killed query on", "process"))),
-        Change($"delay-replication{One}/{{seconds}}", DelayAsync),
-        Read($"locate-gtid-errant{One}", LocateErrantAsync),
-        .. Names("restart-replica-statements").Select(name => Read(name + One, RestartStatementsAsync)),
-    ];
+        [
+            .. Forms.SelectMany(form => Names(form.Path), (form, name) => Change(name + One, Run(form))),
+            Change(
+                $"purge-binary-logs{One}/{{logFile}}",
+                Run(new("purge-binary-logs", "purge-binary-logs", "Binary logs purged on:", "logFile:file", "force"))
+            ),
+            Change($"kill-query{One}/{{process}}", Run(new("kill-query", "kill-query", "Killed query on", "process"))),
+            Change($"delay-replication{One}/{{seconds}}", DelayAsync),
+            Read($"locate-gtid-errant{One}", LocateErrantAsync),
+            .. Names("restart-replica-statements").Select(name => Read(name + One, RestartStatementsAsync)),
+        ];
 
     /// <summary>Runs one of the operations and answers with the instance as it is then.</summary>
     public Func<LegacyCall, Task<LegacyAnswer>> Run(OperationForm form) =>
@@ -75,19 +87,25 @@ internal sealed class InstanceOperationCalls(OperationCalls calls, CallTargets t
     {
         var key = (await targets.InstanceAsync(call)).Key;
         await using var session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, call.Cancellation);
-        return LegacyAnswer.Ok($"Replication restart statements: {key}", await session.Binlog.GetRestartStatementsAsync(call.Query("q"), call.Cancellation));
+        return LegacyAnswer.Ok(
+            $"Replication restart statements: {key}",
+            await session.Binlog.GetRestartStatementsAsync(call.Query("q"), call.Cancellation)
+        );
     }
 
-    private static Dictionary<string, string> Arguments(LegacyCall call, OperationForm form) => form.Arguments
-        .Select(name => (Outer: name.Split(':')[0], Inner: name.Split(':')[^1]))
-        .Select(name => (name.Inner, Value: call.Has(name.Outer) ? call[name.Outer] : call.Query(name.Outer)))
-        .Where(argument => argument.Value.Length > 0)
-        .ToDictionary(argument => argument.Inner, argument => argument.Value);
+    private static Dictionary<string, string> Arguments(LegacyCall call, OperationForm form) =>
+        form
+            .Arguments.Select(name => (Outer: name.Split(':')[0], Inner: name.Split(':')[^1]))
+            .Select(name => (name.Inner, Value: call.Has(name.Outer) ? call[name.Outer] : call.Query(name.Outer)))
+            .Where(argument => argument.Value.Length > 0)
+            .ToDictionary(argument => argument.Inner, argument => argument.Value);
 
     private static IEnumerable<string> Names(string path)
     {
         // enable-semi-sync-replica never had the older word.
-        var older = path.Contains("semi-sync", StringComparison.Ordinal) ? path : path.Replace("-replica", "-slave", StringComparison.Ordinal);
+        var older = path.Contains("semi-sync", StringComparison.Ordinal)
+            ? path
+            : path.Replace("-replica", "-slave", StringComparison.Ordinal);
         return new[] { path, older }.Distinct();
     }
 }

@@ -9,13 +9,13 @@ namespace Ham4Db.Functions.Api.Legacy.Calls;
 internal sealed class MaintenanceCalls(CallTargets targets, Maintenance maintenance, TimeProvider time) : ILegacyRoutes
 {
     public IEnumerable<LegacyRoute> Routes =>
-    [
-        Change("begin-maintenance/{host}/{port}/{owner}/{reason}", BeginAsync),
-        Change("end-maintenance/{host}/{port}", EndAsync),
-        Change("end-maintenance/{maintenanceKey}", EndByIdAsync),
-        Read("in-maintenance/{host}/{port}", IsInAsync),
-        Read("maintenance", ListAsync),
-    ];
+        [
+            Change("begin-maintenance/{host}/{port}/{owner}/{reason}", BeginAsync),
+            Change("end-maintenance/{host}/{port}", EndAsync),
+            Change("end-maintenance/{maintenanceKey}", EndByIdAsync),
+            Read("in-maintenance/{host}/{port}", IsInAsync),
+            Read("maintenance", ListAsync),
+        ];
 
     public async Task<LegacyAnswer> BeginAsync(LegacyCall call)
     {
@@ -34,7 +34,11 @@ internal sealed class MaintenanceCalls(CallTargets targets, Maintenance maintena
     public async Task<LegacyAnswer> EndByIdAsync(LegacyCall call)
     {
         if (!long.TryParse(call["maintenanceKey"], NumberStyles.None, CultureInfo.InvariantCulture, out var id))
-            throw OperationException.Invalid($"Invalid maintenance key: {call["maintenanceKey"]}; use an id from /api/maintenance.");
+        {
+            throw OperationException.Invalid(
+                $"Invalid maintenance key: {call["maintenanceKey"]}; use an id from /api/maintenance."
+            );
+        }
         return await maintenance.EndAsync(id, call.Caller, call.Cancellation)
             ? LegacyAnswer.Ok($"Maintenance ended: {id}", id)
             : LegacyAnswer.Ok($"Maintenance ended: {id} (it did not run)", id);
@@ -43,12 +47,18 @@ internal sealed class MaintenanceCalls(CallTargets targets, Maintenance maintena
     public async Task<LegacyAnswer> IsInAsync(LegacyCall call)
     {
         var instance = await targets.InstanceAsync(call);
-        return maintenance.Find(instance) is null ? LegacyAnswer.Ok("false", "") : LegacyAnswer.Ok("true", instance.Key.ToString());
+        return maintenance.Find(instance) is null
+            ? LegacyAnswer.Ok("false", "")
+            : LegacyAnswer.Ok("true", instance.Key.ToString());
     }
 
     public async Task<LegacyAnswer> ListAsync(LegacyCall call)
     {
         var now = time.GetUtcNow();
-        return LegacyAnswer.Raw((await maintenance.ListAsync(call.Engine, call.Cancellation)).Select(m => LegacyMaintenance.Of(m, now)).ToList());
+        return LegacyAnswer.Raw(
+            (await maintenance.ListAsync(call.Engine, call.Cancellation))
+                .Select(m => LegacyMaintenance.Of(m, now))
+                .ToList()
+        );
     }
 }

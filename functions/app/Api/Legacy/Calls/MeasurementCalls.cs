@@ -10,14 +10,16 @@ namespace Ham4Db.Functions.Api.Legacy.Calls;
 internal sealed class MeasurementCalls(ProbeMeasurements measurements) : ILegacyRoutes
 {
     public IEnumerable<LegacyRoute> Routes =>
-    [
-        Read("discovery-metrics-raw/{seconds}", RawAsync),
-        Read("discovery-metrics-aggregated/{seconds}", SummaryAsync),
-    ];
+        [
+            Read("discovery-metrics-raw/{seconds}", RawAsync),
+            Read("discovery-metrics-aggregated/{seconds}", SummaryAsync),
+        ];
 
-    public Task<LegacyAnswer> RawAsync(LegacyCall call) => Task.FromResult(LegacyAnswer.Raw(Find(call).Select(LegacyMeasurement.Of).ToList()));
+    public Task<LegacyAnswer> RawAsync(LegacyCall call) =>
+        Task.FromResult(LegacyAnswer.Raw(Find(call).Select(LegacyMeasurement.Of).ToList()));
 
-    public Task<LegacyAnswer> SummaryAsync(LegacyCall call) => Task.FromResult(LegacyAnswer.Raw(LegacyMeasurementSummary.Of(Find(call))));
+    public Task<LegacyAnswer> SummaryAsync(LegacyCall call) =>
+        Task.FromResult(LegacyAnswer.Raw(LegacyMeasurementSummary.Of(Find(call))));
 
     private IReadOnlyList<ProbeMeasurement> Find(LegacyCall call) =>
         int.TryParse(call["seconds"], NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds > 0

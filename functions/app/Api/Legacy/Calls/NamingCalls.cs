@@ -11,15 +11,15 @@ internal sealed class NamingCalls(CallTargets targets, Naming naming) : ILegacyR
     private const long TickNanoseconds = 100;
 
     public IEnumerable<LegacyRoute> Routes =>
-    [
-        Change("set-cluster-alias/{hint}", SetAliasAsync),
-        Change("register-hostname-unresolve/{host}/{port}/{virtualname}", RegisterAsync),
-        Change("deregister-hostname-unresolve/{host}/{port}", DeregisterAsync),
-        Read("resolve/{host}/{port}", ResolveAsync),
-        Read("hostname-resolve-cache", CacheAsync),
-        Change("reset-hostname-resolve-cache", ResetCacheAsync),
-        Read("reload-cluster-alias", RetiredAsync),
-    ];
+        [
+            Change("set-cluster-alias/{hint}", SetAliasAsync),
+            Change("register-hostname-unresolve/{host}/{port}/{virtualname}", RegisterAsync),
+            Change("deregister-hostname-unresolve/{host}/{port}", DeregisterAsync),
+            Read("resolve/{host}/{port}", ResolveAsync),
+            Read("hostname-resolve-cache", CacheAsync),
+            Change("reset-hostname-resolve-cache", ResetCacheAsync),
+            Read("reload-cluster-alias", RetiredAsync),
+        ];
 
     public async Task<LegacyAnswer> SetAliasAsync(LegacyCall call)
     {
@@ -54,7 +54,14 @@ internal sealed class NamingCalls(CallTargets targets, Naming naming) : ILegacyR
         var names = await naming.GetResolvedNamesAsync(call.Cancellation);
         return LegacyAnswer.Ok(
             "Cache retrieved",
-            names.ToDictionary(n => n.Host, n => new LegacyCachedName(n.Name, (n.ExpiresAt.UtcTicks - DateTimeOffset.UnixEpoch.UtcTicks) * TickNanoseconds)));
+            names.ToDictionary(
+                n => n.Host,
+                n => new LegacyCachedName(
+                    n.Name,
+                    (n.ExpiresAt.UtcTicks - DateTimeOffset.UnixEpoch.UtcTicks) * TickNanoseconds
+                )
+            )
+        );
     }
 
     public async Task<LegacyAnswer> ResetCacheAsync(LegacyCall call)
@@ -64,5 +71,9 @@ internal sealed class NamingCalls(CallTargets targets, Naming naming) : ILegacyR
     }
 
     public static Task<LegacyAnswer> RetiredAsync(LegacyCall call) =>
-        Task.FromResult(LegacyAnswer.Error("This API call has been retired: aliases are read with every probe, and set-cluster-alias sets one by hand."));
+        Task.FromResult(
+            LegacyAnswer.Error(
+                "This API call has been retired: aliases are read with every probe, and set-cluster-alias sets one by hand."
+            )
+        );
 }

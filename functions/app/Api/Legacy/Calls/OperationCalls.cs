@@ -15,7 +15,11 @@ internal sealed class OperationCalls(CallTargets targets, FleetLookup lookup, To
     /// <param name="message">What is said when it was done.</param>
     /// <param name="arguments">Further values; null for none.</param>
     public async Task<LegacyAnswer> OneAsync(
-        LegacyCall call, string kind, Func<OperationRequest, string> message, IReadOnlyDictionary<string, string>? arguments = null)
+        LegacyCall call,
+        string kind,
+        Func<OperationRequest, string> message,
+        IReadOnlyDictionary<string, string>? arguments = null
+    )
     {
         var record = await RunAsync(call, kind, arguments);
         var instance = InstanceMapper.Map(await lookup.ReadInstanceAsync(record.Request.Instance, call.Cancellation));
@@ -32,7 +36,9 @@ internal sealed class OperationCalls(CallTargets targets, FleetLookup lookup, To
     {
         var record = await RunAsync(call, kind, arguments: null);
         var instance = InstanceMapper.Map(await lookup.ReadInstanceAsync(record.Request.Instance, call.Cancellation));
-        return WasDone(record) ? LegacyAnswer.Ok(message(record), instance) : LegacyAnswer.Error(Errors(record), instance);
+        return WasDone(record)
+            ? LegacyAnswer.Ok(message(record), instance)
+            : LegacyAnswer.Error(Errors(record), instance);
     }
 
     /// <summary>An operation on several instances, whose answer is those on which it was done.</summary>
@@ -41,31 +47,57 @@ internal sealed class OperationCalls(CallTargets targets, FleetLookup lookup, To
     /// <param name="message">What is said when it was done on at least one, or there was none.</param>
     /// <param name="details">The answer's details; null for the instances as they are then.</param>
     public async Task<LegacyAnswer> ManyAsync(
-        LegacyCall call, string kind, Func<OperationRecord, string> message, Func<OperationRecord, object>? details = null)
+        LegacyCall call,
+        string kind,
+        Func<OperationRecord, string> message,
+        Func<OperationRecord, object>? details = null
+    )
     {
         var record = await RunAsync(call, kind, arguments: null);
-        if (!WasDone(record)) return LegacyAnswer.Error(Errors(record));
-        return LegacyAnswer.Ok(message(record), details?.Invoke(record) ?? await InstancesAsync(record, call.Cancellation));
+        if (!WasDone(record))
+        {
+            return LegacyAnswer.Error(Errors(record));
+        }
+        return LegacyAnswer.Ok(
+            message(record),
+            details?.Invoke(record) ?? await InstancesAsync(record, call.Cancellation)
+        );
     }
 
     /// <summary>What went wrong or was left out, a sentence each.</summary>
-    public static IReadOnlyList<string> Problems(OperationRecord record) => [.. record.Errors, .. record.Plan?.LeftOut.Select(v => v.Reason) ?? []];
+    public static IReadOnlyList<string> Problems(OperationRecord record) =>
+        [.. record.Errors, .. record.Plan?.LeftOut.Select(v => v.Reason) ?? []];
 
-    private static bool WasDone(OperationRecord record) => record.Status is OperationStatus.Succeeded or OperationStatus.PartlySucceeded;
+    private static bool WasDone(OperationRecord record) =>
+        record.Status is OperationStatus.Succeeded or OperationStatus.PartlySucceeded;
 
     private static string Errors(OperationRecord record) => string.Join(' ', record.Errors);
 
-    private async Task<OperationRecord> RunAsync(LegacyCall call, string kind, IReadOnlyDictionary<string, string>? arguments)
+    private async Task<OperationRecord> RunAsync(
+        LegacyCall call,
+        string kind,
+        IReadOnlyDictionary<string, string>? arguments
+    )
     {
         var pattern = OperationRules.Find(kind) is { TakesPattern: true } ? call.Query("pattern") : "";
-        var request = await operations.RequestAsync(kind, await targets.KeyAsync(call), await targets.BelowAsync(call), pattern, arguments, call.Cancellation);
+        var request = await operations.RequestAsync(
+            kind,
+            await targets.KeyAsync(call),
+            await targets.BelowAsync(call),
+            pattern,
+            arguments,
+            call.Cancellation
+        );
         return await operations.RunAsync(request, call.Caller, call.Cancellation);
     }
 
     private async Task<object> InstancesAsync(OperationRecord record, CancellationToken cancellationToken)
     {
         List<LegacyInstance> instances = [];
-        foreach (var key in record.Done) instances.Add(InstanceMapper.Map(await lookup.ReadInstanceAsync(key, cancellationToken)));
+        foreach (var key in record.Done)
+        {
+            instances.Add(InstanceMapper.Map(await lookup.ReadInstanceAsync(key, cancellationToken)));
+        }
         return instances;
     }
 }

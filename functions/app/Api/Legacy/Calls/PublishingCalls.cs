@@ -7,13 +7,19 @@ using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that write down what is known now: topologies for the history, primaries for those who look them up.</summary>
-internal sealed class PublishingCalls(CallTargets targets, FleetReader reader, TopologyHistory history, KeyValues keyValues, TimeProvider time) : ILegacyRoutes
+internal sealed class PublishingCalls(
+    CallTargets targets,
+    FleetReader reader,
+    TopologyHistory history,
+    KeyValues keyValues,
+    TimeProvider time
+) : ILegacyRoutes
 {
     public IEnumerable<LegacyRoute> Routes =>
-    [
-        Change("snapshot-topologies", SnapshotAsync),
-        Change("submit-masters-to-kv-stores/{hint?}", SubmitPrimariesAsync),
-    ];
+        [
+            Change("snapshot-topologies", SnapshotAsync),
+            Change("submit-masters-to-kv-stores/{hint?}", SubmitPrimariesAsync),
+        ];
 
     public async Task<LegacyAnswer> SnapshotAsync(LegacyCall call)
     {
@@ -25,8 +31,13 @@ internal sealed class PublishingCalls(CallTargets targets, FleetReader reader, T
 
     public async Task<LegacyAnswer> SubmitPrimariesAsync(LegacyCall call)
     {
-        var clusters = call.Has("hint") ? [await targets.ClusterAsync(call)] : await reader.ListAsync(call.Engine, call.Cancellation);
+        var clusters = call.Has("hint")
+            ? [await targets.ClusterAsync(call)]
+            : await reader.ListAsync(call.Engine, call.Cancellation);
         var pairs = await keyValues.SubmitAsync(clusters, call.Caller, call.Cancellation);
-        return LegacyAnswer.Ok($"Submitted {pairs.Count} masters", pairs.Select(pair => new LegacyPair(pair.Key, pair.Value)).ToList());
+        return LegacyAnswer.Ok(
+            $"Submitted {pairs.Count} masters",
+            pairs.Select(pair => new LegacyPair(pair.Key, pair.Value)).ToList()
+        );
     }
 }

@@ -7,31 +7,47 @@ using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that change a primary.</summary>
-internal sealed class RecoveryCalls(CallTargets targets, Recoveries recoveries, Ham4DbOptions options, TimeProvider time) : ILegacyRoutes
+internal sealed class RecoveryCalls(
+    CallTargets targets,
+    Recoveries recoveries,
+    Ham4DbOptions options,
+    TimeProvider time
+) : ILegacyRoutes
 {
     public IEnumerable<LegacyRoute> Routes =>
-    [
-        Change("recover/{host}/{port}", RecoverAsync),
-        Change("recover/{host}/{port}/{designatedHost}/{designatedPort}", RecoverAsync),
-        Change("recover-lite/{host}/{port}", RecoverAsync),
-        Change("recover-lite/{host}/{port}/{designatedHost}/{designatedPort}", RecoverAsync),
-        .. Takeovers("graceful-master-takeover", TakeOverAsync),
-        .. Takeovers("graceful-master-takeover-auto", TakeOverByItselfAsync),
-        Change("force-master-failover/{hint}", ForceAsync),
-        Change("force-master-failover/{host}/{port}", ForceAsync),
-        Change("force-master-takeover/{hint}/{designatedHost}/{designatedPort}", ForceAsync),
-        Change("force-master-takeover/{host}/{port}/{designatedHost}/{designatedPort}", ForceAsync),
-    ];
+        [
+            Change("recover/{host}/{port}", RecoverAsync),
+            Change("recover/{host}/{port}/{designatedHost}/{designatedPort}", RecoverAsync),
+            Change("recover-lite/{host}/{port}", RecoverAsync),
+            Change("recover-lite/{host}/{port}/{designatedHost}/{designatedPort}", RecoverAsync),
+            .. Takeovers("graceful-master-takeover", TakeOverAsync),
+            .. Takeovers("graceful-master-takeover-auto", TakeOverByItselfAsync),
+            Change("force-master-failover/{hint}", ForceAsync),
+            Change("force-master-failover/{host}/{port}", ForceAsync),
+            Change("force-master-takeover/{hint}/{designatedHost}/{designatedPort}", ForceAsync),
+            Change("force-master-takeover/{host}/{port}/{designatedHost}/{designatedPort}", ForceAsync),
+        ];
 
     public async Task<LegacyAnswer> RecoverAsync(LegacyCall call)
     {
         var failed = await targets.KeyAsync(call);
-        var run = await recoveries.RunAsync(recoveries.RecoverAsync(failed, await targets.DesignatedAsync(call), call.Caller, call.Cancellation), call.Caller, call.Cancellation);
+        var run = await recoveries.RunAsync(
+            recoveries.RecoverAsync(failed, await targets.DesignatedAsync(call), call.Caller, call.Cancellation),
+            call.Caller,
+            call.Cancellation
+        );
         return run switch
         {
-            { Recovery.Successor: { } successor } => LegacyAnswer.Ok($"Recovery executed on {failed}", LegacyKey.Of(successor)),
-            { Recovery: { } record } when (record.Plan?.Kind ?? record.Kind) != RecoveryKind.DeadPrimary => LegacyAnswer.Error($"Recovery attempted without success: {Errors(run)}", LegacyKey.Of(failed)),
-            { Recovery: not null } => LegacyAnswer.Error($"Recovery attempted but no instance promoted: {Errors(run)}", LegacyKey.Of(failed)),
+            { Recovery.Successor: { } successor } => LegacyAnswer.Ok(
+                $"Recovery executed on {failed}",
+                LegacyKey.Of(successor)
+            ),
+            { Recovery: { } record } when (record.Plan?.Kind ?? record.Kind) != RecoveryKind.DeadPrimary =>
+                LegacyAnswer.Error($"Recovery attempted without success: {Errors(run)}", LegacyKey.Of(failed)),
+            { Recovery: not null } => LegacyAnswer.Error(
+                $"Recovery attempted but no instance promoted: {Errors(run)}",
+                LegacyKey.Of(failed)
+            ),
             _ => LegacyAnswer.Error($"Recovery not attempted: {Errors(run)}", LegacyKey.Of(failed)),
         };
     }
@@ -44,16 +60,29 @@ internal sealed class RecoveryCalls(CallTargets targets, Recoveries recoveries, 
     public async Task<LegacyAnswer> ForceAsync(LegacyCall call)
     {
         var cluster = await targets.ClusterAsync(call);
-        return Answer(await recoveries.RunAsync(recoveries.ForceAsync(cluster, await targets.DesignatedAsync(call), call.Caller, call.Cancellation), call.Caller, call.Cancellation));
+        return Answer(
+            await recoveries.RunAsync(
+                recoveries.ForceAsync(cluster, await targets.DesignatedAsync(call), call.Caller, call.Cancellation),
+                call.Caller,
+                call.Cancellation
+            )
+        );
     }
 
     /// <summary>Whether the instance of <c>{host}/{port}</c> is a cascade standby.</summary>
-    public async Task<bool> IsCascadeAsync(LegacyCall call) => (await targets.InstanceAsync(call)).Member.Snapshot.Condition is { IsCascade: true };
+    public async Task<bool> IsCascadeAsync(LegacyCall call) =>
+        (await targets.InstanceAsync(call)).Member.Snapshot.Condition is { IsCascade: true };
 
     /// <summary>Hands the role of the cluster's primary over to the instance of <c>{host}/{port}</c>.</summary>
     public async Task<LegacyAnswer> TakeOverToAsync(LegacyCall call)
     {
-        var wanted = recoveries.TakeOverAsync(await targets.ClusterAsync(call), await targets.KeyAsync(call), isAutomatic: true, call.Caller, call.Cancellation);
+        var wanted = recoveries.TakeOverAsync(
+            await targets.ClusterAsync(call),
+            await targets.KeyAsync(call),
+            isAutomatic: true,
+            call.Caller,
+            call.Cancellation
+        );
         return Answer(await recoveries.RunAsync(wanted, call.Caller, call.Cancellation));
     }
 
@@ -61,7 +90,12 @@ internal sealed class RecoveryCalls(CallTargets targets, Recoveries recoveries, 
     public async Task<LegacyAnswer> FailOverToAsync(LegacyCall call)
     {
         var cluster = await targets.ClusterAsync(call);
-        if (cluster.Primary is not { } primary) return LegacyAnswer.Error($"No instance promoted: cluster {cluster.Name} has no primary that it could replace.");
+        if (cluster.Primary is not { } primary)
+        {
+            return LegacyAnswer.Error(
+                $"No instance promoted: cluster {cluster.Name} has no primary that it could replace."
+            );
+        }
         var wanted = recoveries.RecoverAsync(primary, await targets.KeyAsync(call), call.Caller, call.Cancellation);
         return Answer(await recoveries.RunAsync(wanted, call.Caller, call.Cancellation));
     }
@@ -71,7 +105,13 @@ internal sealed class RecoveryCalls(CallTargets targets, Recoveries recoveries, 
     private async Task<LegacyAnswer> TakeOverAsync(LegacyCall call, bool isAutomatic)
     {
         var cluster = await targets.ClusterAsync(call);
-        var wanted = recoveries.TakeOverAsync(cluster, await targets.DesignatedAsync(call), isAutomatic, call.Caller, call.Cancellation);
+        var wanted = recoveries.TakeOverAsync(
+            cluster,
+            await targets.DesignatedAsync(call),
+            isAutomatic,
+            call.Caller,
+            call.Cancellation
+        );
         return Answer(await recoveries.RunAsync(wanted, call.Caller, call.Cancellation));
     }
 
@@ -84,10 +124,10 @@ internal sealed class RecoveryCalls(CallTargets targets, Recoveries recoveries, 
     }
 
     private static IEnumerable<LegacyRoute> Takeovers(string name, Func<LegacyCall, Task<LegacyAnswer>> run) =>
-    [
-        Change(name + "/{hint}", run),
-        Change(name + "/{host}/{port}", run),
-        Change(name + "/{hint}/{designatedHost}/{designatedPort}", run),
-        Change(name + "/{host}/{port}/{designatedHost}/{designatedPort}", run),
-    ];
+        [
+            Change(name + "/{hint}", run),
+            Change(name + "/{host}/{port}", run),
+            Change(name + "/{hint}/{designatedHost}/{designatedPort}", run),
+            Change(name + "/{host}/{port}/{designatedHost}/{designatedPort}", run),
+        ];
 }

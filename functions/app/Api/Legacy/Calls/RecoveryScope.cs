@@ -21,7 +21,9 @@ internal sealed class RecoveryScope(FleetLookup lookup)
     {
         // A cluster that is forgotten still has a history.
         var clusterId = (await FindClusterAsync(hint, call))?.ClusterId;
-        return recovery => recovery.ClusterId == clusterId || (clusterId is null && (recovery.ClusterName == hint || recovery.ClusterAlias == hint));
+        return recovery =>
+            recovery.ClusterId == clusterId
+            || (clusterId is null && (recovery.ClusterName == hint || recovery.ClusterAlias == hint));
     }
 
     /// <summary>The cluster that is known by this hint; null for none.</summary>

@@ -8,7 +8,9 @@ internal static class AnalysisMapper
 {
     /// <summary>All findings of a cluster.</summary>
     public static IEnumerable<LegacyAnalysis> Map(ClusterView view) =>
-        view.Findings.Select(finding => Map(view, finding, new KnownInstance(view, view.Topology.Members[finding.Instance])));
+        view.Findings.Select(finding =>
+            Map(view, finding, new KnownInstance(view, view.Topology.Members[finding.Instance]))
+        );
 
     private static LegacyAnalysis Map(ClusterView view, Finding finding, KnownInstance instance)
     {
@@ -19,7 +21,9 @@ internal static class AnalysisMapper
         return new LegacyAnalysis
         {
             AnalyzedInstanceKey = LegacyKey.Of(finding.Instance),
-            AnalyzedInstanceMasterKey = snapshot.Replication is { } replication ? LegacyKey.Of(replication.Source) : LegacyKey.None,
+            AnalyzedInstanceMasterKey = snapshot.Replication is { } replication
+                ? LegacyKey.Of(replication.Source)
+                : LegacyKey.None,
             ClusterDetails = LegacyClusterInfo.Of(view, view.Options),
             AnalyzedInstanceDataCenter = snapshot.DataCenter,
             AnalyzedInstanceRegion = snapshot.Region,
@@ -40,11 +44,14 @@ internal static class AnalysisMapper
             IsFailingToConnectToMaster = snapshot.Replication is { IsFailingToConnect: true },
             Analysis = FailureAnalysis.LegacyName(finding.Code),
             Description = finding.Description,
-            StructureAnalysis = finding.Warnings.Count == 0 ? null : [.. finding.Warnings.Select(FailureAnalysis.LegacyName)],
+            StructureAnalysis =
+                finding.Warnings.Count == 0 ? null : [.. finding.Warnings.Select(FailureAnalysis.LegacyName)],
             IsDowntimed = finding.IsDowntimed,
             IsReplicasDowntimed = finding.AreReplicasDowntimed,
             DowntimeEndTimestamp = member.Downtime is { } ends ? LegacyTime.Text(ends.EndsAt) : "",
-            DowntimeRemainingSeconds = member.Downtime is { } downtime ? (long)(downtime.EndsAt - view.Now).TotalSeconds : 0,
+            DowntimeRemainingSeconds = member.Downtime is { } downtime
+                ? (long)(downtime.EndsAt - view.Now).TotalSeconds
+                : 0,
             IsBinlogServer = snapshot.IsBinlogServer,
             PseudoGTIDImmediateTopology = snapshot.UsesPseudoGtid,
             OracleGTIDImmediateTopology = All(valid, r => r.Replication is { UsesOracleGtid: true }),
@@ -72,5 +79,6 @@ internal static class AnalysisMapper
         };
     }
 
-    private static bool All(List<ClusterMember> replicas, Func<InstanceSnapshot, bool> isSo) => replicas.Count > 0 && replicas.All(r => isSo(r.Snapshot));
+    private static bool All(List<ClusterMember> replicas, Func<InstanceSnapshot, bool> isSo) =>
+        replicas.Count > 0 && replicas.All(r => isSo(r.Snapshot));
 }

@@ -19,7 +19,12 @@ internal static class DetectionMapper
             {
                 AnalyzedInstanceKey = LegacyKey.Of(detection.Instance),
                 ClusterDetails = LegacyClusterInfo.Of(
-                    detection.ClusterName, detection.ClusterAlias, domain: "", detection.Replicas.Count + 1, options),
+                    detection.ClusterName,
+                    detection.ClusterAlias,
+                    domain: "",
+                    detection.Replicas.Count + 1,
+                    options
+                ),
                 CountReplicas = detection.Replicas.Count,
                 Replicas = LegacyKey.List(detection.Replicas),
                 Analysis = FailureAnalysis.LegacyName(detection.Code),
@@ -33,6 +38,9 @@ internal static class DetectionMapper
     }
 
     /// <summary>What the analysis said of an instance, a text for each change.</summary>
-    public static LegacyChangelog Map(IGrouping<InstanceKey, AnalysisChange> changes) => new(
-        LegacyKey.Of(changes.Key), [.. changes.Select(change => $"{LegacyTime.Text(change.At)};{FailureAnalysis.LegacyName(change.Code)},")]);
+    public static LegacyChangelog Map(IGrouping<InstanceKey, AnalysisChange> changes) =>
+        new(
+            LegacyKey.Of(changes.Key),
+            [.. changes.Select(change => $"{LegacyTime.Text(change.At)};{FailureAnalysis.LegacyName(change.Code)},")]
+        );
 }

@@ -12,7 +12,8 @@ internal static class InstanceMapper
     public static IReadOnlyList<LegacyInstance> MapAll(ClusterView view) => [.. view.Instances.Select(Map)];
 
     /// <summary>The answer with these instances.</summary>
-    public static LegacyAnswer List(IEnumerable<KnownInstance> instances) => LegacyAnswer.Raw(instances.Select(Map).ToList());
+    public static LegacyAnswer List(IEnumerable<KnownInstance> instances) =>
+        LegacyAnswer.Raw(instances.Select(Map).ToList());
 
     /// <summary>An instance.</summary>
     public static LegacyInstance Map(KnownInstance instance)
@@ -37,8 +38,14 @@ internal static class InstanceMapper
             LogReplicationUpdatesEnabled = snapshot.LogReplicaUpdates,
             SelfBinlogCoordinates = LegacyCoordinates.Of(snapshot.BinlogPosition),
             MasterKey = replication is null ? LegacyKey.None : LegacyKey.Of(replication.Source),
-            MasterUUID = replication is null ? "" : replication.SourceServerId is { Length: > 0 } id ? id : "No",
-            AncestryUUID = string.Join(',', topology.AncestorsOf(member.Key).Reverse().Append(member).Select(a => a.Snapshot.ServerId)),
+            MasterUUID =
+                replication is null ? ""
+                : replication.SourceServerId is { Length: > 0 } id ? id
+                : "No",
+            AncestryUUID = string.Join(
+                ',',
+                topology.AncestorsOf(member.Key).Reverse().Append(member).Select(a => a.Snapshot.ServerId)
+            ),
             IsDetachedMaster = replication is { IsDetached: true },
             ReplicationSQLThreadRuning = replication is { Applier: ReplicationThreadState.Running },
             ReplicationIOThreadRuning = replication is { Receiver: ReplicationThreadState.Running },
@@ -110,18 +117,23 @@ internal static class InstanceMapper
 
     private static LegacyKey GroupPrimary(ClusterTopology topology, InstanceSnapshot snapshot) =>
         topology.Members.Values.FirstOrDefault(m =>
-            snapshot.GroupName.Length > 0 && m.Snapshot.GroupName == snapshot.GroupName && m.Snapshot.GroupMemberRole == "PRIMARY") is { } primary
+            snapshot.GroupName.Length > 0
+            && m.Snapshot.GroupName == snapshot.GroupName
+            && m.Snapshot.GroupMemberRole == "PRIMARY"
+        )
+            is { } primary
             ? LegacyKey.Of(primary.Key)
             : LegacyKey.None;
 
-    private static string FlavorName(ServerFlavor flavor) => flavor switch
-    {
-        ServerFlavor.MySql => "MySQL",
-        ServerFlavor.MariaDb => "MariaDB",
-        ServerFlavor.Percona => "Percona",
-        ServerFlavor.MaxScale => "MaxScale",
-        ServerFlavor.PostgreSql => "PostgreSQL",
-        ServerFlavor.OpenGauss => "openGauss",
-        _ => "unknown",
-    };
+    private static string FlavorName(ServerFlavor flavor) =>
+        flavor switch
+        {
+            ServerFlavor.MySql => "MySQL",
+            ServerFlavor.MariaDb => "MariaDB",
+            ServerFlavor.Percona => "Percona",
+            ServerFlavor.MaxScale => "MaxScale",
+            ServerFlavor.PostgreSql => "PostgreSQL",
+            ServerFlavor.OpenGauss => "openGauss",
+            _ => "unknown",
+        };
 }

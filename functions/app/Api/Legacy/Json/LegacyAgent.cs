@@ -21,8 +21,18 @@ internal sealed record LegacyAgent(string Hostname, int Port, string Token, stri
 
     public IReadOnlyList<string> MySQLErrorLogTail { get; } = [];
 
-    public static LegacyAgent Of(AgentRecord agent) => new(agent.Host, agent.Report.AgentPort, "", LegacyTime.Text(agent.SeenAt), agent.Report.Port ?? 0);
+    public static LegacyAgent Of(AgentRecord agent) =>
+        new(agent.Host, agent.Report.AgentPort, "", LegacyTime.Text(agent.SeenAt), agent.Report.Port ?? 0);
 }
 
 /// <summary>Where orchestrator's agents find the data.</summary>
-internal sealed record LegacyMountPoint(string Path, string Device, string LVPath, string FileSystem, bool IsMounted, long DiskUsage, string MySQLDataPath, long MySQLDiskUsage);
+internal sealed record LegacyMountPoint(
+    string Path,
+    string Device,
+    string LVPath,
+    string FileSystem,
+    bool IsMounted,
+    long DiskUsage,
+    string MySQLDataPath,
+    long MySQLDiskUsage
+);

@@ -11,17 +11,26 @@ internal sealed record LegacyClusterInfo(
     int CountInstances,
     long HeuristicLag,
     bool HasAutomatedMasterRecovery,
-    bool HasAutomatedIntermediateMasterRecovery)
+    bool HasAutomatedIntermediateMasterRecovery
+)
 {
-    public static LegacyClusterInfo Of(ClusterView view, Ham4DbOptions options) => Of(
-        view.Record.Name, view.Record.Alias, view.Record.Domain, view.Topology.Members.Count, options);
+    public static LegacyClusterInfo Of(ClusterView view, Ham4DbOptions options) =>
+        Of(view.Record.Name, view.Record.Alias, view.Record.Domain, view.Topology.Members.Count, options);
 
-    public static LegacyClusterInfo Of(string name, string alias, string domain, int instances, Ham4DbOptions options) => new(
-        name,
-        alias,
-        domain,
-        instances,
-        HeuristicLag: 0,
-        ClusterFilters.Matches(options.RecoverMasterClusterFilters, name, alias),
-        ClusterFilters.Matches(options.RecoverIntermediateMasterClusterFilters, name, alias));
+    public static LegacyClusterInfo Of(
+        string name,
+        string alias,
+        string domain,
+        int instances,
+        Ham4DbOptions options
+    ) =>
+        new(
+            name,
+            alias,
+            domain,
+            instances,
+            HeuristicLag: 0,
+            ClusterFilters.Matches(options.RecoverMasterClusterFilters, name, alias),
+            ClusterFilters.Matches(options.RecoverIntermediateMasterClusterFilters, name, alias)
+        );
 }

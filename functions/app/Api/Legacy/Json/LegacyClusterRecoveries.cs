@@ -13,18 +13,37 @@ namespace Ham4Db.Functions.Api.Legacy.Json;
 /// <param name="EnabledGlobally">They are not switched off everywhere.</param>
 /// <param name="Reason">What would hold a failover of its primary back now; empty for nothing.</param>
 /// <param name="RemainingSeconds">Until that ends by itself; null when only a person can end it, or nothing is held back.</param>
-internal sealed record LegacyClusterRecoveries(string Cluster, bool Enabled, bool EnabledGlobally, string Reason, long? RemainingSeconds)
+internal sealed record LegacyClusterRecoveries(
+    string Cluster,
+    bool Enabled,
+    bool EnabledGlobally,
+    string Reason,
+    long? RemainingSeconds
+)
 {
     public static LegacyClusterRecoveries Of(ClusterView view, GlobalSwitch global)
     {
         var primary = view.Topology.Primary?.Key ?? default;
-        var request = new RecoveryRequest { ClusterId = view.Record.ClusterId, Kind = RecoveryKind.DeadPrimary, Code = AnalysisCode.DeadPrimary, Primary = primary };
-        var block = RecoveryGate.Refuse(view.State, request, global, TimeSpan.FromSeconds(view.Options.RecoveryPeriodBlockSeconds), view.Now);
+        var request = new RecoveryRequest
+        {
+            ClusterId = view.Record.ClusterId,
+            Kind = RecoveryKind.DeadPrimary,
+            Code = AnalysisCode.DeadPrimary,
+            Primary = primary,
+        };
+        var block = RecoveryGate.Refuse(
+            view.State,
+            request,
+            global,
+            TimeSpan.FromSeconds(view.Options.RecoveryPeriodBlockSeconds),
+            view.Now
+        );
         return new LegacyClusterRecoveries(
             view.Record.Name,
             !view.State.AreRecoveriesDisabled,
             !global.AreRecoveriesDisabled,
             block?.Reason ?? "",
-            block?.Until is { } until ? (long)Math.Ceiling((until - view.Now).TotalSeconds) : null);
+            block?.Until is { } until ? (long)Math.Ceiling((until - view.Now).TotalSeconds) : null
+        );
     }
 }

@@ -6,7 +6,12 @@ internal sealed record LegacyCoordinates(string LogFile, long LogPos, int Type)
     public static LegacyCoordinates None { get; } = new("", 0, 0);
 
     public static LegacyCoordinates Of(BinlogCoordinates? at, bool isRelayLog = false) =>
-        at is { IsEmpty: false } known ? new(known.File, known.Position, isRelayLog ? 1 : 0) : None with { Type = isRelayLog ? 1 : 0 };
+        at is { IsEmpty: false } known
+            ? new(known.File, known.Position, isRelayLog ? 1 : 0)
+            : None with
+            {
+                Type = isRelayLog ? 1 : 0,
+            };
 }
 
 /// <summary>A position that is the same place as the one that was asked for.</summary>

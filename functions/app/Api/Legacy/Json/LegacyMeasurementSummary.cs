@@ -69,7 +69,10 @@ internal sealed record LegacyMeasurementSummary
 
     public static LegacyMeasurementSummary Of(IReadOnlyList<ProbeMeasurement> measurements)
     {
-        var (ok, failed) = (measurements.Where(m => m.Error.Length == 0).ToList(), measurements.Where(m => m.Error.Length > 0).ToList());
+        var (ok, failed) = (
+            measurements.Where(m => m.Error.Length == 0).ToList(),
+            measurements.Where(m => m.Error.Length > 0).ToList()
+        );
         var (took, lost) = (Sort(ok), Sort(failed));
         return new LegacyMeasurementSummary
         {
@@ -91,12 +94,15 @@ internal sealed record LegacyMeasurementSummary
         };
     }
 
-    private static int Distinct(IEnumerable<ProbeMeasurement> measurements) => measurements.Select(m => m.Instance).Distinct().Count();
+    private static int Distinct(IEnumerable<ProbeMeasurement> measurements) =>
+        measurements.Select(m => m.Instance).Distinct().Count();
 
-    private static double[] Sort(IEnumerable<ProbeMeasurement> measurements) => [.. measurements.Select(m => m.Duration.TotalSeconds).Order()];
+    private static double[] Sort(IEnumerable<ProbeMeasurement> measurements) =>
+        [.. measurements.Select(m => m.Duration.TotalSeconds).Order()];
 
     private static double Mean(double[] sorted) => sorted.Length == 0 ? 0 : sorted.Average();
 
     // The smallest measured value that at least this part of all does not exceed.
-    private static double Quantile(double[] sorted, double part) => sorted.Length == 0 ? 0 : sorted[(int)Math.Ceiling(part * sorted.Length) - 1];
+    private static double Quantile(double[] sorted, double part) =>
+        sorted.Length == 0 ? 0 : sorted[(int)Math.Ceiling(part * sorted.Length) - 1];
 }

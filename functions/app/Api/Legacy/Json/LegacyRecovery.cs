@@ -55,10 +55,16 @@ internal sealed record LegacyRecoveryStep(long Id, string RecoveryUID, string Au
 
 /// <summary>BlockedTopologyRecovery.</summary>
 internal sealed record LegacyBlockedRecovery(
-    LegacyKey FailedInstanceKey, string ClusterName, string Analysis, string LastBlockedTimestamp, long BlockingRecoveryId);
+    LegacyKey FailedInstanceKey,
+    string ClusterName,
+    string Analysis,
+    string LastBlockedTimestamp,
+    long BlockingRecoveryId
+);
 
 /// <summary>Answer of <c>automated-recovery-filters</c>.</summary>
 internal sealed record LegacyRecoveryFilters(
     IReadOnlyList<string> RecoverMasterClusterFilters,
     IReadOnlyList<string> RecoverIntermediateMasterClusterFilters,
-    IReadOnlyList<string> RecoveryIgnoreHostnameFilters);
+    IReadOnlyList<string> RecoveryIgnoreHostnameFilters
+);

@@ -14,5 +14,6 @@ internal static class PromotionRules
 
     public static string Word(PromotionRule rule) => Words.First(w => w.Rule == rule).Word;
 
-    public static PromotionRule? TryParse(string word) => Words.Where(w => w.Word == word).Select(w => (PromotionRule?)w.Rule).FirstOrDefault();
+    public static PromotionRule? TryParse(string word) =>
+        Words.Where(w => w.Word == word).Select(w => (PromotionRule?)w.Rule).FirstOrDefault();
 }

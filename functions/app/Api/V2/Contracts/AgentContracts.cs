@@ -39,27 +39,35 @@ internal sealed record AgentView(
     string Version,
     double IntervalSeconds,
     double SelfFencingSeconds,
-    IReadOnlyList<string> Warnings)
+    IReadOnlyList<string> Warnings
+)
 {
-    public static AgentView Of(AgentRecord agent, string? clusterId, IReadOnlyList<string> warnings, DateTimeOffset now) => new(
-        agent.Report.Id,
-        AgentFreshness.StateOf(agent, now),
-        agent.FirstSeenAt,
-        agent.SeenAt,
-        AgentFreshness.LostAfter(agent.Report).TotalSeconds,
-        EngineSegment.Word(agent.Report.Engine),
-        agent.Instance,
-        clusterId,
-        agent.Report.Address,
-        agent.Report.AgentPort,
-        agent.Report.UsesTls,
-        agent.Report.Protocol,
-        agent.Report.NodeName,
-        agent.Report.ClusterName,
-        agent.Report.Version,
-        agent.Report.IntervalSeconds,
-        agent.Report.SelfFencingSeconds,
-        warnings);
+    public static AgentView Of(
+        AgentRecord agent,
+        string? clusterId,
+        IReadOnlyList<string> warnings,
+        DateTimeOffset now
+    ) =>
+        new(
+            agent.Report.Id,
+            AgentFreshness.StateOf(agent, now),
+            agent.FirstSeenAt,
+            agent.SeenAt,
+            AgentFreshness.LostAfter(agent.Report).TotalSeconds,
+            EngineSegment.Word(agent.Report.Engine),
+            agent.Instance,
+            clusterId,
+            agent.Report.Address,
+            agent.Report.AgentPort,
+            agent.Report.UsesTls,
+            agent.Report.Protocol,
+            agent.Report.NodeName,
+            agent.Report.ClusterName,
+            agent.Report.Version,
+            agent.Report.IntervalSeconds,
+            agent.Report.SelfFencingSeconds,
+            warnings
+        );
 }
 
 /// <summary>What an agent reports with each heartbeat. Members that are not known here are left alone: agents may be newer than the service.</summary>
@@ -83,7 +91,8 @@ internal sealed record AgentBody(
     string? ClusterName,
     string? AgentVersion,
     double? IntervalSeconds,
-    double? SelfFencingSeconds);
+    double? SelfFencingSeconds
+);
 
 /// <summary>The answer to a heartbeat.</summary>
 /// <param name="Id">The agent.</param>

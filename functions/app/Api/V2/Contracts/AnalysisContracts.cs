@@ -11,7 +11,8 @@ namespace Ham4Db.Functions.Api.V2.Contracts;
 /// <param name="Finding">The finding.</param>
 internal sealed record FindingView(string ClusterName, string ClusterAlias, Finding Finding)
 {
-    public static IEnumerable<FindingView> Of(ClusterView view) => view.Findings.Select(finding => new FindingView(view.Record.Name, view.Record.Alias, finding));
+    public static IEnumerable<FindingView> Of(ClusterView view) =>
+        view.Findings.Select(finding => new FindingView(view.Record.Name, view.Record.Alias, finding));
 }
 
 /// <summary>A finding that was registered, kept when it has gone.</summary>
@@ -35,7 +36,8 @@ internal sealed record DetectionView(
     AnalysisCode Code,
     string Description,
     IReadOnlyList<InstanceKey> Replicas,
-    string? RecoveryUid)
+    string? RecoveryUid
+)
 {
     public static DetectionView Of(RelatedDetection related)
     {
@@ -50,7 +52,8 @@ internal sealed record DetectionView(
             detection.Code,
             detection.Description,
             detection.Replicas,
-            related.Recovery?.Uid);
+            related.Recovery?.Uid
+        );
     }
 }
 
@@ -61,5 +64,6 @@ internal sealed record DetectionView(
 /// <param name="Code">What it says from then on.</param>
 internal sealed record AnalysisChangeView(DateTimeOffset At, string ClusterId, InstanceKey Instance, AnalysisCode Code)
 {
-    public static AnalysisChangeView Of(AnalysisChange change) => new(change.At, change.ClusterId, change.Instance, change.Code);
+    public static AnalysisChangeView Of(AnalysisChange change) =>
+        new(change.At, change.ClusterId, change.Instance, change.Code);
 }

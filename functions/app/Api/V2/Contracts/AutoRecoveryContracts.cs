@@ -15,25 +15,53 @@ namespace Ham4Db.Functions.Api.V2.Contracts;
 /// <param name="State">Whether that runs, begins, is held back, or waits for a person.</param>
 /// <param name="Reason">Why it does not begin by itself, or is held back, in words; empty where it runs or begins.</param>
 /// <param name="Hold">What keeps it from starting automatically; null for nothing.</param>
-internal sealed record AnswerView(InstanceKey Instance, AnalysisCode Code, RecoveryKind Kind, AnswerState State, string Reason, HoldView? Hold)
+internal sealed record AnswerView(
+    InstanceKey Instance,
+    AnalysisCode Code,
+    RecoveryKind Kind,
+    AnswerState State,
+    string Reason,
+    HoldView? Hold
+)
 {
     public static IEnumerable<AnswerView> Of(ClusterView view, GlobalSwitch global)
     {
         foreach (var finding in view.Findings)
         {
-            if (AutoRecoveryPolicy.KindFor(finding.Action) is not { } kind) continue;
+            if (AutoRecoveryPolicy.KindFor(finding.Action) is not { } kind)
+            {
+                continue;
+            }
             var (state, reason) = StateOf(view, finding, kind);
-            yield return new AnswerView(finding.Instance, finding.Code, kind, state, reason, state == AnswerState.Runs ? null : HoldView.Of(view, global, finding, kind));
+            yield return new AnswerView(
+                finding.Instance,
+                finding.Code,
+                kind,
+                state,
+                reason,
+                state == AnswerState.Runs ? null : HoldView.Of(view, global, finding, kind)
+            );
         }
     }
 
     private static (AnswerState State, string Reason) StateOf(ClusterView view, Finding finding, RecoveryKind kind)
     {
         var (record, state) = (view.Record, view.State);
-        if (state.ActiveRecovery is not null) return (AnswerState.Runs, "");
-        if (AutoRecoveryPolicy.WhyNot(finding, kind, view.Options, record.Name, record.Alias) is { } why) return (AnswerState.ByHand, why);
-        if (state.AreRecoveriesDisabled) return (AnswerState.ByHand, "Automatic recoveries are switched off for this cluster.");
-        return state.Block is { } block && block.Instance == finding.Instance && !(block.Until < view.Now) ? (AnswerState.HeldBack, block.Reason) : (AnswerState.Begins, "");
+        if (state.ActiveRecovery is not null)
+        {
+            return (AnswerState.Runs, "");
+        }
+        if (AutoRecoveryPolicy.WhyNot(finding, kind, view.Options, record.Name, record.Alias) is { } why)
+        {
+            return (AnswerState.ByHand, why);
+        }
+        if (state.AreRecoveriesDisabled)
+        {
+            return (AnswerState.ByHand, "Automatic recoveries are switched off for this cluster.");
+        }
+        return state.Block is { } block && block.Instance == finding.Instance && !(block.Until < view.Now)
+            ? (AnswerState.HeldBack, block.Reason)
+            : (AnswerState.Begins, "");
     }
 }
 
@@ -60,17 +88,63 @@ internal enum AnswerState
 /// <param name="Advice">What to change in the configuration; empty for other causes.</param>
 internal sealed record HoldView(HoldCause Cause, DateTimeOffset? Until, string RecoveryUid, string Advice)
 {
-    public static HoldView? OfFailover(ClusterView view, GlobalSwitch global) => view.Record.Primary is { } primary
-        ? Of(view, global, new Finding { ClusterId = view.Record.ClusterId, Instance = primary, Code = AnalysisCode.DeadPrimary, Description = "", Counts = new ReplicaCounts() }, RecoveryKind.DeadPrimary)
-        : null;
+    public static HoldView? OfFailover(ClusterView view, GlobalSwitch global) =>
+        view.Record.Primary is { } primary
+            ? Of(
+                view,
+                global,
+                new Finding
+                {
+                    ClusterId = view.Record.ClusterId,
+                    Instance = primary,
+                    Code = AnalysisCode.DeadPrimary,
+                    Description = "",
+                    Counts = new ReplicaCounts(),
+                },
+                RecoveryKind.DeadPrimary
+            )
+            : null;
 
     // Asks the rules that decide it, so that the answer cannot differ from what happens.
     public static HoldView? Of(ClusterView view, GlobalSwitch global, Finding finding, RecoveryKind kind)
     {
-        if (AutoRecoveryPolicy.WhyNot(finding with { IsSkippable = false }, kind, view.Options, view.Record.Name, view.Record.Alias) is { } advice) return new(HoldCause.Configuration, null, "", advice);
-        var request = new RecoveryRequest { ClusterId = finding.ClusterId, Primary = finding.Instance, Kind = kind, Code = finding.Code };
-        var block = RecoveryGate.Refuse(view.State with { ActiveRecovery = null }, request, global, TimeSpan.FromSeconds(view.Options.RecoveryPeriodBlockSeconds), view.Now);
-        if (block is { Cause: { } cause }) return new(cause, block.Until, block.BlockingUid, "");
+        if (
+            AutoRecoveryPolicy.WhyNot(
+                finding with
+                {
+                    IsSkippable = false,
+                },
+                kind,
+                view.Options,
+                view.Record.Name,
+                view.Record.Alias
+            ) is
+            { } advice
+        )
+        {
+            return new(HoldCause.Configuration, null, "", advice);
+        }
+        var request = new RecoveryRequest
+        {
+            ClusterId = finding.ClusterId,
+            Primary = finding.Instance,
+            Kind = kind,
+            Code = finding.Code,
+        };
+        var block = RecoveryGate.Refuse(
+            view.State with
+            {
+                ActiveRecovery = null,
+            },
+            request,
+            global,
+            TimeSpan.FromSeconds(view.Options.RecoveryPeriodBlockSeconds),
+            view.Now
+        );
+        if (block is { Cause: { } cause })
+        {
+            return new(cause, block.Until, block.BlockingUid, "");
+        }
         return finding.IsSkippable ? new(HoldCause.Downtime, null, "", "") : null;
     }
 }
@@ -84,16 +158,25 @@ internal sealed record HoldView(HoldCause Cause, DateTimeOffset? Until, string R
 /// <param name="Until">When the block ends by itself (UTC); null when only a person can end it.</param>
 /// <param name="RemainingSeconds">Until then; null when only a person can end it.</param>
 internal sealed record BlockView(
-    InstanceKey Instance, AnalysisCode Code, string Reason, string BlockingUid, DateTimeOffset At, DateTimeOffset? Until, long? RemainingSeconds)
+    InstanceKey Instance,
+    AnalysisCode Code,
+    string Reason,
+    string BlockingUid,
+    DateTimeOffset At,
+    DateTimeOffset? Until,
+    long? RemainingSeconds
+)
 {
-    public static BlockView? Of(BlockedRecovery? block, DateTimeOffset now) => block is null
-        ? null
-        : new BlockView(
-            block.Instance,
-            block.Code,
-            block.Reason,
-            block.BlockingUid,
-            block.At,
-            block.Until,
-            block.Until is { } until ? Math.Max(0, (long)Math.Ceiling((until - now).TotalSeconds)) : null);
+    public static BlockView? Of(BlockedRecovery? block, DateTimeOffset now) =>
+        block is null
+            ? null
+            : new BlockView(
+                block.Instance,
+                block.Code,
+                block.Reason,
+                block.BlockingUid,
+                block.At,
+                block.Until,
+                block.Until is { } until ? Math.Max(0, (long)Math.Ceiling((until - now).TotalSeconds)) : null
+            );
 }

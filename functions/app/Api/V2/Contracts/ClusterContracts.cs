@@ -38,27 +38,33 @@ internal sealed record ClusterSummary(
     bool IsRecovering,
     DateTimeOffset? ProbedAt,
     bool IsStale,
-    HoldView? FailoverHold)
+    HoldView? FailoverHold
+)
 {
-    public static ClusterSummary Of(ClusterView view, GlobalSwitch global) => new(
-        view.Record.ClusterId,
-        view.Record.Name,
-        view.Record.Alias,
-        view.Record.Domain,
-        view.Record.Primary,
-        view.Topology.Durability,
-        view.Topology.Members.Count,
-        view.Instances.Count(i => i.Member.Downtime is null && i.Problems.Count > 0),
-        view.Instances.Where(i => i.Member.Downtime is null && i.Freshness.IsLastCheckValid).Max(LagOf),
-        view.Findings,
-        [.. AnswerView.Of(view, global)],
-        view.Record.Outlook,
-        view.State.ActiveRecovery is not null,
-        view.Heartbeat?.At,
-        view.Instances.All(i => !i.Freshness.IsRecentlyChecked),
-        HoldView.OfFailover(view, global));
+    public static ClusterSummary Of(ClusterView view, GlobalSwitch global) =>
+        new(
+            view.Record.ClusterId,
+            view.Record.Name,
+            view.Record.Alias,
+            view.Record.Domain,
+            view.Record.Primary,
+            view.Topology.Durability,
+            view.Topology.Members.Count,
+            view.Instances.Count(i => i.Member.Downtime is null && i.Problems.Count > 0),
+            view.Instances.Where(i => i.Member.Downtime is null && i.Freshness.IsLastCheckValid).Max(LagOf),
+            view.Findings,
+            [.. AnswerView.Of(view, global)],
+            view.Record.Outlook,
+            view.State.ActiveRecovery is not null,
+            view.Heartbeat?.At,
+            view.Instances.All(i => !i.Freshness.IsRecentlyChecked),
+            HoldView.OfFailover(view, global)
+        );
 
-    private static long? LagOf(KnownInstance instance) => instance.Member.Snapshot is { LagSeconds: { } lag } snapshot ? Math.Max(0, lag - (snapshot.Replication?.DelaySeconds ?? 0)) : null;
+    private static long? LagOf(KnownInstance instance) =>
+        instance.Member.Snapshot is { LagSeconds: { } lag } snapshot
+            ? Math.Max(0, lag - (snapshot.Replication?.DelaySeconds ?? 0))
+            : null;
 }
 
 /// <summary>A cluster with everything that is known of it.</summary>
@@ -90,16 +96,23 @@ internal sealed record StateView(
     IReadOnlyList<DowntimeView> Downtimes,
     IReadOnlyList<Detection> Detections,
     bool AreRecoveriesDisabled,
-    bool AreRecoveriesDisabledGlobally)
+    bool AreRecoveriesDisabledGlobally
+)
 {
-    public static StateView Of(ClusterView view, GlobalSwitch global) => new(
-        view.State.Epoch,
-        view.State.ActiveRecovery,
-        view.State.LastRecovery,
-        BlockView.Of(view.State.Block, view.Now),
-        view.State.Demoted,
-        [.. view.Topology.Members.Values.Where(m => m.Downtime is not null).Select(m => DowntimeView.Of(m.Key, m.Downtime!, view.Now))],
-        view.State.Detections,
-        view.State.AreRecoveriesDisabled,
-        global.AreRecoveriesDisabled);
+    public static StateView Of(ClusterView view, GlobalSwitch global) =>
+        new(
+            view.State.Epoch,
+            view.State.ActiveRecovery,
+            view.State.LastRecovery,
+            BlockView.Of(view.State.Block, view.Now),
+            view.State.Demoted,
+            [
+                .. view
+                    .Topology.Members.Values.Where(m => m.Downtime is not null)
+                    .Select(m => DowntimeView.Of(m.Key, m.Downtime!, view.Now)),
+            ],
+            view.State.Detections,
+            view.State.AreRecoveriesDisabled,
+            global.AreRecoveriesDisabled
+        );
 }

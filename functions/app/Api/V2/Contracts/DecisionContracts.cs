@@ -14,10 +14,23 @@ internal sealed record DowntimeBody(string? Owner, string? Reason, string? Durat
 /// <param name="EndsAt">End (UTC).</param>
 /// <param name="RemainingSeconds">Until its end.</param>
 internal sealed record DowntimeView(
-    InstanceKey Instance, string Owner, string Reason, DateTimeOffset BeginsAt, DateTimeOffset EndsAt, long RemainingSeconds)
+    InstanceKey Instance,
+    string Owner,
+    string Reason,
+    DateTimeOffset BeginsAt,
+    DateTimeOffset EndsAt,
+    long RemainingSeconds
+)
 {
-    public static DowntimeView Of(InstanceKey key, Downtime downtime, DateTimeOffset now) => new(
-        key, downtime.Owner, downtime.Reason, downtime.BeginsAt, downtime.EndsAt, (long)Math.Ceiling((downtime.EndsAt - now).TotalSeconds));
+    public static DowntimeView Of(InstanceKey key, Downtime downtime, DateTimeOffset now) =>
+        new(
+            key,
+            downtime.Owner,
+            downtime.Reason,
+            downtime.BeginsAt,
+            downtime.EndsAt,
+            (long)Math.Ceiling((downtime.EndsAt - now).TotalSeconds)
+        );
 }
 
 /// <summary>A maintenance that is asked for.</summary>
@@ -35,4 +48,10 @@ internal sealed record CandidateBody(string? Rule);
 /// <param name="Rule">The rule.</param>
 /// <param name="RegisteredAt">When it was registered last (UTC).</param>
 /// <param name="ExpiresAt">When it ends unless it is registered again (UTC).</param>
-internal sealed record CandidateView(InstanceKey Instance, string ClusterId, PromotionRule Rule, DateTimeOffset RegisteredAt, DateTimeOffset ExpiresAt);
+internal sealed record CandidateView(
+    InstanceKey Instance,
+    string ClusterId,
+    PromotionRule Rule,
+    DateTimeOffset RegisteredAt,
+    DateTimeOffset ExpiresAt
+);

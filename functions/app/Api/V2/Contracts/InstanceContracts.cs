@@ -35,7 +35,8 @@ internal sealed record InstanceView(
     MaintenanceRecord? Maintenance,
     bool IsDemoted,
     string? ErrantGtidSet,
-    InstanceSnapshot Snapshot)
+    InstanceSnapshot Snapshot
+)
 {
     /// <summary>A failover took its role away, and it cannot rejoin because of transactions that only it has.</summary>
     public bool IsInvalidated => IsDemoted && !string.IsNullOrEmpty(ErrantGtidSet);
@@ -57,7 +58,8 @@ internal sealed record InstanceView(
             member.InMaintenance ? instance.Cluster.State.Maintenance[FleetTables.RowKey(member.Key)] : null,
             member.IsDemoted,
             member.ErrantGtidSet,
-            member.Snapshot);
+            member.Snapshot
+        );
     }
 }
 
@@ -77,4 +79,11 @@ internal sealed record RoleView(InstanceKey Instance, string Address);
 /// <param name="SpanSeconds">Each point is the worst of so many seconds.</param>
 /// <param name="KeptSeconds">So much is kept at most, in memory: a process that has just started has none.</param>
 /// <param name="Points">The points, the oldest first. Spans without a probe have none.</param>
-internal sealed record MeasurementsView(InstanceKey Instance, string Process, string Prober, int SpanSeconds, int KeptSeconds, IReadOnlyList<MeasuredSpan> Points);
+internal sealed record MeasurementsView(
+    InstanceKey Instance,
+    string Process,
+    string Prober,
+    int SpanSeconds,
+    int KeptSeconds,
+    IReadOnlyList<MeasuredSpan> Points
+);

@@ -10,7 +10,13 @@ namespace Ham4Db.Functions.Api.V2.Contracts;
 /// <param name="Below">The second instance; null for none.</param>
 /// <param name="Pattern">Chooses among several instances; null for all.</param>
 /// <param name="Arguments">Further values; null for none.</param>
-internal sealed record OperationBody(string? Kind, string? Instance, string? Below, string? Pattern, IReadOnlyDictionary<string, string>? Arguments);
+internal sealed record OperationBody(
+    string? Kind,
+    string? Instance,
+    string? Below,
+    string? Pattern,
+    IReadOnlyDictionary<string, string>? Arguments
+);
 
 /// <summary>Something that was asked for, and what became of it: an operation on a topology or an instance, or a recovery.</summary>
 /// <param name="Uid">Unique id.</param>
@@ -49,12 +55,16 @@ internal sealed record OperationResource(
     IReadOnlyList<string> Errors,
     OperationCancel? Cancel,
     OperationRecord? Operation,
-    RecoveryRecord? Recovery)
+    RecoveryRecord? Recovery
+)
 {
     public static OperationResource Of(OperationRun run)
     {
         var accepted = run.Accepted;
-        var (startedAt, endedAt) = (run.Operation?.StartedAt ?? run.Recovery?.StartedAt, run.Operation?.EndedAt ?? run.Recovery?.EndedAt ?? accepted.RefusedAt);
+        var (startedAt, endedAt) = (
+            run.Operation?.StartedAt ?? run.Recovery?.StartedAt,
+            run.Operation?.EndedAt ?? run.Recovery?.EndedAt ?? accepted.RefusedAt
+        );
         var zero = run.Recovery?.NoticedAt ?? startedAt ?? accepted.AcceptedAt;
         IReadOnlyList<StepView> steps = [.. (run.Steps ?? []).Select(step => StepView.Of(zero, step))];
         return new OperationResource(
@@ -70,12 +80,16 @@ internal sealed record OperationResource(
             startedAt,
             endedAt,
             (endedAt - startedAt)?.TotalMilliseconds,
-            new ProgressView(steps.Count(step => step.EndedAt is not null), run.Operation?.Plan?.Steps.Count ?? run.Recovery?.Plan?.Steps.Count ?? accepted.PlannedSteps),
+            new ProgressView(
+                steps.Count(step => step.EndedAt is not null),
+                run.Operation?.Plan?.Steps.Count ?? run.Recovery?.Plan?.Steps.Count ?? accepted.PlannedSteps
+            ),
             steps,
             run.Errors,
             run.Operation?.Cancel,
             run.Operation,
-            run.Recovery);
+            run.Recovery
+        );
     }
 }
 
@@ -101,15 +115,18 @@ internal sealed record StepView(
     DateTimeOffset? EndedAt,
     double OffsetMilliseconds,
     double? DurationMilliseconds,
-    string Error)
+    string Error
+)
 {
-    public static StepView Of(DateTimeOffset zero, RecoveryStepRecord step) => new(
-        step.Step,
-        step.Target,
-        step.Message,
-        step.StartedAt,
-        step.EndedAt,
-        (step.StartedAt - zero).TotalMilliseconds,
-        (step.EndedAt - step.StartedAt)?.TotalMilliseconds,
-        step.Error);
+    public static StepView Of(DateTimeOffset zero, RecoveryStepRecord step) =>
+        new(
+            step.Step,
+            step.Target,
+            step.Message,
+            step.StartedAt,
+            step.EndedAt,
+            (step.StartedAt - zero).TotalMilliseconds,
+            (step.EndedAt - step.StartedAt)?.TotalMilliseconds,
+            step.Error
+        );
 }

@@ -20,10 +20,18 @@ internal sealed record ForceFailoverBody(string? Candidate);
 /// <param name="Recovery">The recovery.</param>
 /// <param name="DurationMilliseconds">From its opening to its end; null while it runs.</param>
 /// <param name="Steps">Its timeline.</param>
-internal sealed record RecoveryDetail(RecoveryRecord Recovery, double? DurationMilliseconds, IReadOnlyList<StepView> Steps)
+internal sealed record RecoveryDetail(
+    RecoveryRecord Recovery,
+    double? DurationMilliseconds,
+    IReadOnlyList<StepView> Steps
+)
 {
-    public static RecoveryDetail Of(RecoveryRecord recovery, IEnumerable<RecoveryStepRecord> steps) => new(
-        recovery, (recovery.EndedAt - recovery.StartedAt)?.TotalMilliseconds, [.. steps.Select(step => StepView.Of(recovery.NoticedAt ?? recovery.StartedAt, step))]);
+    public static RecoveryDetail Of(RecoveryRecord recovery, IEnumerable<RecoveryStepRecord> steps) =>
+        new(
+            recovery,
+            (recovery.EndedAt - recovery.StartedAt)?.TotalMilliseconds,
+            [.. steps.Select(step => StepView.Of(recovery.NoticedAt ?? recovery.StartedAt, step))]
+        );
 }
 
 /// <summary>A former primary that is to be set back.</summary>
@@ -32,7 +40,13 @@ internal sealed record RecoveryDetail(RecoveryRecord Recovery, double? DurationM
 /// <param name="Discarded">What it has and its successor lacks, which is discarded; null while unknown, empty for nothing.</param>
 /// <param name="Problem">Why it has not rejoined by itself, in words; empty while nothing was tried.</param>
 /// <param name="IsAccepted">It was asked for, and is done as soon as it can be.</param>
-internal sealed record RejoinView(InstanceKey Instance, InstanceKey? Source, string? Discarded, string Problem, bool IsAccepted);
+internal sealed record RejoinView(
+    InstanceKey Instance,
+    InstanceKey? Source,
+    string? Discarded,
+    string Problem,
+    bool IsAccepted
+);
 
 /// <summary>What somebody says about recoveries that they have seen.</summary>
 /// <param name="Comment">The words.</param>

@@ -14,7 +14,10 @@ internal sealed record SettingsBody(bool? AreRecoveriesDisabled);
 /// <param name="ChangedAt">When (UTC); null for never.</param>
 internal sealed record SettingsView(bool AreRecoveriesDisabled, string? ChangedBy, DateTimeOffset? ChangedAt)
 {
-    public static SettingsView Of(GlobalSwitch value) => value.By.Length == 0 ? new(value.AreRecoveriesDisabled, null, null) : new(value.AreRecoveriesDisabled, value.By, value.At);
+    public static SettingsView Of(GlobalSwitch value) =>
+        value.By.Length == 0
+            ? new(value.AreRecoveriesDisabled, null, null)
+            : new(value.AreRecoveriesDisabled, value.By, value.At);
 }
 
 /// <summary>Settings of a cluster; what is left out stays as it is.</summary>
@@ -25,7 +28,10 @@ internal sealed record ClusterSettingsBody(bool? AreRecoveriesDisabled, string? 
 /// <summary>The configuration of the process that answers.</summary>
 /// <param name="Keys">Every key in force with its value as text; secrets are hidden.</param>
 /// <param name="Notes">What was said when it was read: what is ignored, unknown or doubtful.</param>
-internal sealed record ConfigurationView(IReadOnlyDictionary<string, string> Keys, IReadOnlyList<ConfigurationNote> Notes)
+internal sealed record ConfigurationView(
+    IReadOnlyDictionary<string, string> Keys,
+    IReadOnlyList<ConfigurationNote> Notes
+)
 {
     public static ConfigurationView Of(ConfigurationState state) => new(state.Options.Redacted(), state.Notes);
 }

@@ -20,5 +20,6 @@ internal sealed record TagView(string Name, string Value)
 /// <param name="Tags">Its tags, by name; at least one.</param>
 internal sealed record TaggedView(InstanceKey Instance, IReadOnlyList<TagView> Tags)
 {
-    public static TaggedView Of(KeyValuePair<InstanceKey, List<InstanceTag>> tagged) => new(tagged.Key, [.. tagged.Value.Select(TagView.Of)]);
+    public static TaggedView Of(KeyValuePair<InstanceKey, List<InstanceTag>> tagged) =>
+        new(tagged.Key, [.. tagged.Value.Select(TagView.Of)]);
 }

@@ -15,14 +15,20 @@ internal sealed record TopologyView(string ClusterId, string Name, string Alias,
         var nodes = TopologyTree.Walk(view.Topology).ToList();
         var next = 0;
         List<TopologyNode> roots = [];
-        while (next < nodes.Count) roots.Add(Take());
+        while (next < nodes.Count)
+        {
+            roots.Add(Take());
+        }
         return new TopologyView(view.Record.ClusterId, view.Record.Name, view.Record.Alias, roots);
 
         TopologyNode Take()
         {
             var (member, depth) = nodes[next++];
             List<TopologyNode> replicas = [];
-            while (next < nodes.Count && nodes[next].Depth > depth) replicas.Add(Take());
+            while (next < nodes.Count && nodes[next].Depth > depth)
+            {
+                replicas.Add(Take());
+            }
             return new TopologyNode(InstanceView.Of(new KnownInstance(view, member)), replicas);
         }
     }

@@ -27,20 +27,23 @@ internal sealed record WebhookView(
     int MaxAttempts,
     bool IsSigned,
     int Queued,
-    int Dead)
+    int Dead
+)
 {
-    public static WebhookView Of(WebhookEndpoint endpoint, int queued, int dead) => new(
-        endpoint.Name,
-        endpoint.ShownUrl,
-        endpoint.Format,
-        endpoint.Events,
-        endpoint.Clusters,
-        endpoint.OnError,
-        endpoint.TimeoutSeconds,
-        endpoint.MaxAttempts,
-        endpoint.Secrets.Count > 0,
-        queued,
-        dead);
+    public static WebhookView Of(WebhookEndpoint endpoint, int queued, int dead) =>
+        new(
+            endpoint.Name,
+            endpoint.ShownUrl,
+            endpoint.Format,
+            endpoint.Events,
+            endpoint.Clusters,
+            endpoint.OnError,
+            endpoint.TimeoutSeconds,
+            endpoint.MaxAttempts,
+            endpoint.Secrets.Count > 0,
+            queued,
+            dead
+        );
 }
 
 /// <summary>An event on its way to a webhook, or given up.</summary>
@@ -54,18 +57,29 @@ internal sealed record WebhookView(
 /// <param name="Problem">What the latest attempt came to.</param>
 /// <param name="Fields">What is told.</param>
 internal sealed record DeliveryView(
-    string Id, string Endpoint, string EventId, string Event, DateTimeOffset At, int Attempts, DateTimeOffset DueAt, string Problem, HookFields Fields)
+    string Id,
+    string Endpoint,
+    string EventId,
+    string Event,
+    DateTimeOffset At,
+    int Attempts,
+    DateTimeOffset DueAt,
+    string Problem,
+    HookFields Fields
+)
 {
-    public static DeliveryView Of(WebhookDelivery delivery) => new(
-        delivery.Id,
-        delivery.Endpoint,
-        delivery.Event.Id,
-        delivery.Event.Point,
-        delivery.Event.At,
-        delivery.Attempts,
-        delivery.DueAt,
-        delivery.Problem,
-        delivery.Event.Fields);
+    public static DeliveryView Of(WebhookDelivery delivery) =>
+        new(
+            delivery.Id,
+            delivery.Endpoint,
+            delivery.Event.Id,
+            delivery.Event.Point,
+            delivery.Event.At,
+            delivery.Attempts,
+            delivery.DueAt,
+            delivery.Problem,
+            delivery.Event.Fields
+        );
 }
 
 /// <summary>What was put on its way again.</summary>

@@ -21,7 +21,8 @@ internal sealed record WorkView(
     bool IsHostTold,
     IReadOnlyList<QueueView> Queues,
     IReadOnlyList<ProberView> Probers,
-    IReadOnlyList<ManagerView> Managers);
+    IReadOnlyList<ManagerView> Managers
+);
 
 /// <summary>An orchestration that has not ended.</summary>
 /// <param name="Id">Its id; of those that work on a cluster it holds the cluster's id, between colons or behind one.</param>
@@ -29,7 +30,13 @@ internal sealed record WorkView(
 /// <param name="IsPending">It was accepted and has not begun.</param>
 /// <param name="CreatedAt">When it was accepted (UTC).</param>
 /// <param name="UpdatedAt">When it made its last step (UTC).</param>
-internal sealed record OrchestrationView(string Id, string Name, bool IsPending, DateTimeOffset CreatedAt, DateTimeOffset UpdatedAt);
+internal sealed record OrchestrationView(
+    string Id,
+    string Name,
+    bool IsPending,
+    DateTimeOffset CreatedAt,
+    DateTimeOffset UpdatedAt
+);
 
 /// <summary>A queue.</summary>
 /// <param name="Name">orchestrations (what was sent to them), activities, entities (what they are asked), webhooks, or the name of a queue of messages.</param>
@@ -38,7 +45,8 @@ internal sealed record OrchestrationView(string Id, string Name, bool IsPending,
 /// <param name="OldestSeconds">For how long, at least, the one has waited that came first; null when none waits. Of webhooks those count too that wait for a further attempt.</param>
 internal sealed record QueueView(string Name, int Waiting, int Later, double? OldestSeconds)
 {
-    public static QueueView Of(WorkQueue queue) => new(queue.Name, queue.Waiting, queue.Later, queue.Oldest is { } age ? Math.Round(age.TotalSeconds, 1) : null);
+    public static QueueView Of(WorkQueue queue) =>
+        new(queue.Name, queue.Waiting, queue.Later, queue.Oldest is { } age ? Math.Round(age.TotalSeconds, 1) : null);
 }
 
 /// <summary>A process that probes.</summary>
@@ -55,4 +63,11 @@ internal sealed record ProberView(string Process, int Clusters, int Instances, d
 /// <param name="Version">Its version.</param>
 /// <param name="StartedAt">When it started.</param>
 /// <param name="SeesLess">It could not reach some databases lately, and left them to others.</param>
-internal sealed record ManagerView(string Name, string Address, bool IsLead, string Version, DateTimeOffset StartedAt, bool SeesLess);
+internal sealed record ManagerView(
+    string Name,
+    string Address,
+    bool IsLead,
+    string Version,
+    DateTimeOffset StartedAt,
+    bool SeesLess
+);

@@ -15,20 +15,48 @@ internal sealed class AlertEndpoints(IncomingAlerts alerts) : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group)
     {
-        group.MapPost("/alerts/prometheus", (HttpContext context, CancellationToken cancellationToken) => ProbeAsync(context, AlertmanagerAlerts.Read, cancellationToken))
-            .Named("PrometheusAlerts", "Takes a message of Prometheus' Alertmanager (webhook version 4) and probes at once what it names.", new() { Body = typeof(JsonObject) });
-        group.MapPost("/alerts/azure", (HttpContext context, CancellationToken cancellationToken) => ProbeAsync(context, AzureMonitorAlerts.Read, cancellationToken))
-            .Named("AzureAlerts", "Takes a message of Azure Monitor (common alert schema) and probes at once what it names.", new() { Body = typeof(JsonObject) });
+        group
+            .MapPost("/alerts/prometheus", (HttpContext context, CancellationToken cancellationToken) =>
+                ProbeAsync(context, AlertmanagerAlerts.Read, cancellationToken)
+            )
+            .Named(
+                "PrometheusAlerts",
+                "Takes a message of Prometheus' Alertmanager (webhook version 4) and probes at once what it names.",
+                new() { Body = typeof(JsonObject) }
+            );
+        group
+            .MapPost("/alerts/azure", (HttpContext context, CancellationToken cancellationToken) =>
+                ProbeAsync(context, AzureMonitorAlerts.Read, cancellationToken)
+            )
+            .Named(
+                "AzureAlerts",
+                "Takes a message of Azure Monitor (common alert schema) and probes at once what it names.",
+                new() { Body = typeof(JsonObject) }
+            );
     }
 
-    private async Task<JsonHttpResult<AlertAnswer>> ProbeAsync(HttpContext context, Func<JsonElement, IReadOnlyList<IncomingAlert>> read, CancellationToken cancellationToken) =>
-        TypedResults.Json(await alerts.ProbeAsync(await ReadAsync(context, read, cancellationToken), cancellationToken), V2Json.Options);
+    private async Task<JsonHttpResult<AlertAnswer>> ProbeAsync(
+        HttpContext context,
+        Func<JsonElement, IReadOnlyList<IncomingAlert>> read,
+        CancellationToken cancellationToken
+    ) =>
+        TypedResults.Json(
+            await alerts.ProbeAsync(await ReadAsync(context, read, cancellationToken), cancellationToken),
+            V2Json.Options
+        );
 
-    private static async Task<IReadOnlyList<IncomingAlert>> ReadAsync(HttpContext context, Func<JsonElement, IReadOnlyList<IncomingAlert>> read, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<IncomingAlert>> ReadAsync(
+        HttpContext context,
+        Func<JsonElement, IReadOnlyList<IncomingAlert>> read,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            using var document = await JsonDocument.ParseAsync(context.Request.Body, cancellationToken: cancellationToken);
+            using var document = await JsonDocument.ParseAsync(
+                context.Request.Body,
+                cancellationToken: cancellationToken
+            );
             return read(document.RootElement);
         }
         catch (JsonException exception)

@@ -13,7 +13,8 @@ internal sealed class ConfigurationEndpoints(ConfigurationState state) : IEndpoi
 {
     public void Map(RouteGroupBuilder group)
     {
-        group.MapGet("/configuration", Get)
+        group
+            .MapGet("/configuration", Get)
             .Named("GetConfiguration", "The running configuration, and keys that have no effect.");
     }
 

@@ -14,10 +14,12 @@ internal sealed class MeEndpoint(Ham4DbOptions options) : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group)
     {
-        group.MapGet("/me", Get)
-            .Named("WhoAmI", "Who the caller is, and what they may do.");
+        group.MapGet("/me", Get).Named("WhoAmI", "Who the caller is, and what they may do.");
     }
 
-    public JsonHttpResult<MeView> Get(HttpContext context) => TypedResults.Json(
-        MeView.Of(context.Features.Get<Authentication>()?.Identity ?? CallerIdentity.Anybody, options.ReadOnly), V2Json.Options);
+    public JsonHttpResult<MeView> Get(HttpContext context) =>
+        TypedResults.Json(
+            MeView.Of(context.Features.Get<Authentication>()?.Identity ?? CallerIdentity.Anybody, options.ReadOnly),
+            V2Json.Options
+        );
 }

@@ -11,17 +11,39 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about what was measured of instances.</summary>
-internal sealed class MeasurementEndpoints(FleetLookup lookup, ProbeMeasurements measurements, ManagerHeartbeats managers) : IEndpointGroup
+internal sealed class MeasurementEndpoints(
+    FleetLookup lookup,
+    ProbeMeasurements measurements,
+    ManagerHeartbeats managers
+) : IEndpointGroup
 {
-    public void Map(RouteGroupBuilder group) => group.MapGet("/instances/{instance}/measurements", GetAsync)
-        .Named("GetMeasurements", "Lag and duration of the probes of an instance in the last hour, as far as the process that answers has probed it.");
+    public void Map(RouteGroupBuilder group) =>
+        group
+            .MapGet("/instances/{instance}/measurements", GetAsync)
+            .Named(
+                "GetMeasurements",
+                "Lag and duration of the probes of an instance in the last hour, as far as the process that answers has probed it."
+            );
 
-    private async Task<JsonHttpResult<MeasurementsView>> GetAsync(string instance, HttpContext context, CancellationToken cancellationToken)
+    private async Task<JsonHttpResult<MeasurementsView>> GetAsync(
+        string instance,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
     {
         var key = await lookup.FigureAsync(instance, EngineSegment.Of(context), cancellationToken);
         var known = await lookup.ReadInstanceAsync(key, cancellationToken);
         var span = (int)MeasurementHistory.Span.TotalSeconds;
         return TypedResults.Json(
-            new MeasurementsView(key, managers.ProcessName, known.Cluster.Heartbeat?.Prober ?? "", span, span * MeasurementHistory.Spans, measurements.History.Of(key)), V2Json.Options);
+            new MeasurementsView(
+                key,
+                managers.ProcessName,
+                known.Cluster.Heartbeat?.Prober ?? "",
+                span,
+                span * MeasurementHistory.Spans,
+                measurements.History.Of(key)
+            ),
+            V2Json.Options
+        );
     }
 }

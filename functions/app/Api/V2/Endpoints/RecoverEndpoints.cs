@@ -13,32 +13,72 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Recoveries that a person asks for.</summary>
-internal sealed class RecoverEndpoints(Recoveries recoveries, OperationAnswers answers, FleetReader reader, FleetLookup lookup) : IEndpointGroup
+internal sealed class RecoverEndpoints(
+    Recoveries recoveries,
+    OperationAnswers answers,
+    FleetReader reader,
+    FleetLookup lookup
+) : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group)
     {
-        group.MapPost("/clusters/{id}/recover", RecoverAsync)
-            .Named("Recover", "Recovers a failed instance now, even if automatic recovery is blocked.", EndpointDoc.Starting<RecoveryPlan>(typeof(RecoverBody), isOptional: true));
-        group.MapPost("/clusters/{id}/takeover", TakeOverAsync)
-            .Named("TakeOver", "Starts a planned takeover: a healthy primary hands over.", EndpointDoc.Starting<RecoveryPlan>(typeof(TakeoverBody), isOptional: true));
-        group.MapPost("/clusters/{id}/force-failover", ForceAsync)
-            .Named("ForceFailover", "Forces a failover; the primary may still be running and is fenced first.", EndpointDoc.Starting<RecoveryPlan>(typeof(ForceFailoverBody), isOptional: true));
+        group
+            .MapPost("/clusters/{id}/recover", RecoverAsync)
+            .Named(
+                "Recover",
+                "Recovers a failed instance now, even if automatic recovery is blocked.",
+                EndpointDoc.Starting<RecoveryPlan>(typeof(RecoverBody), isOptional: true)
+            );
+        group
+            .MapPost("/clusters/{id}/takeover", TakeOverAsync)
+            .Named(
+                "TakeOver",
+                "Starts a planned takeover: a healthy primary hands over.",
+                EndpointDoc.Starting<RecoveryPlan>(typeof(TakeoverBody), isOptional: true)
+            );
+        group
+            .MapPost("/clusters/{id}/force-failover", ForceAsync)
+            .Named(
+                "ForceFailover",
+                "Forces a failover; the primary may still be running and is fenced first.",
+                EndpointDoc.Starting<RecoveryPlan>(typeof(ForceFailoverBody), isOptional: true)
+            );
     }
 
     public async Task<IResult> RecoverAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {
-        var body = await V2Body.ReadAsync(context.Request, "{\"instance\":\"host:port\",\"candidate\":\"host:port\"}", new RecoverBody(null, null), cancellationToken);
+        var body = await V2Body.ReadAsync(
+            context.Request,
+            "{\"instance\":\"host:port\",\"candidate\":\"host:port\"}",
+            new RecoverBody(null, null),
+            cancellationToken
+        );
         var cluster = await ClusterAsync(id, context, cancellationToken);
-        var failed = await KeyAsync(body.Instance, context, cancellationToken) ?? cluster.Primary ?? throw OperationException.Refused($"Cluster {cluster.Name} has no known primary; name an instance.");
+        var failed = await KeyAsync(body.Instance, context, cancellationToken)
+            ?? cluster.Primary
+            ?? throw OperationException.Refused($"Cluster {cluster.Name} has no known primary; name an instance.");
         var candidate = await KeyAsync(body.Candidate, context, cancellationToken);
-        if ((await lookup.EnsureKnownAsync(failed, cancellationToken)).ClusterId != cluster.ClusterId) throw OperationException.Refused($"{failed} is not an instance of cluster {cluster.Name}.");
+        if ((await lookup.EnsureKnownAsync(failed, cancellationToken)).ClusterId != cluster.ClusterId)
+        {
+            throw OperationException.Refused($"{failed} is not an instance of cluster {cluster.Name}.");
+        }
         return await StartAsync(
-            cluster, view => RecoveryPreview.Fails(view, failed), recoveries.RecoverAsync(failed, candidate, context.Caller(), cancellationToken), context, cancellationToken);
+            cluster,
+            view => RecoveryPreview.Fails(view, failed),
+            recoveries.RecoverAsync(failed, candidate, context.Caller(), cancellationToken),
+            context,
+            cancellationToken
+        );
     }
 
     public async Task<IResult> TakeOverAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {
-        var body = await V2Body.ReadAsync(context.Request, "{\"to\":\"host:port\"} or {\"auto\":true}", new TakeoverBody(null, Auto: false), cancellationToken);
+        var body = await V2Body.ReadAsync(
+            context.Request,
+            "{\"to\":\"host:port\"} or {\"auto\":true}",
+            new TakeoverBody(null, Auto: false),
+            cancellationToken
+        );
         var cluster = await ClusterAsync(id, context, cancellationToken);
         var to = await KeyAsync(body.To, context, cancellationToken);
         return await StartAsync(
@@ -46,34 +86,65 @@ internal sealed class RecoverEndpoints(Recoveries recoveries, OperationAnswers a
             view => RecoveryPreview.TakesOver(view, to, choose: body.Auto),
             recoveries.TakeOverAsync(cluster, to, body.Auto, context.Caller(), cancellationToken),
             context,
-            cancellationToken);
+            cancellationToken
+        );
     }
 
     public async Task<IResult> ForceAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {
-        var body = await V2Body.ReadAsync(context.Request, "{\"candidate\":\"host:port\"}", new ForceFailoverBody(null), cancellationToken);
+        var body = await V2Body.ReadAsync(
+            context.Request,
+            "{\"candidate\":\"host:port\"}",
+            new ForceFailoverBody(null),
+            cancellationToken
+        );
         var cluster = await ClusterAsync(id, context, cancellationToken);
         var candidate = await KeyAsync(body.Candidate, context, cancellationToken);
         return await StartAsync(
             cluster,
-            view => RecoveryPreview.Fails(view, view.Primary?.Key ?? throw OperationException.Refused($"Cluster {cluster.Name} has no known primary.")),
+            view =>
+                RecoveryPreview.Fails(
+                    view,
+                    view.Primary?.Key
+                        ?? throw OperationException.Refused($"Cluster {cluster.Name} has no known primary.")
+                ),
             recoveries.ForceAsync(cluster, candidate, context.Caller(), cancellationToken),
             context,
-            cancellationToken);
+            cancellationToken
+        );
     }
 
     private async Task<IResult> StartAsync(
-        ClusterRecord cluster, Func<ClusterView, RecoveryPlan> plan, Task<AcceptedOperation> wanted, HttpContext context, CancellationToken cancellationToken)
+        ClusterRecord cluster,
+        Func<ClusterView, RecoveryPlan> plan,
+        Task<AcceptedOperation> wanted,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
     {
         var accepted = await wanted;
-        if (DryRun.IsAsked(context.Request)) return TypedResults.Json(plan(await reader.ReadAsync(cluster, cancellationToken)), V2Json.Options);
-        var started = await recoveries.StartAsync(accepted, IdempotencyKey.UidOf(context), context.Caller(), cancellationToken);
+        if (DryRun.IsAsked(context.Request))
+        {
+            return TypedResults.Json(plan(await reader.ReadAsync(cluster, cancellationToken)), V2Json.Options);
+        }
+        var started = await recoveries.StartAsync(
+            accepted,
+            IdempotencyKey.UidOf(context),
+            context.Caller(),
+            cancellationToken
+        );
         return await answers.StartedAsync(context, started.Uid, WaitChoice.None, cancellationToken);
     }
 
     private Task<ClusterRecord> ClusterAsync(string id, HttpContext context, CancellationToken cancellationToken) =>
         lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
 
-    private async Task<InstanceKey?> KeyAsync(string? address, HttpContext context, CancellationToken cancellationToken) =>
-        string.IsNullOrEmpty(address) ? null : await lookup.FigureAsync(address, EngineSegment.Of(context), cancellationToken);
+    private async Task<InstanceKey?> KeyAsync(
+        string? address,
+        HttpContext context,
+        CancellationToken cancellationToken
+    ) =>
+        string.IsNullOrEmpty(address)
+            ? null
+            : await lookup.FigureAsync(address, EngineSegment.Of(context), cancellationToken);
 }

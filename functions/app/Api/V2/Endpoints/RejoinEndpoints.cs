@@ -11,30 +11,82 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Has a former primary set back that does not rejoin by itself, because something would be discarded.</summary>
-internal sealed class RejoinEndpoints(FleetLookup lookup, EngineRegistry engines, AgentDirectory agents, Audit audit) : IEndpointGroup
+internal sealed class RejoinEndpoints(FleetLookup lookup, EngineRegistry engines, AgentDirectory agents, Audit audit)
+    : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group) =>
-        group.MapPost("/instances/{instance}/rejoin", RejoinAsync)
-            .Named("Rejoin", "Rejoins a former primary as a standby and discards transactions that only it has. dryRun lists them.", new() { Answer = typeof(RejoinView), Status = 202, Query = [DryRun.Query] });
+        group
+            .MapPost("/instances/{instance}/rejoin", RejoinAsync)
+            .Named(
+                "Rejoin",
+                "Rejoins a former primary as a standby and discards transactions that only it has. dryRun lists them.",
+                new()
+                {
+                    Answer = typeof(RejoinView),
+                    Status = 202,
+                    Query = [DryRun.Query],
+                }
+            );
 
     private async Task<IResult> RejoinAsync(string instance, HttpContext context, CancellationToken cancellationToken)
     {
         var known = await V2Scope.InstanceAsync(lookup, instance, context, cancellationToken);
         var key = known.Key;
         if (known.Cluster.State.Demoted.FirstOrDefault(d => d.Matches(known.Member.Snapshot)) is not { } demoted)
+        {
             throw OperationException.Refused($"{key} is no former primary that waits to rejoin.");
+        }
         var setBack = engines.For(key).SetBack;
         if (setBack is null && !demoted.AwaitsDecision)
-            throw OperationException.Refused($"{key} rejoins by itself when it has no transactions of its own; GET /api/v2/instances/{key}/errant shows them, and the ways out.");
+        {
+            throw OperationException.Refused(
+                $"{key} rejoins by itself when it has no transactions of its own; GET /api/v2/instances/{key}/errant shows them, and the ways out."
+            );
+        }
         await agents.RefreshAsync(cancellationToken);
-        if (setBack?.WhyNot(demoted.Key) is { } reason) throw OperationException.Refused(reason);
-        var view = new RejoinView(key, known.Cluster.Topology.Primary?.Key, demoted.ErrantGtidSet, demoted.Problem, IsAccepted: false);
-        if (DryRun.IsAsked(context.Request)) return TypedResults.Json(view, V2Json.Options);
+        if (setBack?.WhyNot(demoted.Key) is { } reason)
+        {
+            throw OperationException.Refused(reason);
+        }
+        var view = new RejoinView(
+            key,
+            known.Cluster.Topology.Primary?.Key,
+            demoted.ErrantGtidSet,
+            demoted.Problem,
+            IsAccepted: false
+        );
+        if (DryRun.IsAsked(context.Request))
+        {
+            return TypedResults.Json(view, V2Json.Options);
+        }
         var approval = new ApproveRejoin(demoted.Key, IdempotencyKey.UidOf(context));
         var clusterId = known.Cluster.Record.ClusterId;
-        if (!await CallClusterEntity.CallAsync<bool>(context.Caller().Client, clusterId, ClusterOperations.ApproveRejoin, approval, cancellationToken))
+        if (
+            !await CallClusterEntity.CallAsync<bool>(
+                context.Caller().Client,
+                clusterId,
+                ClusterOperations.ApproveRejoin,
+                approval,
+                cancellationToken
+            )
+        )
+        {
             throw OperationException.Refused($"{key} has rejoined meanwhile.");
-        await audit.WriteAsync("approve-rejoin", clusterId, key, context.Caller(), $"{key} is to be set back, whatever it alone has: {demoted.ErrantGtidSet ?? "not known"}.");
-        return TypedResults.Json(view with { IsAccepted = true }, V2Json.Options, statusCode: StatusCodes.Status202Accepted);
+        }
+        await audit.WriteAsync(
+            "approve-rejoin",
+            clusterId,
+            key,
+            context.Caller(),
+            $"{key} is to be set back, whatever it alone has: {demoted.ErrantGtidSet ?? "not known"}."
+        );
+        return TypedResults.Json(
+            view with
+            {
+                IsAccepted = true,
+            },
+            V2Json.Options,
+            statusCode: StatusCodes.Status202Accepted
+        );
     }
 }

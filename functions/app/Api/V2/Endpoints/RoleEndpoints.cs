@@ -20,31 +20,74 @@ internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Ham4
 
     public void Map(RouteGroupBuilder group)
     {
-        group.MapMethods("/clusters/{id}/primary", Methods, OfClusterAsync).WithMetadata(LoadBalancerCheck.Mark)
-            .Named("GetPrimary", "The primary of a cluster: 200 only where exactly one instance takes writes and was seen a moment ago, else 503.", new() { Answer = typeof(RoleView) });
-        group.MapMethods("/instances/{instance}/primary", Methods, IsPrimaryAsync).WithMetadata(LoadBalancerCheck.Mark)
-            .Named("IsPrimary", "200 where the instance (host:port) is that primary, else 503.", new() { Answer = typeof(RoleView) });
-        group.MapMethods("/instances/{instance}/replica", Methods, IsReplicaAsync).WithMetadata(LoadBalancerCheck.Mark)
-            .Named("IsReplica", "200 where the instance (host:port) replicates and lags by no more than ?max-lag= seconds, else 503.", new() { Answer = typeof(RoleView), Query = [MaxLag] });
+        group
+            .MapMethods("/clusters/{id}/primary", Methods, OfClusterAsync)
+            .WithMetadata(LoadBalancerCheck.Mark)
+            .Named(
+                "GetPrimary",
+                "The primary of a cluster: 200 only where exactly one instance takes writes and was seen a moment ago, else 503.",
+                new() { Answer = typeof(RoleView) }
+            );
+        group
+            .MapMethods("/instances/{instance}/primary", Methods, IsPrimaryAsync)
+            .WithMetadata(LoadBalancerCheck.Mark)
+            .Named(
+                "IsPrimary",
+                "200 where the instance (host:port) is that primary, else 503.",
+                new() { Answer = typeof(RoleView) }
+            );
+        group
+            .MapMethods("/instances/{instance}/replica", Methods, IsReplicaAsync)
+            .WithMetadata(LoadBalancerCheck.Mark)
+            .Named(
+                "IsReplica",
+                "200 where the instance (host:port) replicates and lags by no more than ?max-lag= seconds, else 503.",
+                new() { Answer = typeof(RoleView), Query = [MaxLag] }
+            );
     }
 
     private async Task OfClusterAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {
         var record = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
-        await AnswerAsync(context, TrafficRoles.Primary(await reader.ReadAsync(record, cancellationToken)), cancellationToken);
+        await AnswerAsync(
+            context,
+            TrafficRoles.Primary(await reader.ReadAsync(record, cancellationToken)),
+            cancellationToken
+        );
     }
 
     private async Task IsPrimaryAsync(string instance, HttpContext context, CancellationToken cancellationToken) =>
-        await AnswerAsync(context, TrafficRoles.Primary(await FindAsync(instance, context, cancellationToken)), cancellationToken);
+        await AnswerAsync(
+            context,
+            TrafficRoles.Primary(await FindAsync(instance, context, cancellationToken)),
+            cancellationToken
+        );
 
     private async Task IsReplicaAsync(string instance, HttpContext context, CancellationToken cancellationToken)
     {
-        var maxLag = Numbers.Parse(MaxLag, context.Request.Query[MaxLag], options.ReasonableReplicationLagSeconds, 0, MaxMaxLag);
-        await AnswerAsync(context, TrafficRoles.Replica(await FindAsync(instance, context, cancellationToken), maxLag), cancellationToken);
+        var maxLag = Numbers.Parse(
+            MaxLag,
+            context.Request.Query[MaxLag],
+            options.ReasonableReplicationLagSeconds,
+            0,
+            MaxMaxLag
+        );
+        await AnswerAsync(
+            context,
+            TrafficRoles.Replica(await FindAsync(instance, context, cancellationToken), maxLag),
+            cancellationToken
+        );
     }
 
-    private async Task<KnownInstance> FindAsync(string instance, HttpContext context, CancellationToken cancellationToken) =>
-        await lookup.ReadInstanceAsync(await lookup.FigureAsync(instance, EngineSegment.Of(context), cancellationToken), cancellationToken);
+    private async Task<KnownInstance> FindAsync(
+        string instance,
+        HttpContext context,
+        CancellationToken cancellationToken
+    ) =>
+        await lookup.ReadInstanceAsync(
+            await lookup.FigureAsync(instance, EngineSegment.Of(context), cancellationToken),
+            cancellationToken
+        );
 
     private static Task AnswerAsync(HttpContext context, RoleCheck check, CancellationToken cancellationToken)
     {

@@ -10,18 +10,46 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about what people set: everywhere, and for a cluster.</summary>
-internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, FleetReader reader, FleetLookup lookup) : IEndpointGroup
+internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, FleetReader reader, FleetLookup lookup)
+    : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group)
     {
-        group.MapGet("/settings", GetAsync)
-            .Named("GetSettings", "Global settings.", new() { Answer = typeof(SettingsView), IsVersioned = true }).OfOwnClusters();
-        group.MapPost("/settings", ChangeAsync)
-            .Named("ChangeSettings", "Switches automatic recoveries off or on everywhere.", new() { Answer = typeof(SettingsView), Body = typeof(SettingsBody), IsVersioned = true });
-        group.MapGet("/clusters/{id}/settings", GetOfClusterAsync)
-            .Named("GetClusterSettings", "Settings of a cluster.", new() { Answer = typeof(ClusterSettings), IsVersioned = true });
-        group.MapPost("/clusters/{id}/settings", ChangeOfClusterAsync)
-            .Named("ChangeClusterSettings", "Switches automatic recoveries of a cluster off or on, or gives it an alias.", new() { Answer = typeof(ClusterSettings), Body = typeof(ClusterSettingsBody), IsVersioned = true });
+        group
+            .MapGet("/settings", GetAsync)
+            .Named("GetSettings", "Global settings.", new() { Answer = typeof(SettingsView), IsVersioned = true })
+            .OfOwnClusters();
+        group
+            .MapPost("/settings", ChangeAsync)
+            .Named(
+                "ChangeSettings",
+                "Switches automatic recoveries off or on everywhere.",
+                new()
+                {
+                    Answer = typeof(SettingsView),
+                    Body = typeof(SettingsBody),
+                    IsVersioned = true,
+                }
+            );
+        group
+            .MapGet("/clusters/{id}/settings", GetOfClusterAsync)
+            .Named(
+                "GetClusterSettings",
+                "Settings of a cluster.",
+                new() { Answer = typeof(ClusterSettings), IsVersioned = true }
+            );
+        group
+            .MapPost("/clusters/{id}/settings", ChangeOfClusterAsync)
+            .Named(
+                "ChangeClusterSettings",
+                "Switches automatic recoveries of a cluster off or on, or gives it an alias.",
+                new()
+                {
+                    Answer = typeof(ClusterSettings),
+                    Body = typeof(ClusterSettingsBody),
+                    IsVersioned = true,
+                }
+            );
     }
 
     public async Task<IResult> GetAsync(HttpContext context, CancellationToken cancellationToken)
@@ -32,11 +60,24 @@ internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, Flee
 
     public async Task<IResult> ChangeAsync(HttpContext context, CancellationToken cancellationToken)
     {
-        var body = await V2Body.ReadAsync<SettingsBody>(context.Request, "{\"areRecoveriesDisabled\":true}", none: null, cancellationToken);
-        if (body.AreRecoveriesDisabled is not { } disabled) throw OperationException.Invalid("Give areRecoveriesDisabled: true or false.");
+        var body = await V2Body.ReadAsync<SettingsBody>(
+            context.Request,
+            "{\"areRecoveriesDisabled\":true}",
+            none: null,
+            cancellationToken
+        );
+        if (body.AreRecoveriesDisabled is not { } disabled)
+        {
+            throw OperationException.Invalid("Give areRecoveriesDisabled: true or false.");
+        }
         var before = await decisions.GetSwitchAsync(cancellationToken);
         VersionTag.Ensure(context.Request, VersionTag.Of(before));
-        await decisions.SwitchAsync(disabled, context.Request.Headers.IfMatch.Count > 0 ? before : null, context.Caller(), cancellationToken);
+        await decisions.SwitchAsync(
+            disabled,
+            context.Request.Headers.IfMatch.Count > 0 ? before : null,
+            context.Caller(),
+            cancellationToken
+        );
         var after = await decisions.GetSwitchAsync(cancellationToken);
         context.Response.Headers.ETag = VersionTag.Of(after);
         return TypedResults.Json(SettingsView.Of(after), V2Json.Options);
@@ -50,8 +91,16 @@ internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, Flee
 
     public async Task<IResult> ChangeOfClusterAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {
-        var body = await V2Body.ReadAsync<ClusterSettingsBody>(context.Request, "{\"areRecoveriesDisabled\":true,\"alias\":\"shop\"}", none: null, cancellationToken);
-        if (body is { AreRecoveriesDisabled: null, Alias: null }) throw OperationException.Invalid("Give areRecoveriesDisabled (true or false), an alias, or both.");
+        var body = await V2Body.ReadAsync<ClusterSettingsBody>(
+            context.Request,
+            "{\"areRecoveriesDisabled\":true,\"alias\":\"shop\"}",
+            none: null,
+            cancellationToken
+        );
+        if (body is { AreRecoveriesDisabled: null, Alias: null })
+        {
+            throw OperationException.Invalid("Give areRecoveriesDisabled (true or false), an alias, or both.");
+        }
         // By its id from here on: the name that it was found by may be the alias that goes.
         id = (await FindAsync(id, context, cancellationToken)).Record.ClusterId;
         while (true)
@@ -61,11 +110,15 @@ internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, Flee
             VersionTag.Ensure(context.Request, VersionTag.Of(before));
             try
             {
-                var settings = new ClusterSettings(body.AreRecoveriesDisabled ?? before.AreRecoveriesDisabled, body.Alias ?? before.Alias);
+                var settings = new ClusterSettings(
+                    body.AreRecoveriesDisabled ?? before.AreRecoveriesDisabled,
+                    body.Alias ?? before.Alias
+                );
                 await decisions.ChangeSettingsAsync(cluster, settings, naming, context.Caller(), cancellationToken);
                 break;
             }
-            catch (OperationException exception) when (exception.Error == OperationError.Precondition && context.Request.Headers.IfMatch.Count == 0)
+            catch (OperationException exception)
+                when (exception.Error == OperationError.Precondition && context.Request.Headers.IfMatch.Count == 0)
             {
                 // Somebody else changed them at the same time, and this caller does not mind.
             }
@@ -76,6 +129,9 @@ internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, Flee
         return TypedResults.Json(after, V2Json.Options);
     }
 
-    private async Task<ClusterView> FindAsync(string id, HttpContext context, CancellationToken cancellationToken) => await reader.ReadAsync(
-        await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken), cancellationToken);
+    private async Task<ClusterView> FindAsync(string id, HttpContext context, CancellationToken cancellationToken) =>
+        await reader.ReadAsync(
+            await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken),
+            cancellationToken
+        );
 }

@@ -16,52 +16,113 @@ internal sealed class TagEndpoints(Tags tags, FleetReader reader, FleetLookup lo
 {
     public void Map(RouteGroupBuilder group)
     {
-        group.MapGet("/clusters/{id}/tags", OfClusterAsync)
-            .Named("ListTagsOfCluster", "The instances of a cluster that have tags, with their tags.", new() { Answer = typeof(IReadOnlyList<TaggedView>), IsPaged = true });
-        group.MapGet("/instances/{instance}/tags", ListAsync)
+        group
+            .MapGet("/clusters/{id}/tags", OfClusterAsync)
+            .Named(
+                "ListTagsOfCluster",
+                "The instances of a cluster that have tags, with their tags.",
+                new() { Answer = typeof(IReadOnlyList<TaggedView>), IsPaged = true }
+            );
+        group
+            .MapGet("/instances/{instance}/tags", ListAsync)
             .Named("ListTags", "Tags of an instance.", new() { IsPaged = true });
-        group.MapPost("/instances/{instance}/tags", PutAsync)
-            .Named("PutTag", "Puts a tag on an instance, in place of one of the same name.", new() { Answer = typeof(TagView), Body = typeof(TagBody) });
-        group.MapDelete("/instances/{instance}/tags/{name}", RemoveAsync)
+        group
+            .MapPost("/instances/{instance}/tags", PutAsync)
+            .Named(
+                "PutTag",
+                "Puts a tag on an instance, in place of one of the same name.",
+                new() { Answer = typeof(TagView), Body = typeof(TagBody) }
+            );
+        group
+            .MapDelete("/instances/{instance}/tags/{name}", RemoveAsync)
             .Named("RemoveTag", "Takes a tag off an instance.", EndpointDoc.NoContent);
-        group.MapGet("/tags", FindAsync)
-            .Named("FindTagged", "Instances by their tags.", new() { IsPaged = true });
+        group.MapGet("/tags", FindAsync).Named("FindTagged", "Instances by their tags.", new() { IsPaged = true });
     }
 
-    public async Task<JsonHttpResult<IReadOnlyList<InstanceKey>>> FindAsync(string? query, HttpContext context, CancellationToken cancellationToken) =>
-        Listing.Of(context, await tags.FindAsync(query ?? "", EngineSegment.Of(context), cancellationToken));
+    public async Task<JsonHttpResult<IReadOnlyList<InstanceKey>>> FindAsync(
+        string? query,
+        HttpContext context,
+        CancellationToken cancellationToken
+    ) => Listing.Of(context, await tags.FindAsync(query ?? "", EngineSegment.Of(context), cancellationToken));
 
-    public async Task<JsonHttpResult<IReadOnlyList<TagView>>> ListAsync(string instance, HttpContext context, CancellationToken cancellationToken) =>
-        Listing.Of<TagView>(context, [.. (await tags.ListAsync(await KeyAsync(instance, context, cancellationToken), cancellationToken)).Select(TagView.Of)]);
+    public async Task<JsonHttpResult<IReadOnlyList<TagView>>> ListAsync(
+        string instance,
+        HttpContext context,
+        CancellationToken cancellationToken
+    ) =>
+        Listing.Of<TagView>(
+            context,
+            [
+                .. (
+                    await tags.ListAsync(await KeyAsync(instance, context, cancellationToken), cancellationToken)
+                ).Select(TagView.Of),
+            ]
+        );
 
-    public async Task<JsonHttpResult<IReadOnlyList<TaggedView>>> OfClusterAsync(string id, HttpContext context, CancellationToken cancellationToken)
+    public async Task<JsonHttpResult<IReadOnlyList<TaggedView>>> OfClusterAsync(
+        string id,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
     {
-        var view = await reader.ReadAsync(await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken), cancellationToken);
-        return Listing.Of<TaggedView>(context, [.. (await tags.OfClusterAsync(view, cancellationToken)).OrderBy(tagged => tagged.Key).Select(TaggedView.Of)]);
+        var view = await reader.ReadAsync(
+            await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken),
+            cancellationToken
+        );
+        return Listing.Of<TaggedView>(
+            context,
+            [
+                .. (await tags.OfClusterAsync(view, cancellationToken))
+                    .OrderBy(tagged => tagged.Key)
+                    .Select(TaggedView.Of),
+            ]
+        );
     }
 
     public async Task<IResult> PutAsync(string instance, HttpContext context, CancellationToken cancellationToken)
     {
-        var body = await V2Body.ReadAsync<TagBody>(context.Request, "{\"name\":\"rack\",\"value\":\"r12\"}", none: null, cancellationToken);
+        var body = await V2Body.ReadAsync<TagBody>(
+            context.Request,
+            "{\"name\":\"rack\",\"value\":\"r12\"}",
+            none: null,
+            cancellationToken
+        );
         var term = Term(body.Name ?? "", body.Value);
-        await tags.PutAsync(await KeyAsync(instance, context, cancellationToken), term, context.Caller(), cancellationToken);
+        await tags.PutAsync(
+            await KeyAsync(instance, context, cancellationToken),
+            term,
+            context.Caller(),
+            cancellationToken
+        );
         return TypedResults.Json(new TagView(term.Name, term.Value ?? ""), V2Json.Options);
     }
 
-    public async Task<IResult> RemoveAsync(string instance, string name, HttpContext context, CancellationToken cancellationToken)
+    public async Task<IResult> RemoveAsync(
+        string instance,
+        string name,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
     {
         var key = await KeyAsync(instance, context, cancellationToken);
-        return await tags.RemoveAsync(key, Term(name, value: null), context.Caller(), cancellationToken) is { Count: > 0 }
+        return
+            await tags.RemoveAsync(key, Term(name, value: null), context.Caller(), cancellationToken) is { Count: > 0 }
             ? TypedResults.NoContent()
             : throw OperationException.NotFound($"{key} has no tag {name}.");
     }
 
     private static TagTerm Term(string name, string? value)
     {
-        if (name.Contains('=', StringComparison.Ordinal)) throw OperationException.Invalid($"Invalid tag: '{name}': a name has no equals sign.");
+        if (name.Contains('=', StringComparison.Ordinal))
+        {
+            throw OperationException.Invalid($"Invalid tag: '{name}': a name has no equals sign.");
+        }
         return Tags.ParseTerm(value is null ? name : $"{name}={value}");
     }
 
-    private async Task<InstanceKey> KeyAsync(string address, HttpContext context, CancellationToken cancellationToken) =>
-        await lookup.FigureAsync(address, EngineSegment.Of(context), cancellationToken);
+    private async Task<InstanceKey> KeyAsync(
+        string address,
+        HttpContext context,
+        CancellationToken cancellationToken
+    ) => await lookup.FigureAsync(address, EngineSegment.Of(context), cancellationToken);
 }

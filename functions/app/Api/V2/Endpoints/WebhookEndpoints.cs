@@ -14,11 +14,25 @@ internal sealed class WebhookEndpoints(WebhookService webhooks, Ham4DbOptions op
 {
     public void Map(RouteGroupBuilder group)
     {
-        group.MapGet("/webhooks", ListAsync).Named("ListWebhooks", "Webhooks as they are configured, without secrets, and how many deliveries wait or were given up.");
+        group
+            .MapGet("/webhooks", ListAsync)
+            .Named(
+                "ListWebhooks",
+                "Webhooks as they are configured, without secrets, and how many deliveries wait or were given up."
+            );
         group.MapPost("/webhooks/{name}/test", TestAsync).Named("TestWebhook", "Sends a test event.");
-        group.MapGet("/webhook-deliveries", DeliveriesAsync).Named("ListDeliveries", "Deliveries that were given up, the latest first, or those that wait.", new() { IsPaged = true });
-        group.MapPost("/webhook-deliveries/replay", ReplayAllAsync).Named("ReplayDeliveries", "Retries all failed deliveries.");
-        group.MapPost("/webhook-deliveries/{id}/replay", ReplayAsync)
+        group
+            .MapGet("/webhook-deliveries", DeliveriesAsync)
+            .Named(
+                "ListDeliveries",
+                "Deliveries that were given up, the latest first, or those that wait.",
+                new() { IsPaged = true }
+            );
+        group
+            .MapPost("/webhook-deliveries/replay", ReplayAllAsync)
+            .Named("ReplayDeliveries", "Retries all failed deliveries.");
+        group
+            .MapPost("/webhook-deliveries/{id}/replay", ReplayAsync)
             .Named("ReplayDelivery", "Retries one failed delivery, with its original id.");
     }
 
@@ -27,22 +41,62 @@ internal sealed class WebhookEndpoints(WebhookService webhooks, Ham4DbOptions op
         var queued = await CountAsync("queued", cancellationToken);
         var dead = await CountAsync("dead", cancellationToken);
         return TypedResults.Json<IReadOnlyList<WebhookView>>(
-            [.. options.Webhooks.Select(endpoint => WebhookView.Of(endpoint, queued.GetValueOrDefault(endpoint.Name), dead.GetValueOrDefault(endpoint.Name)))], V2Json.Options);
+            [
+                .. options.Webhooks.Select(endpoint =>
+                    WebhookView.Of(
+                        endpoint,
+                        queued.GetValueOrDefault(endpoint.Name),
+                        dead.GetValueOrDefault(endpoint.Name)
+                    )
+                ),
+            ],
+            V2Json.Options
+        );
     }
 
-    private Task<JsonHttpResult<IReadOnlyList<DeliveryView>>> DeliveriesAsync(string? status, HttpContext context, CancellationToken cancellationToken) =>
-        Listing.OfAsync(context, webhooks.ListAsync(status, cancellationToken), DeliveryView.Of, cancellationToken);
+    private Task<JsonHttpResult<IReadOnlyList<DeliveryView>>> DeliveriesAsync(
+        string? status,
+        HttpContext context,
+        CancellationToken cancellationToken
+    ) => Listing.OfAsync(context, webhooks.ListAsync(status, cancellationToken), DeliveryView.Of, cancellationToken);
 
-    private async Task<JsonHttpResult<ReplayView>> TestAsync(string name, HttpContext context, CancellationToken cancellationToken) =>
-        TypedResults.Json(new ReplayView([await webhooks.TestAsync(name, context.Caller(), cancellationToken)]), V2Json.Options);
+    private async Task<JsonHttpResult<ReplayView>> TestAsync(
+        string name,
+        HttpContext context,
+        CancellationToken cancellationToken
+    ) =>
+        TypedResults.Json(
+            new ReplayView([await webhooks.TestAsync(name, context.Caller(), cancellationToken)]),
+            V2Json.Options
+        );
 
-    private async Task<JsonHttpResult<ReplayView>> ReplayAsync(string id, HttpContext context, CancellationToken cancellationToken) =>
-        TypedResults.Json(new ReplayView(await webhooks.ReplayAsync(id, context.Caller(), cancellationToken)), V2Json.Options);
+    private async Task<JsonHttpResult<ReplayView>> ReplayAsync(
+        string id,
+        HttpContext context,
+        CancellationToken cancellationToken
+    ) =>
+        TypedResults.Json(
+            new ReplayView(await webhooks.ReplayAsync(id, context.Caller(), cancellationToken)),
+            V2Json.Options
+        );
 
-    private async Task<JsonHttpResult<ReplayView>> ReplayAllAsync(string? endpoint, HttpContext context, CancellationToken cancellationToken) =>
-        TypedResults.Json(new ReplayView(await webhooks.ReplayAllAsync(endpoint, context.Caller(), cancellationToken)), V2Json.Options);
+    private async Task<JsonHttpResult<ReplayView>> ReplayAllAsync(
+        string? endpoint,
+        HttpContext context,
+        CancellationToken cancellationToken
+    ) =>
+        TypedResults.Json(
+            new ReplayView(await webhooks.ReplayAllAsync(endpoint, context.Caller(), cancellationToken)),
+            V2Json.Options
+        );
 
     private async Task<Dictionary<string, int>> CountAsync(string status, CancellationToken cancellationToken) =>
-        (await webhooks.ListAsync(status, cancellationToken).Select(delivery => delivery.Endpoint).ToListAsync(cancellationToken))
-            .CountBy(endpoint => endpoint).ToDictionary();
+        (
+            await webhooks
+                .ListAsync(status, cancellationToken)
+                .Select(delivery => delivery.Endpoint)
+                .ToListAsync(cancellationToken)
+        )
+            .CountBy(endpoint => endpoint)
+            .ToDictionary();
 }

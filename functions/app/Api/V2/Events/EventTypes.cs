@@ -27,7 +27,10 @@ internal static class EventTypes
         (Topology, "Instances of a cluster came, went, or changed what they are: role, source, state of replication."),
         (Instances, "What is known of instances of a cluster changed, such as positions and lag."),
         (Cluster, "A cluster as a whole changed: primary, alias, findings; or it was forgotten."),
-        (Decisions, "What is decided about a cluster changed: downtimes, maintenance, recoveries and operations that run, blocks, switches, alias."),
+        (
+            Decisions,
+            "What is decided about a cluster changed: downtimes, maintenance, recoveries and operations that run, blocks, switches, alias."
+        ),
         (Recovery, "A recovery was opened, closed or acknowledged."),
         (Operation, "An operation was accepted, refused, opened, cancelled or closed."),
         (Step, "A step of a recovery or an operation began or ended."),

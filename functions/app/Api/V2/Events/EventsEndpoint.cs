@@ -13,7 +13,13 @@ using Microsoft.Extensions.Hosting;
 namespace Ham4Db.Functions.Api.V2.Events;
 
 /// <summary>Live changes as server-sent events.</summary>
-internal sealed class EventsEndpoint(FleetEvents events, FleetLookup lookup, FleetReader reader, IHostApplicationLifetime lifetime, TimeProvider time) : IEndpointGroup
+internal sealed class EventsEndpoint(
+    FleetEvents events,
+    FleetLookup lookup,
+    FleetReader reader,
+    IHostApplicationLifetime lifetime,
+    TimeProvider time
+) : IEndpointGroup
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
@@ -31,14 +37,19 @@ internal sealed class EventsEndpoint(FleetEvents events, FleetLookup lookup, Fle
 
     public void Map(RouteGroupBuilder group)
     {
-        group.MapGet("/events", StreamAsync)
-            .Named("FollowEvents", "Live changes, as server-sent events.", new() { MediaType = "text/event-stream" }).FilteredByCluster().OfOwnClusters();
+        group
+            .MapGet("/events", StreamAsync)
+            .Named("FollowEvents", "Live changes, as server-sent events.", new() { MediaType = "text/event-stream" })
+            .FilteredByCluster()
+            .OfOwnClusters();
     }
 
     public async Task StreamAsync(HttpContext context, string? cluster, string? after)
     {
         var aborted = context.RequestAborted;
-        var clusterId = string.IsNullOrEmpty(cluster) ? null : (await lookup.FindClusterAsync(cluster, EngineSegment.Of(context), aborted)).ClusterId;
+        var clusterId = string.IsNullOrEmpty(cluster)
+            ? null
+            : (await lookup.FindClusterAsync(cluster, EngineSegment.Of(context), aborted)).ClusterId;
         var from = Position(context.Request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } last ? last : after);
         var caller = RateLimits.CallerOf(context) ?? "";
         if (_seats.Take(caller) is { } reason)
@@ -64,7 +75,8 @@ internal sealed class EventsEndpoint(FleetEvents events, FleetLookup lookup, Fle
         }
     }
 
-    private static long? Position(string? text) => string.IsNullOrEmpty(text) ? null
+    private static long? Position(string? text) =>
+        string.IsNullOrEmpty(text) ? null
         : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var position) ? position
         : throw OperationException.Invalid($"'{text}' is no id of an event; it is the number that an event brought.");
 
@@ -88,7 +100,18 @@ internal sealed class EventsEndpoint(FleetEvents events, FleetLookup lookup, Fle
                 position = next;
                 // Asked again with each event: a cluster's alias, which a role may hang on, may have changed.
                 var seen = found.Count > 0 && clusterId is null ? await V2Scope.SeenAsync(reader, context, stop) : null;
-                foreach (var one in found.Where(e => e.Type == EventTypes.Settings || ((clusterId is null || e.ClusterId == clusterId) && (seen is null || (e.ClusterId is { } id && seen.Contains(id)))))) text.Append(Text(one));
+                foreach (
+                    var one in found.Where(e =>
+                        e.Type == EventTypes.Settings
+                        || (
+                            (clusterId is null || e.ClusterId == clusterId)
+                            && (seen is null || (e.ClusterId is { } id && seen.Contains(id)))
+                        )
+                    )
+                )
+                {
+                    text.Append(Text(one));
+                }
             }
             else
             {
@@ -96,15 +119,21 @@ internal sealed class EventsEndpoint(FleetEvents events, FleetLookup lookup, Fle
                 text.Append(Text(new FleetEvent(position, EventTypes.Reset, null, "{}")));
             }
 
-            if (text.Length == 0 && time.GetElapsedTime(written) > Heartbeat) text.Append(": so that nobody takes the line for dead\n\n");
-            if (text.Length == 0) continue;
+            if (text.Length == 0 && time.GetElapsedTime(written) > Heartbeat)
+            {
+                text.Append(": so that nobody takes the line for dead\n\n");
+            }
+            if (text.Length == 0)
+            {
+                continue;
+            }
             await WriteAsync(context, text.ToString(), stop);
             written = time.GetTimestamp();
-        }
-        while (await timer.WaitForNextTickAsync(stop));
+        } while (await timer.WaitForNextTickAsync(stop));
     }
 
-    private static string Text(FleetEvent one) => string.Create(CultureInfo.InvariantCulture, $"id: {one.Id}\nevent: {one.Type}\ndata: {one.Data}\n\n");
+    private static string Text(FleetEvent one) =>
+        string.Create(CultureInfo.InvariantCulture, $"id: {one.Id}\nevent: {one.Type}\ndata: {one.Data}\n\n");
 
     private async Task WriteAsync(HttpContext context, string text, CancellationToken stop)
     {

@@ -19,9 +19,15 @@ internal sealed class StreamLimit
     {
         lock (_lock)
         {
-            if (Taken >= Most) return $"This process serves {Most} streams of events already.";
+            if (Taken >= Most)
+            {
+                return $"This process serves {Most} streams of events already.";
+            }
             var own = _callers.GetValueOrDefault(caller);
-            if (caller.Length > 0 && own >= MostOfOne) return $"This process serves you {MostOfOne} streams of events already, which is as many as one caller may have.";
+            if (caller.Length > 0 && own >= MostOfOne)
+            {
+                return $"This process serves you {MostOfOne} streams of events already, which is as many as one caller may have.";
+            }
             _callers[caller] = own + 1;
             Taken++;
             return null;
@@ -34,7 +40,10 @@ internal sealed class StreamLimit
         lock (_lock)
         {
             Taken--;
-            if (--_callers[caller] == 0) _callers.Remove(caller);
+            if (--_callers[caller] == 0)
+            {
+                _callers.Remove(caller);
+            }
         }
     }
 }

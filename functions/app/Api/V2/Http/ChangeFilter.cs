@@ -18,8 +18,12 @@ internal sealed class ChangeFilter(Ham4DbOptions options, DataDiskCheck disk) : 
             // A wait that makes no sense is refused before anything is done, not after it.
             _ = WaitChoice.Asked(http.Request);
             // Agents are heard all the same: they would take the refusal for the loss of the manager.
-            var isReport = http.GetEndpoint() is RouteEndpoint endpoint && AccessTable.Of(endpoint) is { Role: AccessRole.Agent };
-            if (!isReport && !DryRun.IsAsked(http.Request) && disk.WhyNot() is { } full) throw new StoreUnavailableException(full);
+            var isReport =
+                http.GetEndpoint() is RouteEndpoint endpoint && AccessTable.Of(endpoint) is { Role: AccessRole.Agent };
+            if (!isReport && !DryRun.IsAsked(http.Request) && disk.WhyNot() is { } full)
+            {
+                throw new StoreUnavailableException(full);
+            }
             return await next(context);
         }
 
@@ -29,7 +33,10 @@ internal sealed class ChangeFilter(Ham4DbOptions options, DataDiskCheck disk) : 
 
     private string? WhyNot(HttpRequest request)
     {
-        if (CrossSite.WhyNot(request, options) is { } reason) return "Forbidden: " + reason;
+        if (CrossSite.WhyNot(request, options) is { } reason)
+        {
+            return "Forbidden: " + reason;
+        }
         return options.ReadOnly ? "This deployment is read-only (ReadOnly is true)." : null;
     }
 }

@@ -11,7 +11,12 @@ namespace Ham4Db.Functions.Api.V2.Http;
 /// nothing is forgotten, so that it may be made again. One whose process died is done anew by whoever makes it next; what it starts has the same id each time, and is
 /// therefore started once.
 /// </summary>
-internal sealed class IdempotencyFilter(FleetStore store, OperationRunner runs, OperationAnswers answers, TimeProvider time) : IEndpointFilter
+internal sealed class IdempotencyFilter(
+    FleetStore store,
+    OperationRunner runs,
+    OperationAnswers answers,
+    TimeProvider time
+) : IEndpointFilter
 {
     private static readonly TimeSpan BusyTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
@@ -19,20 +24,44 @@ internal sealed class IdempotencyFilter(FleetStore store, OperationRunner runs, 
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
         var http = context.HttpContext;
-        if (IdempotencyKey.Of(http.Request) is not { } key) return await next(context);
+        if (IdempotencyKey.Of(http.Request) is not { } key)
+        {
+            return await next(context);
+        }
         var body = await ReadBodyAsync(http);
-        var (row, fingerprint) = (IdempotencyKey.Row(http.Caller().Actor, key), IdempotencyKey.Fingerprint(http.Request, body));
+        var (row, fingerprint) = (
+            IdempotencyKey.Row(http.Caller().Actor, key),
+            IdempotencyKey.Fingerprint(http.Request, body)
+        );
         while (true)
         {
             var now = time.GetUtcNow();
             var found = await store.Calls.FindAsync(row, http.RequestAborted);
             var version = found?.Version;
-            var fresh = new IdempotentCall { Fingerprint = fingerprint, Uid = OperationRunner.NewUid(), At = now, BusyUntil = now + BusyTime };
+            var fresh = new IdempotentCall
+            {
+                Fingerprint = fingerprint,
+                Uid = OperationRunner.NewUid(),
+                At = now,
+                BusyUntil = now + BusyTime,
+            };
             if (found is { Call: var call } && call.At + IdempotentCall.Retention > now)
             {
-                if (call.Fingerprint != fingerprint) throw new OperationException(OperationError.KeyReused, $"The {IdempotencyKey.Header} '{key}' came with another request at {call.At:u}. Use a new one for a new request.");
-                if (await store.Accepted.FindAsync(call.Uid, http.RequestAborted) is { } accepted) return await RepeatOperationAsync(http, accepted);
-                if (call.Status is not null) return new RepeatedAnswer(call);
+                if (call.Fingerprint != fingerprint)
+                {
+                    throw new OperationException(
+                        OperationError.KeyReused,
+                        $"The {IdempotencyKey.Header} '{key}' came with another request at {call.At:u}. Use a new one for a new request."
+                    );
+                }
+                if (await store.Accepted.FindAsync(call.Uid, http.RequestAborted) is { } accepted)
+                {
+                    return await RepeatOperationAsync(http, accepted);
+                }
+                if (call.Status is not null)
+                {
+                    return new RepeatedAnswer(call);
+                }
                 if (call.BusyUntil > now)
                 {
                     await Task.Delay(Pause, time, http.RequestAborted);
@@ -42,7 +71,10 @@ internal sealed class IdempotencyFilter(FleetStore store, OperationRunner runs, 
                 fresh = call with { BusyUntil = now + BusyTime };
             }
 
-            if (await store.Calls.TrySaveAsync(row, fresh, version, http.RequestAborted) is { } saved) return await RunAsync(context, next, row, fresh, saved);
+            if (await store.Calls.TrySaveAsync(row, fresh, version, http.RequestAborted) is { } saved)
+            {
+                return await RunAsync(context, next, row, fresh, saved);
+            }
         }
     }
 
@@ -63,14 +95,26 @@ internal sealed class IdempotencyFilter(FleetStore store, OperationRunner runs, 
         return await answers.StartedAsync(context, accepted.Uid, WaitChoice.None, context.RequestAborted);
     }
 
-    private async Task<object?> RunAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next, string row, IdempotentCall call, string version)
+    private async Task<object?> RunAsync(
+        EndpointFilterInvocationContext context,
+        EndpointFilterDelegate next,
+        string row,
+        IdempotentCall call,
+        string version
+    )
     {
         var http = context.HttpContext;
         IdempotencyKey.SetUid(http, call.Uid);
         try
         {
             var result = await next(context);
-            if (await store.Accepted.FindAsync(call.Uid, CancellationToken.None) is not null || result is not IResult answer) return result;
+            if (
+                await store.Accepted.FindAsync(call.Uid, CancellationToken.None) is not null
+                || result is not IResult answer
+            )
+            {
+                return result;
+            }
             var done = await CaptureAsync(http, answer, call);
             await store.Calls.TrySaveAsync(row, done, version, CancellationToken.None);
             return new RepeatedAnswer(done, isRepeated: false);
@@ -78,7 +122,10 @@ internal sealed class IdempotencyFilter(FleetStore store, OperationRunner runs, 
         catch
         {
             // What was accepted goes on, and is what the key stands for.
-            if (await store.Accepted.FindAsync(call.Uid, CancellationToken.None) is null) await store.Calls.RemoveAsync(row, version, CancellationToken.None);
+            if (await store.Accepted.FindAsync(call.Uid, CancellationToken.None) is null)
+            {
+                await store.Calls.RemoveAsync(row, version, CancellationToken.None);
+            }
             throw;
         }
     }

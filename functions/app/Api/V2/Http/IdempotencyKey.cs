@@ -20,10 +20,18 @@ internal static class IdempotencyKey
     /// <exception cref="OperationException">It is no key.</exception>
     public static string? Of(HttpRequest request)
     {
-        if (!request.Headers.TryGetValue(Header, out var values)) return null;
-        return values.Count == 1 && values[0] is { Length: > 0 and <= MaxLength } key && key.All(c => c is > ' ' and <= '~')
+        if (!request.Headers.TryGetValue(Header, out var values))
+        {
+            return null;
+        }
+        return
+            values.Count == 1
+            && values[0] is { Length: > 0 and <= MaxLength } key
+            && key.All(c => c is > ' ' and <= '~')
             ? key
-            : throw OperationException.Invalid($"{Header} is not right: give one of 1 to {MaxLength} visible ASCII characters, such as a UUID.");
+            : throw OperationException.Invalid(
+                $"{Header} is not right: give one of 1 to {MaxLength} visible ASCII characters, such as a UUID."
+            );
     }
 
     /// <summary>Row of a key: each caller has keys of their own.</summary>
@@ -32,8 +40,17 @@ internal static class IdempotencyKey
     /// <summary>What a request asks for. How long its caller wants to wait is no part of it.</summary>
     public static string Fingerprint(HttpRequest request, byte[] body)
     {
-        var query = string.Join('&', request.Query.Where(q => q.Key != WaitChoice.Query).OrderBy(q => q.Key, StringComparer.Ordinal).Select(q => $"{Uri.EscapeDataString(q.Key)}={Uri.EscapeDataString(q.Value.ToString())}"));
-        return Hash([.. Encoding.UTF8.GetBytes($"{request.Method} {request.Path}?{query}\n{request.Headers.IfMatch}\n"), .. body]);
+        var query = string.Join(
+            '&',
+            request
+                .Query.Where(q => q.Key != WaitChoice.Query)
+                .OrderBy(q => q.Key, StringComparer.Ordinal)
+                .Select(q => $"{Uri.EscapeDataString(q.Key)}={Uri.EscapeDataString(q.Value.ToString())}")
+        );
+        return Hash([
+            .. Encoding.UTF8.GetBytes($"{request.Method} {request.Path}?{query}\n{request.Headers.IfMatch}\n"),
+            .. body,
+        ]);
     }
 
     /// <summary>Says which id an operation has that the request starts.</summary>

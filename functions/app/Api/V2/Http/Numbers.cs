@@ -15,8 +15,14 @@ internal static class Numbers
     /// <exception cref="OperationException">It is no number, or too small or large.</exception>
     public static int Parse(string name, string? text, int standard, int min, int max)
     {
-        if (string.IsNullOrEmpty(text)) return standard;
-        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) && value >= min && value <= max
+        if (string.IsNullOrEmpty(text))
+        {
+            return standard;
+        }
+        return
+            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
+            && value >= min
+            && value <= max
             ? value
             : throw OperationException.Invalid($"'{text}' is no {name}; use a number from {min} to {max}.");
     }

@@ -13,5 +13,8 @@ internal readonly record struct Paging(int Page, int Size)
     /// <summary>Understands <c>page</c> and <c>size</c> of a query.</summary>
     /// <exception cref="OperationException">One is no number in its range.</exception>
     public static Paging Parse(string? page, string? size) =>
-        new(Numbers.Parse("page", page, 0, 0, int.MaxValue / MaxSize), Numbers.Parse("size", size, DefaultSize, 1, MaxSize));
+        new(
+            Numbers.Parse("page", page, 0, 0, int.MaxValue / MaxSize),
+            Numbers.Parse("size", size, DefaultSize, 1, MaxSize)
+        );
 }

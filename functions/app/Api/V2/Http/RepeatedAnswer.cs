@@ -17,10 +17,22 @@ internal sealed class RepeatedAnswer(IdempotentCall call, bool isRepeated = true
     {
         var response = httpContext.Response;
         response.StatusCode = call.Status!.Value;
-        if (call.Location.Length > 0) response.Headers.Location = call.Location;
-        if (call.ETag.Length > 0) response.Headers.ETag = call.ETag;
-        if (isRepeated) Mark(httpContext);
-        if (call.Body.Length == 0) return;
+        if (call.Location.Length > 0)
+        {
+            response.Headers.Location = call.Location;
+        }
+        if (call.ETag.Length > 0)
+        {
+            response.Headers.ETag = call.ETag;
+        }
+        if (isRepeated)
+        {
+            Mark(httpContext);
+        }
+        if (call.Body.Length == 0)
+        {
+            return;
+        }
         response.ContentType = call.ContentType;
         await response.Body.WriteAsync(Encoding.UTF8.GetBytes(call.Body), httpContext.RequestAborted);
     }

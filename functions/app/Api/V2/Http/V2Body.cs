@@ -11,7 +11,10 @@ internal static class V2Body
     /// <summary>Levels that a body may be nested, which is the reader's own standard.</summary>
     public const int MaxDepth = 64;
 
-    private static readonly JsonSerializerOptions Strict = new(V2Json.Options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
+    private static readonly JsonSerializerOptions Strict = new(V2Json.Options)
+    {
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    };
 
     /// <summary>The body of a program that may be newer than this one: members that are not known are left alone.</summary>
     /// <exception cref="OperationException">It is something else.</exception>
@@ -24,18 +27,33 @@ internal static class V2Body
     /// <param name="none">What an empty body means; null where there must be one.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="OperationException">It is something else.</exception>
-    public static Task<T> ReadAsync<T>(HttpRequest request, string example, T? none, CancellationToken cancellationToken)
+    public static Task<T> ReadAsync<T>(
+        HttpRequest request,
+        string example,
+        T? none,
+        CancellationToken cancellationToken
+    )
         where T : class => ReadAsync(request, example, none, Strict, cancellationToken);
 
-    private static async Task<T> ReadAsync<T>(HttpRequest request, string example, T? none, JsonSerializerOptions options, CancellationToken cancellationToken)
+    private static async Task<T> ReadAsync<T>(
+        HttpRequest request,
+        string example,
+        T? none,
+        JsonSerializerOptions options,
+        CancellationToken cancellationToken
+    )
         where T : class
     {
         using var body = new MemoryStream();
         await request.Body.CopyToAsync(body, cancellationToken);
-        if (body.Length == 0 && none is not null) return none;
+        if (body.Length == 0 && none is not null)
+        {
+            return none;
+        }
         try
         {
-            return JsonSerializer.Deserialize<T>(body.GetBuffer().AsSpan(0, (int)body.Length), options) ?? throw new JsonException("it is null");
+            return JsonSerializer.Deserialize<T>(body.GetBuffer().AsSpan(0, (int)body.Length), options)
+                ?? throw new JsonException("it is null");
         }
         catch (JsonException exception)
         {
@@ -47,8 +65,16 @@ internal static class V2Body
     // The reader's words name types of ours.
     public static string Reason(JsonException exception)
     {
-        if (exception.Message.Contains("maximum configured depth", StringComparison.Ordinal)) return $"It is nested deeper than {MaxDepth} levels.";
-        var place = exception.Path is { Length: > 1 } path ? $" at {path}" : exception.LineNumber is { } line ? $" in line {line + 1}" : "";
-        return exception.Message.Contains("could not be mapped", StringComparison.Ordinal) ? $"What stands{place} is not known." : $"What stands{place} cannot be read.";
+        if (exception.Message.Contains("maximum configured depth", StringComparison.Ordinal))
+        {
+            return $"It is nested deeper than {MaxDepth} levels.";
+        }
+        var place =
+            exception.Path is { Length: > 1 } path ? $" at {path}"
+            : exception.LineNumber is { } line ? $" in line {line + 1}"
+            : "";
+        return exception.Message.Contains("could not be mapped", StringComparison.Ordinal)
+            ? $"What stands{place} is not known."
+            : $"What stands{place} cannot be read.";
     }
 }

@@ -12,11 +12,17 @@ internal sealed record V2Problem(string Type, string Title, int Status, string D
     /// <summary>The media type.</summary>
     public const string ContentType = "application/problem+json";
 
-    public static Task WriteAsync(HttpContext context, int status, string detail) => WriteAsync(context, ProblemKinds.Of(status), detail);
+    public static Task WriteAsync(HttpContext context, int status, string detail) =>
+        WriteAsync(context, ProblemKinds.Of(status), detail);
 
     public static Task WriteAsync(HttpContext context, ProblemKind kind, string detail)
     {
         context.Response.StatusCode = kind.Status;
-        return context.Response.WriteAsJsonAsync(new V2Problem(kind.Type, kind.Title, kind.Status, detail), V2Json.Options, ContentType, context.RequestAborted);
+        return context.Response.WriteAsJsonAsync(
+            new V2Problem(kind.Type, kind.Title, kind.Status, detail),
+            V2Json.Options,
+            ContentType,
+            context.RequestAborted
+        );
     }
 }

@@ -28,14 +28,30 @@ internal readonly record struct WaitChoice(TimeSpan? Limit)
     /// <exception cref="OperationException">It is no number in its range.</exception>
     public static WaitChoice Of(HttpContext context, WaitChoice standard)
     {
-        if (Asked(context.Request) is { } asked) return asked;
-        foreach (var preference in context.Request.Headers["Prefer"].SelectMany(value => (value ?? "").Split(',', ';')).Select(value => value.Trim()))
+        if (Asked(context.Request) is { } asked)
+        {
+            return asked;
+        }
+        foreach (
+            var preference in context
+                .Request.Headers["Prefer"]
+                .SelectMany(value => (value ?? "").Split(',', ';'))
+                .Select(value => value.Trim())
+        )
         {
             // What cannot be honoured is ignored, as the standard has it.
-            if (preference.Equals(Asynchronous, StringComparison.OrdinalIgnoreCase)) return Applied(context, preference, None);
-            if (preference.StartsWith("wait=", StringComparison.OrdinalIgnoreCase)
-                && int.TryParse(preference.AsSpan(5), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= Longest)
+            if (preference.Equals(Asynchronous, StringComparison.OrdinalIgnoreCase))
+            {
+                return Applied(context, preference, None);
+            }
+            if (
+                preference.StartsWith("wait=", StringComparison.OrdinalIgnoreCase)
+                && int.TryParse(preference.AsSpan(5), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+                && seconds <= Longest
+            )
+            {
                 return Applied(context, $"wait={seconds}", new WaitChoice(TimeSpan.FromSeconds(seconds)));
+            }
         }
 
         return standard;
@@ -44,7 +60,9 @@ internal readonly record struct WaitChoice(TimeSpan? Limit)
     /// <summary>What the query says; null where it says nothing.</summary>
     /// <exception cref="OperationException">It is no number in its range.</exception>
     public static WaitChoice? Asked(HttpRequest request) =>
-        request.Query[Query].ToString() is { Length: > 0 } text ? new WaitChoice(TimeSpan.FromSeconds(Numbers.Parse(Query, text, 0, 0, Longest))) : null;
+        request.Query[Query].ToString() is { Length: > 0 } text
+            ? new WaitChoice(TimeSpan.FromSeconds(Numbers.Parse(Query, text, 0, 0, Longest)))
+            : null;
 
     private static WaitChoice Applied(HttpContext context, string preference, WaitChoice choice)
     {

@@ -20,16 +20,24 @@ internal sealed class DocumentationEndpoints : IEndpointGroup
 
     public DocumentationEndpoints()
     {
-        _document = new(() => DocumentMaker.Make(_endpoints!.DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()));
+        _document = new(() =>
+            DocumentMaker.Make(_endpoints!.DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>())
+        );
         _json = new(() => Tagged(JsonSerializer.SerializeToUtf8Bytes(_document.Value, V2Json.Options)));
         _page = new(() => Tagged(Encoding.UTF8.GetBytes(DocumentationPage.Make(_document.Value))));
     }
 
     public void Map(RouteGroupBuilder group)
     {
-        group.MapGet("/openapi.json", Document)
-            .Named("GetOpenApi", "This description, as an OpenAPI document.", new() { Answer = typeof(JsonObject), IsVersioned = true });
-        group.MapGet("/docs", Page)
+        group
+            .MapGet("/openapi.json", Document)
+            .Named(
+                "GetOpenApi",
+                "This description, as an OpenAPI document.",
+                new() { Answer = typeof(JsonObject), IsVersioned = true }
+            );
+        group
+            .MapGet("/docs", Page)
             .Named("GetDocs", "This description, as a page.", new() { MediaType = "text/html", IsVersioned = true });
     }
 
@@ -44,5 +52,6 @@ internal sealed class DocumentationEndpoints : IEndpointGroup
         return new BodyAnswer(_page.Value.Body, "text/html; charset=utf-8", _page.Value.Tag);
     }
 
-    private static (byte[] Body, string Tag) Tagged(byte[] body) => (body, $"\"{Convert.ToHexStringLower(SHA256.HashData(body).AsSpan(0, 8))}\"");
+    private static (byte[] Body, string Tag) Tagged(byte[] body) =>
+        (body, $"\"{Convert.ToHexStringLower(SHA256.HashData(body).AsSpan(0, 8))}\"");
 }

@@ -43,5 +43,12 @@ internal sealed class EndpointDoc
 
     /// <summary>An endpoint that starts an operation, and answers a dry run with its plan.</summary>
     public static EndpointDoc Starting<TPlan>(Type body, bool isOptional = false) =>
-        new() { Answer = typeof(OperationResource), Plan = typeof(TPlan), Body = body, IsBodyOptional = isOptional, Starts = true };
+        new()
+        {
+            Answer = typeof(OperationResource),
+            Plan = typeof(TPlan),
+            Body = body,
+            IsBodyOptional = isOptional,
+            Starts = true,
+        };
 }

@@ -5,8 +5,14 @@ internal static class ParameterTexts
 {
     private static readonly Dictionary<string, (string Text, string Example)> Texts = new()
     {
-        ["id"] = ("The cluster: its id, name or alias, or any of its instances as host:port. Of a delivery, its id.", "shop"),
-        ["instance"] = ("An instance as host:port; of a known one a part of its host is enough where it is the only one.", "db1:3306"),
+        ["id"] = (
+            "The cluster: its id, name or alias, or any of its instances as host:port. Of a delivery, its id.",
+            "shop"
+        ),
+        ["instance"] = (
+            "An instance as host:port; of a known one a part of its host is enough where it is the only one.",
+            "db1:3306"
+        ),
         ["agent"] = ("An agent, as address:port of the agent.", "10.0.0.11:15000"),
         ["state"] = ("Only agents in this state: live or lost.", "lost"),
         ["uid"] = ("Id of an operation or a recovery.", "0b5c3e6cf7f04c6f8a1f3f6d3c1f7a11"),
@@ -35,13 +41,19 @@ internal static class ParameterTexts
         ["wait"] = ("Seconds to wait for the end, 0 to 3600. The header Prefer: wait=N says the same.", "30"),
         ["dryRun"] = ("true: answer with the plan and change nothing.", "true"),
         ["status"] = ("queued for deliveries that wait, dead for those that were given up.", "dead"),
-        ["max-lag"] = ("Seconds that a replica may lag; what ReasonableReplicationLagSeconds says if nothing is said.", "10"),
+        ["max-lag"] = (
+            "Seconds that a replica may lag; what ReasonableReplicationLagSeconds says if nothing is said.",
+            "10"
+        ),
         ["endpoint"] = ("Only of this webhook.", "pager"),
         ["after"] = ("Id of the last event that was seen, where the header Last-Event-ID cannot be set.", "1234"),
     };
 
     /// <summary>What a value means.</summary>
-    public static string Of(string name) => Texts.TryGetValue(name, out var text) ? text.Text : throw new InvalidOperationException($"Nobody says what '{name}' means.");
+    public static string Of(string name) =>
+        Texts.TryGetValue(name, out var text)
+            ? text.Text
+            : throw new InvalidOperationException($"Nobody says what '{name}' means.");
 
     /// <summary>A right one.</summary>
     public static string Example(string name) => Texts[name].Example;

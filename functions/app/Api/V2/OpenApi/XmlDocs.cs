@@ -15,37 +15,64 @@ internal sealed partial class XmlDocs
     /// <summary>What a property is.</summary>
     public string Of(Type type, string property)
     {
-        if (type.GetProperty(property) is not { DeclaringType: { } declaring }) return "";
-        var parameter = Find(declaring.Assembly, "T:" + Name(declaring))?.Elements("param").FirstOrDefault(p => p.Attribute("name")?.Value == property);
+        if (type.GetProperty(property) is not { DeclaringType: { } declaring })
+        {
+            return "";
+        }
+        var parameter = Find(declaring.Assembly, "T:" + Name(declaring))
+            ?.Elements("param")
+            .FirstOrDefault(p => p.Attribute("name")?.Value == property);
         return Text(parameter ?? Find(declaring.Assembly, $"P:{Name(declaring)}.{property}")?.Element("summary"));
     }
 
-    private static string Name(Type type) => (type.IsGenericType ? type.GetGenericTypeDefinition() : type).FullName!.Replace('+', '.');
+    private static string Name(Type type) =>
+        (type.IsGenericType ? type.GetGenericTypeDefinition() : type).FullName!.Replace('+', '.');
 
     private static string Text(XElement? element)
     {
-        if (element is null) return "";
-        var text = string.Concat(element.Nodes().Select(node => node switch
+        if (element is null)
         {
-            XText words => words.Value,
-            XElement { Name.LocalName: "see" or "paramref" } reference => (reference.Attribute("cref") ?? reference.Attribute("name"))?.Value.Split('.', ':')[^1],
-            XElement inner => inner.Value,
-            _ => "",
-        }));
+            return "";
+        }
+        var text = string.Concat(
+            element
+                .Nodes()
+                .Select(node =>
+                    node switch
+                    {
+                        XText words => words.Value,
+                        XElement { Name.LocalName: "see" or "paramref" } reference => (
+                            reference.Attribute("cref") ?? reference.Attribute("name")
+                        )?.Value.Split('.', ':')[^1],
+                        XElement inner => inner.Value,
+                        _ => "",
+                    }
+                )
+        );
         return Blanks().Replace(text, " ").Trim();
     }
 
     private XElement? Find(Assembly assembly, string member)
     {
-        if (!_files.TryGetValue(assembly, out var members)) _files[assembly] = members = Read(assembly);
+        if (!_files.TryGetValue(assembly, out var members))
+        {
+            _files[assembly] = members = Read(assembly);
+        }
         return members.GetValueOrDefault(member);
     }
 
     private static Dictionary<string, XElement> Read(Assembly assembly)
     {
         var file = Path.Combine(AppContext.BaseDirectory, assembly.GetName().Name + ".xml");
-        if (!File.Exists(file)) return [];
-        return XDocument.Load(file).Descendants("member").Where(member => member.Attribute("name") is not null).DistinctBy(member => member.Attribute("name")!.Value)
+        if (!File.Exists(file))
+        {
+            return [];
+        }
+        return XDocument
+            .Load(file)
+            .Descendants("member")
+            .Where(member => member.Attribute("name") is not null)
+            .DistinctBy(member => member.Attribute("name")!.Value)
             .ToDictionary(member => member.Attribute("name")!.Value);
     }
 
