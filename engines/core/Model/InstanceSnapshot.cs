@@ -78,6 +78,9 @@ public sealed record InstanceSnapshot
     /// <summary>Addresses of the instances that it says replicate from it.</summary>
     public IReadOnlyList<InstanceKey> Replicas { get; init; } = [];
 
+    /// <summary>Every client that it sends its log to; null when it did not report a complete list.</summary>
+    public IReadOnlyList<ReplicationClient>? ReplicationClients { get; init; }
+
     /// <summary>Semi-synchronous replication.</summary>
     public SemiSyncStatus SemiSync { get; init; } = new();
 

@@ -31,6 +31,14 @@ public interface IDatabaseEngine
     /// <returns>Whether the server confirmed within the time.</returns>
     Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Withdraws the requests of <see cref="TryFenceAsync"/> that the instance has not answered, so that none of them
+    /// takes effect later. Callers do this before the instance may accept writes again.
+    /// </summary>
+    /// <exception cref="InstanceOperationException">A request may still take effect.</exception>
+    /// <exception cref="InstanceUnreachableException">The instance cannot be reached.</exception>
+    Task WithdrawFenceAsync(InstanceKey key, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>How former primaries are set back where that takes more than a connection; null where pointing them at another source is enough.</summary>
     IStandbyRebuilder? SetBack => null;
 

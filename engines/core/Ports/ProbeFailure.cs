@@ -8,4 +8,10 @@ public sealed record ProbeFailure(ProbeFailureKind Kind, string Message, bool Is
 {
     /// <summary>A program on its host answered and says that the server does not run: it can be started there.</summary>
     public bool IsDown { get; init; }
+
+    /// <summary>
+    /// The server announced an orderly shutdown or a crash recovery, or says that it is starting. It is expected back,
+    /// unlike a process that was killed.
+    /// </summary>
+    public bool IsRestarting { get; init; }
 }
