@@ -181,7 +181,10 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             {
                 throw new InstanceOperationException(
                     $"The agent at {agent} is still running {NameOf(last)} after {timeout.TotalSeconds:0} s: {AgentFailures.Clean(last?.Message ?? "")}"
-                );
+                )
+                {
+                    MayStillHappen = true,
+                };
             }
             await Task.Delay(options.RetryPause, cancellationToken);
         }

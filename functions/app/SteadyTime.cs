@@ -3,7 +3,13 @@ namespace Ham4Db.Functions;
 /// <summary>The time by which a process waits. Somebody may set the machine's clock meanwhile, and a second would become an hour.</summary>
 internal static class SteadyTime
 {
+    private static readonly string ThisProcess = Guid.NewGuid().ToString("N")[..12];
+
     /// <summary>A time that goes on evenly whatever the clock is set to. It can be compared with others of its kind in the same process, and is neither written down nor shown.</summary>
     public static DateTimeOffset GetSteadyNow(this TimeProvider time) =>
         DateTimeOffset.UnixEpoch + time.GetElapsedTime(0);
+
+    /// <summary>How the wall clock of this process is set now.</summary>
+    public static ClockMark GetClockMark(this TimeProvider time) =>
+        new(ThisProcess, time.GetUtcNow() - time.GetSteadyNow());
 }

@@ -33,7 +33,7 @@ internal static class CommandGroups
                 "snapshot",
             ]
         ),
-        ("Recover", ["runbook", "recoveries", "rejoin", "candidates"]),
+        ("Recover", ["runbook", "recoveries", "rejoin", "accept-primary", "candidates"]),
         ("Move replicas", [.. Moves, "can-replicate-from"]),
         (
             "One instance",

@@ -126,6 +126,7 @@ internal static class CommandLine
             CompletionCommand.Create(environment),
             ErrantCommand.Create(environment),
             RejoinCommand.Create(environment),
+            AcceptPrimaryCommand.Create(environment),
             ReplicaLinesCommand.Locate(environment),
             ReplicaLinesCommand.Statements(environment),
         };

@@ -12,6 +12,9 @@ sealed record AnalysisInput
     public required bool IsCoPrimary { get; init; }
     public required bool IsDemoted { get; init; }
 
+    /// <summary>It was demoted, and its fence is not confirmed.</summary>
+    public bool IsUnfenced { get; init; }
+
     /// <summary>It is the cluster's primary, and not another root beside it.</summary>
     public required bool IsInCharge { get; init; }
     public required bool RestartedReadOnly { get; init; }
@@ -48,6 +51,10 @@ sealed record AnalysisInput
 
     /// <summary>It tells its state in words of its own.</summary>
     public bool IsReadOnlyPrimary => IsPrimary && IsInCharge && Seen && Snapshot.IsReadOnly && !IsDemoted;
+    public bool MayWriteUnseen => IsUnfenced && Lost;
+
+    public bool IsDemotedAndInCharge => IsDemoted && IsInCharge && Seen && Snapshot.IsReadOnly;
+
     public bool HasCondition => Snapshot.Condition is not null;
     public ServerState? State => Snapshot.Condition?.State;
     public bool IsCascade => Snapshot.Condition is { IsCascade: true };

@@ -21,6 +21,13 @@ static class DecisionTable
             Detect
         ),
         new(
+            UnreachablePrimary,
+            "UnreachableMaster",
+            i => i.MayWriteUnseen,
+            "The former primary is not fenced and may still accept writes: stop it, or keep clients away from it.",
+            Detect
+        ),
+        new(
             DeadPrimaryWithoutReplicas,
             "DeadMasterWithoutReplicas",
             i => i.IsPrimary && i.Lost && i.Replicas == 0,
@@ -183,6 +190,13 @@ static class DecisionTable
             "NoWriteableMasterStructureWarning",
             i => i.IsReadOnlyPrimary && i.Replicas > 0,
             "The primary is read-only: nobody takes writes. Make it writable, or let another take over.",
+            Detect
+        ),
+        new(
+            NoWriteablePrimary,
+            "NoWriteableMasterStructureWarning",
+            i => i.IsDemotedAndInCharge,
+            "The primary was demoted and has no successor: nobody takes writes. 'ham4db accept-primary' ends the demotion.",
             Detect
         ),
         new(

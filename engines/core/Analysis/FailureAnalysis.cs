@@ -76,10 +76,14 @@ public static class FailureAnalysis
             AreReplicasDowntimed = areReplicasDowntimed,
             // It may as well be a source of another house, whose replicas here are not to become primaries because a line was cut.
             IsGuessed = member is { IsUnseen: true, IsExpected: false },
-            IsSkippable = isDowntimed || areReplicasDowntimed,
+            IsSkippable = (isDowntimed || areReplicasDowntimed) && !IsHiddenByRecovery(member, input),
             Action = ActionFor(row, topology, member),
         };
     }
+
+    /// <summary>The downtime that a recovery set must hide neither a second writer nor a cluster without any.</summary>
+    static bool IsHiddenByRecovery(ClusterMember member, AnalysisInput input) =>
+        member.Downtime?.Reason == Downtime.LostInRecovery && (input.MayWriteUnseen || input.IsDemotedAndInCharge);
 
     /// <summary>A root that is not in charge gets no successor and is never made writable: the cluster has its primary elsewhere.</summary>
     static FindingAction ActionFor(DecisionRow row, ClusterTopology topology, ClusterMember member) =>
@@ -151,6 +155,7 @@ public static class FailureAnalysis
             IsPrimary = topology.IsPrimary(member.Key),
             IsCoPrimary = topology.IsCoPrimary(member.Key),
             IsDemoted = member.IsDemoted,
+            IsUnfenced = member.IsUnfenced,
             IsInCharge = topology.Primary?.Key == member.Key,
             RestartedReadOnly = member.RestartedReadOnly,
             IsOutdated = OlderState.IsSeen(member, replicas),

@@ -84,6 +84,29 @@ public static class ErrantTransactions
         return errant.Union(MariaDbGtidSet.Parse(string.Join(',', alone.Each().Where(gtid => !shared.Contains(gtid)))));
     }
 
+    /// <summary>What a replica that missed a failover has executed or received, and the new primary lacks.</summary>
+    /// <param name="replica">The replica, which still names the old primary as its source.</param>
+    /// <param name="successor">The new primary.</param>
+    /// <param name="promotedAt">What the new primary had when it was promoted; empty when unknown.</param>
+    public static GtidSet OfAbsentReplica(InstanceSnapshot replica, InstanceSnapshot successor, string promotedAt)
+    {
+        var held = GtidSet.Parse(replica.GtidKind, replica.ExecutedGtidSet);
+        if (GtidSet.TryParse(replica.GtidKind, replica.Replication?.RetrievedGtidSet, out var received))
+        {
+            held = held.Union(received);
+        }
+
+        var errant = held.Subtract(GtidSet.Parse(successor.GtidKind, successor.ExecutedGtidSet));
+        if (promotedAt.Length == 0 || held is not MariaDbGtidSet)
+        {
+            return errant;
+        }
+
+        // The new primary's higher sequence numbers hide what the replica received from the old one after the promotion.
+        var beyond = (MariaDbGtidSet)held.Subtract(MariaDbGtidSet.Parse(promotedAt));
+        return errant.Union(beyond.WithoutServers(new HashSet<long> { successor.ServerNumber }));
+    }
+
     /// <summary>Whether a demoted primary has nothing any more that its successor lacks; false also when their sets cannot be read.</summary>
     public static bool AreDealtWith(InstanceSnapshot old, InstanceSnapshot successor, string promotedAt) =>
         old.GtidKind == successor.GtidKind

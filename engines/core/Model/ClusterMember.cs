@@ -1,7 +1,7 @@
 namespace Ham4Db.Core.Model;
 
 /// <summary>An instance as the cluster knows it: its last good snapshot and how the latest probes went.</summary>
-public sealed record ClusterMember
+public sealed record ClusterMember : StoredRecord
 {
     /// <summary>The last good snapshot.</summary>
     public required InstanceSnapshot Snapshot { get; init; }
@@ -57,6 +57,35 @@ public sealed record ClusterMember
     /// <summary>A failover took its role away; it must not be writable until it has rejoined.</summary>
     public bool IsDemoted { get; init; }
 
+    /// <summary>It was demoted while it could not be reached, and nobody has seen it read-only since.</summary>
+    public bool IsUnfenced { get; init; }
+
+    /// <summary>Its host refused the connection of the latest probe.</summary>
+    public bool RefusesConnections { get; init; }
+
+    /// <summary>
+    /// The epoch of the latest promotion that the manager knew of when it began the probe of <see cref="Snapshot"/>; null
+    /// if that was not recorded.
+    /// </summary>
+    public long? ProbedAfterEpoch { get; init; }
+
+    /// <summary>The clock that this member's times were read from; null if that was not recorded.</summary>
+    public ClockMark? Clock { get; init; }
+
     /// <summary>Address.</summary>
     public InstanceKey Key => Snapshot.Key;
+
+    /// <summary>The replica as it would report itself once it noticed that its source is gone.</summary>
+    public ClusterMember AsDisconnected()
+    {
+        if (Snapshot.Replication is not { } channel)
+        {
+            return this;
+        }
+
+        return this with
+        {
+            Snapshot = Snapshot with { Replication = channel with { Receiver = ReplicationThreadState.Other } },
+        };
+    }
 }

@@ -6,6 +6,7 @@ namespace Ham4Db.Core.Model;
 /// <param name="BeginsAt">Start (UTC).</param>
 /// <param name="EndsAt">End (UTC).</param>
 public sealed record Downtime(string Owner, string Reason, DateTimeOffset BeginsAt, DateTimeOffset EndsAt)
+    : StoredRecord
 {
     /// <summary>Reason that recoveries give to the instances that they leave behind.</summary>
     public const string LostInRecovery = "lost-in-recovery";

@@ -181,4 +181,26 @@ public sealed record InstanceSnapshot
 
     /// <summary>When the server started (UTC): later by up to a second where it tells its uptime only.</summary>
     public DateTimeOffset FindStart() => StartedAt ?? SeenAt - TimeSpan.FromSeconds(UptimeSeconds);
+
+    /// <summary>Whether the server was started after an earlier snapshot was taken.</summary>
+    public bool HasRestartedSince(InstanceSnapshot earlier)
+    {
+        if (StartedAt is not null && earlier.StartedAt is not null)
+        {
+            return StartedAt != earlier.StartedAt;
+        }
+
+        // Uptime comes in whole seconds, so a start right after the earlier probe may seem to lie before it.
+        if (UptimeSeconds < earlier.UptimeSeconds)
+        {
+            return FindStart() + TimeSpan.FromSeconds(2) > earlier.SeenAt;
+        }
+
+        // Every start begins a new binary log. This rules out a restart even if two managers' clocks disagree.
+        var continuesLog =
+            !BinlogPosition.IsEmpty
+            && BinlogPosition.File == earlier.BinlogPosition.File
+            && BinlogPosition.Position >= earlier.BinlogPosition.Position;
+        return !continuesLog && FindStart() > earlier.SeenAt;
+    }
 }

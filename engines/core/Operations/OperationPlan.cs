@@ -4,7 +4,7 @@ using Ham4Db.Core.Planning;
 namespace Ham4Db.Core.Operations;
 
 /// <summary>What an operation would do: shown as a dry run and executed as it is.</summary>
-public sealed record OperationPlan
+public sealed record OperationPlan : StoredRecord
 {
     /// <summary>What was asked for.</summary>
     public required OperationRequest Request { get; init; }

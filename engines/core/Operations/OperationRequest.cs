@@ -3,7 +3,7 @@ using Ham4Db.Core.Model;
 namespace Ham4Db.Core.Operations;
 
 /// <summary>A change of a topology that somebody asks for.</summary>
-public sealed record OperationRequest
+public sealed record OperationRequest : StoredRecord
 {
     /// <summary>Which operation: the kind of one of <see cref="OperationRules.All"/>.</summary>
     public required string Kind { get; init; }

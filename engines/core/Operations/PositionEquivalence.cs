@@ -12,7 +12,7 @@ public sealed record PositionEquivalence(
     BinlogCoordinates FirstPosition,
     InstanceKey Second,
     BinlogCoordinates SecondPosition
-)
+) : StoredRecord
 {
     /// <summary>The position of <paramref name="wanted"/> that is the same place as <paramref name="position"/> of <paramref name="known"/>; null when this does not tell.</summary>
     public BinlogCoordinates? Translate(InstanceKey known, BinlogCoordinates position, InstanceKey wanted)

@@ -9,6 +9,7 @@ namespace Ham4Db.Core.Planning;
 /// <param name="Source">The source that it is pointed at or waits for, where there is one.</param>
 /// <param name="Description">One sentence for people.</param>
 public sealed record PlanStep(int Stage, PlanStepKind Kind, InstanceKey Target, InstanceKey? Source, string Description)
+    : StoredRecord
 {
     /// <summary>Transactions that the target is known to lack or hold back now and must have executed when the step is done; empty when it waits for nothing that is known.</summary>
     public string GtidSet { get; init; } = "";

@@ -3,7 +3,7 @@ using Ham4Db.Core.Model;
 namespace Ham4Db.Core.Planning;
 
 /// <summary>What a recovery would do: shown as a what-if and executed as it is.</summary>
-public sealed record RecoveryPlan
+public sealed record RecoveryPlan : StoredRecord
 {
     /// <summary>Why.</summary>
     public required RecoveryKind Kind { get; init; }

@@ -92,7 +92,10 @@ internal sealed partial class PostgreSqlSession
         {
             throw new InstanceOperationException(
                 $"{key} was told to end its recovery and has not within {options.OperationTimeout.TotalSeconds:F0} s."
-            );
+            )
+            {
+                MayStillHappen = true,
+            };
         }
         foreach (var slot in _left)
         {

@@ -6,4 +6,4 @@ namespace Ham4Db.Functions.Agents;
 /// </summary>
 /// <param name="Key">The instance.</param>
 /// <param name="Until">End (UTC); in case nobody ends it.</param>
-public sealed record AgentHold(InstanceKey Key, DateTimeOffset Until);
+public sealed record AgentHold(InstanceKey Key, DateTimeOffset Until) : StoredRecord;

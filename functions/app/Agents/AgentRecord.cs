@@ -6,6 +6,7 @@ namespace Ham4Db.Functions.Agents;
 /// <param name="FirstSeenAt">When it was first heard (UTC).</param>
 /// <param name="SeenAt">When it was last heard (UTC). Not each heartbeat is written down: this may be <see cref="AgentFreshness.WriteEvery"/> behind.</param>
 public sealed record AgentRecord(AgentReport Report, string Host, DateTimeOffset FirstSeenAt, DateTimeOffset SeenAt)
+    : StoredRecord
 {
     /// <summary>The instance beside it; null where it does not say which.</summary>
     public InstanceKey? Instance => Report.Port is { } port ? new InstanceKey(Report.Engine, Host, port) : null;

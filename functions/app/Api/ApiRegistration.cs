@@ -141,6 +141,7 @@ public static class ApiRegistration
             .AddEndpoints<RoleEndpoints>()
             .AddEndpoints<AgentEndpoints>()
             .AddEndpoints<RejoinEndpoints>()
+            .AddEndpoints<AcceptPrimaryEndpoints>()
             .AddEndpoints<MeasurementEndpoints>()
             .AddEndpoints<WorkEndpoints>();
 

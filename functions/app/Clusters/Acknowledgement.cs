@@ -4,4 +4,4 @@ namespace Ham4Db.Functions.Clusters;
 /// <param name="By">Who.</param>
 /// <param name="At">When (UTC).</param>
 /// <param name="Comment">What they said.</param>
-public sealed record Acknowledgement(string By, DateTimeOffset At, string Comment);
+public sealed record Acknowledgement(string By, DateTimeOffset At, string Comment) : StoredRecord;

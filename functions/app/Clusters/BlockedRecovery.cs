@@ -17,7 +17,7 @@ public sealed record BlockedRecovery(
     string BlockingUid,
     DateTimeOffset At,
     DateTimeOffset? Until
-)
+) : StoredRecord
 {
     /// <summary>The reason as one word; null where only the sentence tells.</summary>
     public HoldCause? Cause { get; init; }

@@ -83,7 +83,9 @@ public sealed class ClusterEntity(
     public async Task<bool> BeginPromotion(BeginPromotion begin)
     {
         var decided = await DecideAsync(state =>
-            IsOurs(state, begin.Uid) ? RecoveryTransitions.BeginPromotion(state, begin, Now) : state
+            IsOurs(state, begin.Uid)
+                ? RecoveryTransitions.BeginPromotion(state, begin, Now, time.GetClockMark())
+                : state
         );
         return IsOurs(decided, begin.Uid);
     }
@@ -151,12 +153,36 @@ public sealed class ClusterEntity(
     public async Task ReportRejoin(RejoinReport report) =>
         await DecideAsync(async state =>
         {
-            if (report.Problem.Length == 0 && state.Demoted.FirstOrDefault(d => d.Key == report.Key) is { } back)
+            var demoted = state.Demoted.FirstOrDefault(d => d.Key == report.Key);
+            if (demoted is not null && report.Problem.Length == 0)
             {
-                await store.Steps.EndInterruptedAsync(back.RecoveryUid, Now, CancellationToken.None);
+                await store.Steps.EndInterruptedAsync(demoted.RecoveryUid, Now, CancellationToken.None);
             }
+
+            // Whatever a rejoin finds out, it has made the server read-only or stopped it first.
+            if (report.Problem.Length == 0 || report.ErrantGtidSet is not null || report.IsBegun)
+            {
+                state = await ConfirmFenceAsync(state, report.Key);
+            }
+
+            if (demoted is not null && report.Lost.Length > 0)
+            {
+                state = await AmendAsync(state, demoted.RecoveryUid, r => DemotionTransitions.CorrectLoss(r, report));
+            }
+
             return DemotionTransitions.ReportRejoin(state, report);
         });
+
+    /// <summary>Notes that a demoted primary, which could not be fenced at the time, accepts no writes now.</summary>
+    public async Task ConfirmFence(InstanceKey key) => await DecideAsync(state => ConfirmFenceAsync(state, key));
+
+    /// <summary>Ends the demotion of a server that is the primary again.</summary>
+    /// <returns>False if it is still demoted, because the cluster has changed since the facts were checked.</returns>
+    public async Task<bool> AcceptPrimary(AcceptPrimary accept)
+    {
+        var decided = await DecideAsync(state => DemotionTransitions.AcceptPrimary(state, accept, Now));
+        return decided.Demoted.All(d => d.Key != accept.Key);
+    }
 
     /// <summary>Lets a demoted primary be set back, whatever it alone has.</summary>
     /// <returns>Whether there is one of that address.</returns>
@@ -425,6 +451,52 @@ public sealed class ClusterEntity(
         recovery.ClusterId == StartupSelfTest.ClusterId
             ? Task.CompletedTask
             : store.Recoveries.SaveAsync(recovery, CancellationToken.None);
+
+    private async Task<ClusterState> ConfirmFenceAsync(ClusterState state, InstanceKey key)
+    {
+        if (state.Demoted.FirstOrDefault(d => d.Key == key && d.IsUnfenced) is not { } demoted)
+        {
+            return state;
+        }
+
+        var now = Now;
+        var step = new RecoveryStepRecord(
+            demoted.RecoveryUid,
+            RecoveryTimeline.ConfirmFence,
+            key,
+            $"{key} accepts no writes any more.",
+            now,
+            now,
+            Error: ""
+        );
+        await store.Steps.SaveAsync(step, CancellationToken.None);
+        var amended = await AmendAsync(state, demoted.RecoveryUid, r => DemotionTransitions.ConfirmFence(r, key));
+        return DemotionTransitions.ConfirmFence(amended, key);
+    }
+
+    /// <summary>Adds later facts to a recovery, in its own row and where the state holds a copy of it.</summary>
+    private async Task<ClusterState> AmendAsync(
+        ClusterState state,
+        string uid,
+        Func<RecoveryRecord, RecoveryRecord> amend
+    )
+    {
+        if (state.ActiveRecovery?.Uid == uid)
+        {
+            return state with { ActiveRecovery = amend(state.ActiveRecovery) };
+        }
+
+        var isLast = state.LastRecovery?.Uid == uid;
+        var recovery = isLast ? state.LastRecovery : await store.Recoveries.FindAsync(uid, CancellationToken.None);
+        if (recovery is null)
+        {
+            return state;
+        }
+
+        var amended = amend(recovery);
+        await RecordAsync(amended);
+        return isLast ? state with { LastRecovery = amended } : state;
+    }
 
     private bool IsOurs(ClusterState state, string uid) => RecoveryTransitions.IsRunBy(state, uid, managers.Name);
 

@@ -3,7 +3,7 @@ using Ham4Db.Core.Analysis;
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>What is known of a cluster as a whole.</summary>
-public sealed record ClusterRecord
+public sealed record ClusterRecord : StoredRecord
 {
     /// <summary>Durable id: it stays when the primary changes.</summary>
     public required string ClusterId { get; init; }

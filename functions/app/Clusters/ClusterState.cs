@@ -5,7 +5,7 @@ using Ham4Db.Functions.Webhooks.Events;
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>All decisions about one cluster. <see cref="ClusterEntity"/> is its only writer.</summary>
-public sealed record ClusterState
+public sealed record ClusterState : StoredRecord
 {
     /// <summary>Epoch of the latest recovery or operation.</summary>
     public long Epoch { get; init; }

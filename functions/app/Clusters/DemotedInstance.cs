@@ -3,7 +3,7 @@ using Ham4Db.Functions.Inventory;
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>A primary that lost its role. Until it has rejoined it is made read-only whenever it is seen writable.</summary>
-public sealed record DemotedInstance
+public sealed record DemotedInstance : StoredRecord
 {
     /// <summary>Its address.</summary>
     public required InstanceKey Key { get; init; }
@@ -53,4 +53,13 @@ public sealed record DemotedInstance
         || (
             Key.Engine == DatabaseEngine.MySql && ServerId.Length > 0 && DirectoryEntry.IdentityOf(snapshot) == ServerId
         );
+
+    /// <summary>The server that was to replace it; null in rows of releases that did not record it.</summary>
+    public InstanceKey? Successor { get; init; }
+
+    /// <summary>It could not be fenced when it was demoted, and nobody has seen it read-only since.</summary>
+    public bool IsUnfenced { get; init; }
+
+    /// <summary>The manager's clock at the demotion; null in rows of releases that did not record it.</summary>
+    public ClockMark? Clock { get; init; }
 }

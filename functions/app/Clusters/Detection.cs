@@ -8,6 +8,7 @@ namespace Ham4Db.Functions.Clusters;
 /// <param name="Description">It in words.</param>
 /// <param name="At">When it was first seen (UTC).</param>
 public sealed record Detection(InstanceKey Instance, AnalysisCode Code, string Description, DateTimeOffset At)
+    : StoredRecord
 {
     /// <summary>Name of its cluster then.</summary>
     public string ClusterName { get; init; } = "";

@@ -4,4 +4,4 @@ namespace Ham4Db.Functions.Clusters;
 /// <param name="AreRecoveriesDisabled">Off.</param>
 /// <param name="By">Who turned it last.</param>
 /// <param name="At">When (UTC).</param>
-public sealed record GlobalSwitch(bool AreRecoveriesDisabled, string By, DateTimeOffset At);
+public sealed record GlobalSwitch(bool AreRecoveriesDisabled, string By, DateTimeOffset At) : StoredRecord;

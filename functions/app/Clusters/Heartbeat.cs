@@ -7,4 +7,4 @@ namespace Ham4Db.Functions.Clusters;
 /// So long after this one the next comes at the latest. Until then the rows are as true as while it was new: whatever a probe changes is written at once, and so all that is
 /// not known meanwhile is whether the prober lives. 0: there is one after every round.
 /// </param>
-public sealed record Heartbeat(DateTimeOffset At, string Prober, int IntervalSeconds = 0);
+public sealed record Heartbeat(DateTimeOffset At, string Prober, int IntervalSeconds = 0) : StoredRecord;

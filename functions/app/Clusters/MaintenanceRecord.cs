@@ -16,7 +16,7 @@ public sealed record MaintenanceRecord(
     string Reason,
     DateTimeOffset BeginsAt,
     DateTimeOffset EndsAt
-)
+) : StoredRecord
 {
     /// <summary>Whether it runs at this time.</summary>
     public bool IsActive(DateTimeOffset now) => EndsAt > now;

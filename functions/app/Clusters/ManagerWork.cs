@@ -5,7 +5,7 @@ namespace Ham4Db.Functions.Clusters;
 /// <summary>Which of several managers works on a recovery or an operation, and what another one needs to go on with it.</summary>
 /// <param name="Uid">The recovery or operation.</param>
 /// <param name="Manager">The manager.</param>
-public sealed record ManagerWork(string Uid, string Manager)
+public sealed record ManagerWork(string Uid, string Manager) : StoredRecord
 {
     /// <summary>A recovery that outlives so many managers may be what ends them.</summary>
     public const int MostHandovers = 5;

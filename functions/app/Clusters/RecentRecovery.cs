@@ -16,7 +16,7 @@ public sealed record RecentRecovery(
     InstanceKey Failed,
     DateTimeOffset StartedAt,
     RecoveryStatus Status
-)
+) : StoredRecord
 {
     /// <summary>The finding that it answered.</summary>
     public AnalysisCode Code { get; init; }

@@ -37,6 +37,9 @@ public sealed record BeginPromotion(
 {
     /// <summary>The old primary passed on every transaction before it acknowledged it, and all to whom it did so were asked.</summary>
     public bool WasLossless { get; init; }
+
+    /// <summary>The old primary did not confirm its fence, and is not known to be down.</summary>
+    public bool IsUnfenced { get; init; }
 }
 
 /// <summary>Acknowledges a recovery.</summary>
@@ -63,4 +66,30 @@ public sealed record RejoinReport(InstanceKey Key, string Problem, string? Erran
 
     /// <summary>A person has to decide.</summary>
     public bool AwaitsDecision { get; init; }
+
+    /// <summary>What it committed and its successor lacks, such as "3 transactions"; empty unless that is proven.</summary>
+    public string Lost { get; init; } = "";
+}
+
+/// <summary>Ends the demotion of a server, because it is the primary again.</summary>
+/// <param name="Key">The server.</param>
+/// <param name="Epoch">The cluster's epoch when the facts were checked. Under a later one they may be stale.</param>
+/// <param name="ExecutedGtidSet">What the server has executed.</param>
+/// <param name="Displaced">Other servers that were primaries. They are demoted in its place.</param>
+public sealed record AcceptPrimary(
+    InstanceKey Key,
+    long Epoch,
+    string ExecutedGtidSet,
+    IReadOnlyList<InstanceKey> Displaced
+)
+{
+    /// <summary>The decision for a server, from fresh probes.</summary>
+    public static AcceptPrimary Of(ClusterTopology topology, InstanceKey key, long epoch)
+    {
+        var displaced = topology
+            .Members.Values.Where(m => m.Key != key && topology.CanonicalKey(m.Key) == m.Key)
+            .Where(m => m is { IsDemoted: false, Snapshot.IsReplica: false })
+            .Select(m => m.Key);
+        return new(key, epoch, topology.Members[key].Snapshot.ExecutedGtidSet, [.. displaced]);
+    }
 }

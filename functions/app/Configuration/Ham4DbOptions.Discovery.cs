@@ -10,9 +10,16 @@ public sealed partial record Ham4DbOptions
     [OptionRule(Min = 100, Max = 1000)]
     public int LivenessPollMilliseconds { get; init; } = 250;
 
-    /// <summary>Milliseconds that a primary may stand still before it counts as hung, unless its replicas give up on it sooner. Raise it where snapshots or migrations pause machines for longer. Default 1700.</summary>
-    [OptionRule(Min = 1500, Max = 30_000)]
-    public int HangToleranceMilliseconds { get; init; } = 1700;
+    /// <summary>Milliseconds that a primary may be silent, or take for a restart that it announced, before it is replaced. A killed process is replaced at once. Default 10000.</summary>
+    [OptionRule(Min = MinHangTolerance, Max = MaxHangTolerance)]
+    public int HangToleranceMilliseconds { get; init; } = 10_000;
+
+    /// <summary>The tolerance of single clusters: maps a filter as in <see cref="RecoverMasterClusterFilters"/> to milliseconds. The first matching filter applies. Default none.</summary>
+    public IReadOnlyDictionary<string, string> HangToleranceMillisecondsByCluster { get; init; } =
+        new Dictionary<string, string>(StringComparer.Ordinal);
+
+    internal const int MinHangTolerance = 1500;
+    internal const int MaxHangTolerance = 600_000;
 
     /// <summary>Probes that may run at the same time. Default 300.</summary>
     [OptionRule(Min = 1, Max = 10_000)]

@@ -17,6 +17,17 @@ public sealed partial record Ham4DbOptions
     public IReadOnlyDictionary<string, string> DataLossPolicyByCluster { get; init; } =
         new Dictionary<string, string>(StringComparer.Ordinal);
 
+    /// <summary>Who must confirm the failure of a primary: with <c>majority</c>, more than half of its replicas, and any manager that reaches it vetoes; with <c>any</c>, one replica, which allows a split brain. Default <c>majority</c>.</summary>
+    [OptionRule(Allowed = [FailoverQuorums.Majority, FailoverQuorums.Any])]
+    public string FailoverQuorum { get; init; } = FailoverQuorums.Majority;
+
+    /// <summary>The quorum of single clusters: maps a filter as in <see cref="RecoverMasterClusterFilters"/> to <c>majority</c> or <c>any</c>. The first matching filter applies. Default none.</summary>
+    public IReadOnlyDictionary<string, string> FailoverQuorumByCluster { get; init; } =
+        new Dictionary<string, string>(StringComparer.Ordinal);
+
+    /// <summary>If more primaries than this go silent together, none of them is replaced automatically. Killed processes do not count. 0 is no limit. Default 3.</summary>
+    public int MaxSimultaneousFailovers { get; init; } = 3;
+
     /// <summary>
     /// Seconds for which a failover waits before it promotes, where the old primary could be neither reached nor made read-only and has an agent that fences itself:
     /// longer than that agent needs (<c>ServerPromotesAfterSeconds</c> of the agent is this). Heartbeats of that agent are not answered meanwhile. Default 0: it does not wait.

@@ -68,15 +68,42 @@ public static class Policies
                     : null,
         };
 
+    /// <summary>The settings of the promotion gate for <paramref name="topology"/>.</summary>
+    public static GatePolicy ForGate(Ham4DbOptions options, ClusterTopology topology, bool isWithoutStore)
+    {
+        var quorum = Choose(options.FailoverQuorumByCluster, options, topology) ?? options.FailoverQuorum;
+        var tolerance = Choose(options.HangToleranceMillisecondsByCluster, options, topology);
+        return new GatePolicy
+        {
+            RequiresMajority = !quorum.Equals(FailoverQuorums.Any, StringComparison.OrdinalIgnoreCase),
+            Tolerance = TimeSpan.FromMilliseconds(
+                tolerance is null ? options.HangToleranceMilliseconds : int.Parse(tolerance)
+            ),
+            MaxSimultaneousFailovers = options.MaxSimultaneousFailovers,
+            DataLoss = DataLossOf(options, topology),
+            IsWithoutStore = isWithoutStore,
+        };
+    }
+
     /// <summary>What may be lost in a cluster.</summary>
     public static DataLossPolicy DataLossOf(Ham4DbOptions options, ClusterTopology topology)
     {
-        if (options.DataLossPolicyByCluster.Count == 0)
-        {
-            return options.DataLossPolicy;
-        }
-        var names = ClusterNames.Of(options, topology);
-        var chosen = options.DataLossPolicyByCluster.FirstOrDefault(pair => names.AreChosenBy([pair.Key])).Value;
+        var chosen = Choose(options.DataLossPolicyByCluster, options, topology);
         return chosen is null ? options.DataLossPolicy : Enum.Parse<DataLossPolicy>(chosen, ignoreCase: true);
+    }
+
+    private static string? Choose(
+        IReadOnlyDictionary<string, string> byCluster,
+        Ham4DbOptions options,
+        ClusterTopology topology
+    )
+    {
+        if (byCluster.Count == 0)
+        {
+            return null;
+        }
+
+        var names = ClusterNames.Of(options, topology);
+        return byCluster.FirstOrDefault(pair => names.AreChosenBy([pair.Key])).Value;
     }
 }

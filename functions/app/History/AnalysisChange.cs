@@ -7,4 +7,5 @@ namespace Ham4Db.Functions.History;
 /// <param name="Instance">The instance.</param>
 /// <param name="Code">What it says from then on.</param>
 /// <param name="At">When (UTC).</param>
-public sealed record AnalysisChange(string ClusterId, InstanceKey Instance, AnalysisCode Code, DateTimeOffset At);
+public sealed record AnalysisChange(string ClusterId, InstanceKey Instance, AnalysisCode Code, DateTimeOffset At)
+    : StoredRecord;

@@ -14,4 +14,4 @@ public sealed record AuditRecord(
     InstanceKey? Instance,
     string Actor,
     string Message
-);
+) : StoredRecord;

@@ -14,4 +14,4 @@ public sealed record TopologyChange(
     int Parts,
     IReadOnlyList<HistoricInstance> Instances,
     IReadOnlyList<InstanceKey> Removed
-);
+) : StoredRecord;

@@ -12,4 +12,4 @@ public sealed record TopologyHistoryHead(
     DateTimeOffset LastAt,
     DateTimeOffset SnapshotAt,
     int ChangesSince
-);
+) : StoredRecord;

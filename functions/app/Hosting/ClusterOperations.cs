@@ -6,6 +6,7 @@ public static class ClusterOperations
 #pragma warning disable CS1591 // Each says what it is.
     public const string AbandonOperation = "AbandonOperation";
     public const string AbandonRecovery = "AbandonRecovery";
+    public const string AcceptPrimary = "AcceptPrimary";
     public const string Acknowledge = "Acknowledge";
     public const string ApproveRejoin = "ApproveRejoin";
     public const string BeginDowntime = "BeginDowntime";
@@ -16,6 +17,7 @@ public static class ClusterOperations
     public const string ChangeSettings = "ChangeSettings";
     public const string CloseOperation = "CloseOperation";
     public const string CloseRecovery = "CloseRecovery";
+    public const string ConfirmFence = "ConfirmFence";
     public const string Detect = "Detect";
     public const string EndDowntime = "EndDowntime";
     public const string EndMaintenance = "EndMaintenance";

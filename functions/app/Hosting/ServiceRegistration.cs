@@ -120,6 +120,7 @@ public static class ServiceRegistration
         services.AddSingleton<OutboundDelivery>();
         services.TryAddSingleton(new ThisManager(isOneOfSeveral: false));
         services.AddSingleton<ManagerHeartbeats>();
+        services.AddSingleton<PrimarySuspicions>();
         services.AddSingleton<Leadership>();
         services.AddSingleton<RecoveryTimeline>();
         services.AddSingleton<FencedSessionFactory>();
@@ -133,6 +134,11 @@ public static class ServiceRegistration
         services.AddSingleton<ApplierWait>();
         services.AddSingleton<LostEventCounter>();
         services.AddSingleton<SelfFencingWait>();
+        services.AddSingleton<PromotionOutcomes>();
+        services.AddSingleton<OldPrimaryFence>();
+        services.AddSingleton<OldPrimaryReturn>();
+        services.AddSingleton<CandidateCatchUp>();
+        services.AddSingleton<GateCheck>();
         services.AddSingleton<RejoinByPosition>();
         services.AddSingleton<RejoinByRebuild>();
         services.AddSingleton<RejoinOldPrimary>();

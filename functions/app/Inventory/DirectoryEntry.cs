@@ -6,6 +6,7 @@ namespace Ham4Db.Functions.Inventory;
 /// <param name="ServerId">Identity of the server that was last seen there.</param>
 /// <param name="FirstSeen">When it was discovered (UTC).</param>
 public sealed record DirectoryEntry(InstanceKey Key, string ClusterId, string ServerId, DateTimeOffset FirstSeen)
+    : StoredRecord
 {
     /// <summary>
     /// What tells a server from others, wherever it answers: its identity; of one that tells none (MariaDB), its server_id and the name that it gives itself. That is a hint only,

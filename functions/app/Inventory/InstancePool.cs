@@ -4,4 +4,5 @@ namespace Ham4Db.Functions.Inventory;
 /// <param name="Name">Name.</param>
 /// <param name="Instances">Its instances, in the order of their keys.</param>
 /// <param name="SubmittedAt">When it was submitted last (UTC).</param>
-public sealed record InstancePool(string Name, IReadOnlyList<InstanceKey> Instances, DateTimeOffset SubmittedAt);
+public sealed record InstancePool(string Name, IReadOnlyList<InstanceKey> Instances, DateTimeOffset SubmittedAt)
+    : StoredRecord;

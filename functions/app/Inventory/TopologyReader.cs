@@ -46,7 +46,8 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     )
     {
         var known = await store.Members.ListAsync(clusterId, cancellationToken);
-        var demoted = isWithoutDemoted ? (await store.States.GetAsync(clusterId, cancellationToken)).Demoted : [];
+        var state = await store.States.GetAsync(clusterId, cancellationToken);
+        var demoted = isWithoutDemoted ? state.Demoted : [];
         var probed = await Task.WhenAll(
             known.Select(async member =>
             {
@@ -55,7 +56,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
                     return member with { IsLastCheckValid = false };
                 }
                 var outcome = await engines.For(member.Key).ProbeAsync(member.Key, timeout, cancellationToken);
-                return Apply(member, outcome, time.GetUtcNow());
+                return Record(member, outcome, state, time);
             })
         );
         return Compose(clusterId, probed, await store.States.GetAsync(clusterId, cancellationToken));
@@ -74,14 +75,16 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     )
     {
         var asked = living.ToHashSet();
+        var state = await store.States.GetAsync(clusterId, cancellationToken);
         var known = await store.Members.ListAsync(clusterId, cancellationToken);
         var seen = await Task.WhenAll(
             known.Select(async member =>
                 asked.Contains(member.Key)
-                    ? Apply(
+                    ? Record(
                         member,
                         await engines.For(member.Key).ProbeAsync(member.Key, timeout, cancellationToken),
-                        time.GetUtcNow()
+                        state,
+                        time
                     )
                     : member with
                     {
@@ -90,6 +93,26 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
             )
         );
         return Compose(clusterId, seen, await store.States.GetAsync(clusterId, cancellationToken));
+    }
+
+    /// <summary>The member after a probe, marked with the clock and the decisions under which the probe ran.</summary>
+    /// <param name="member">The member before the probe.</param>
+    /// <param name="outcome">The probe's outcome.</param>
+    /// <param name="state">The decisions that were known when the probe began.</param>
+    /// <param name="time">The clock.</param>
+    public static ClusterMember Record(
+        ClusterMember member,
+        ProbeOutcome outcome,
+        ClusterState state,
+        TimeProvider time
+    )
+    {
+        var clock = time.GetClockMark();
+        return Apply(clock.Align(member), outcome, time.GetUtcNow()) with
+        {
+            Clock = clock,
+            ProbedAfterEpoch = outcome.Succeeded ? state.LatestPromotion?.Epoch ?? 0 : member.ProbedAfterEpoch,
+        };
     }
 
     /// <summary>The member after a probe.</summary>
@@ -108,6 +131,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
                 LastChecked = now,
                 LastCheckError = "",
                 IsKnownDown = false,
+                RefusesConnections = false,
                 IsUnseen = false,
                 LostAtRestart = snapshot.Replication is null ? member.LostAtRestart : "",
                 RestartedReadOnly =
@@ -125,6 +149,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
                 LastChecked = now,
                 LastCheckError = outcome.Failure.Message,
                 IsKnownDown = outcome.Failure.IsDown,
+                RefusesConnections = outcome.Failure.Kind == ProbeFailureKind.Refused,
             };
 
     // The process that gave it another for a while may have died, or be another than this.
@@ -135,7 +160,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
 
     private static bool LostWritesAtRestart(ClusterMember before, InstanceSnapshot now) =>
         before is { IsUnseen: false, Snapshot: { IsReadOnly: false, Replication: null } }
-        && now.FindStart() > before.Snapshot.SeenAt;
+        && now.HasRestartedSince(before.Snapshot);
 
     // Further commits may still enter MySQL's binary log while all of them wait; none of them counts as executed.
     private static bool StandsStill(InstanceSnapshot before, InstanceSnapshot now) =>
@@ -149,7 +174,8 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     public ClusterTopology Compose(string clusterId, IReadOnlyCollection<ClusterMember> members, ClusterState state)
     {
         var now = time.GetUtcNow();
-        var decided = NamedChannels.Place(members).Select(member => Decide(member, state, now)).ToList();
+        var clock = time.GetClockMark();
+        var decided = NamedChannels.Place(members).Select(member => Decide(clock.Align(member), state, now)).ToList();
         var topology = new ClusterTopology(clusterId, decided);
         var errant = decided.Select(m => m with { ErrantGtidSet = Errant(topology, m, state) });
         return new ClusterTopology(clusterId, errant, ClusterAlias.Suggested(topology, state))
@@ -175,19 +201,21 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
                 : (PromotionRule?)null;
         return member with
         {
-            Snapshot = Promoted(member.Snapshot, state),
+            Snapshot = Promoted(member, state),
             InMaintenance = state.Maintenance.TryGetValue(row, out var maintenance) && maintenance.IsActive(now),
             Downtime = state.Downtimes.TryGetValue(row, out var downtime) && downtime.EndsAt > now ? downtime : null,
             PromotionRule = registered ?? member.Snapshot.DetectedPromotionRule ?? PromotionRule.Neutral,
             VirtualHost = state.VirtualNames.GetValueOrDefault(row, ""),
             IsDemoted = state.Demoted.Any(d => d.Matches(member.Snapshot)),
+            IsUnfenced = state.Demoted.Any(d => d.IsUnfenced && d.Matches(member.Snapshot)),
         };
     }
 
     // A new primary that dies before it was probed as one is a dead primary all the same, and not a dead replica of the old one.
-    private static InstanceSnapshot Promoted(InstanceSnapshot snapshot, ClusterState state)
+    private static InstanceSnapshot Promoted(ClusterMember member, ClusterState state)
     {
-        if (state.LatestPromotion is not { } latest || latest.Key != snapshot.Key || snapshot.SeenAt >= latest.At)
+        var snapshot = member.Snapshot;
+        if (state.LatestPromotion is not { } latest || latest.Key != snapshot.Key || latest.Precedes(member))
         {
             return snapshot;
         }

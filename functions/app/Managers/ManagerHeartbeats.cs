@@ -10,6 +10,7 @@ namespace Ham4Db.Functions.Managers;
 public sealed class ManagerHeartbeats(
     FleetStore store,
     ThisManager self,
+    PrimarySuspicions suspicions,
     TimeProvider time,
     ILogger<ManagerHeartbeats> logger
 )
@@ -172,7 +173,7 @@ public sealed class ManagerHeartbeats(
         try
         {
             var without = store.DetachedSince;
-            await store.Managers.SaveAsync(Describe(), cancellationToken);
+            await store.Managers.SaveAsync(suspicions.AddTo(Describe()), cancellationToken);
             var began = time.GetTimestamp();
             var found = await store.Managers.ListAsync(cancellationToken);
             if (without != store.DetachedSince)
@@ -180,6 +181,7 @@ public sealed class ManagerHeartbeats(
                 return;
             }
             Take(found, began, without);
+            suspicions.BeginChecking(Living.Where(manager => manager.Name != Name), cancellationToken);
             foreach (var gone in found.Where(manager => IsForgotten(manager.Name)))
             {
                 await store.Managers.RemoveAsync(gone.Name, cancellationToken);

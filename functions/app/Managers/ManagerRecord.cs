@@ -15,4 +15,13 @@ public sealed record ManagerRecord(string Name, string Address, long Beat, DateT
 
     /// <summary>Shards of which it can reach nothing, and that others are to probe if they can.</summary>
     public IReadOnlyList<int> OutOfReach { get; init; } = [];
+
+    /// <summary>The primaries that are silent toward it. It asks the other managers to try them.</summary>
+    public IReadOnlyList<SuspectedPrimary> Suspects { get; init; } = [];
+
+    /// <summary>The suspects of other managers that answer this one.</summary>
+    public IReadOnlyList<InstanceKey> Reaches { get; init; } = [];
+
+    /// <summary>The suspects of other managers that do not answer this one either.</summary>
+    public IReadOnlyList<InstanceKey> Misses { get; init; } = [];
 }

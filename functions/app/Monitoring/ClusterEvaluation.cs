@@ -3,6 +3,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Store;
 
@@ -15,6 +16,8 @@ public sealed class ClusterEvaluation(
     RecoveryTrigger trigger,
     OrphanedWork orphans,
     RejoinTrigger rejoins,
+    DemotionReview demotions,
+    WriteFence fence,
     DetectionTrigger detections,
     ClusterStateWriter writer,
     StartThrottle starts,
@@ -64,7 +67,7 @@ public sealed class ClusterEvaluation(
             var topology =
                 silent.Count == 0
                     ? cluster.Compose()
-                    : Compose(m => silent.Any(p => p.Replica == m.Key) ? Disconnected(m) : m);
+                    : Compose(m => silent.Any(p => p.Replica == m.Key) ? m.AsDisconnected() : m);
             var findings = Analyze(topology);
             if (
                 !isUrgent
@@ -116,19 +119,9 @@ public sealed class ClusterEvaluation(
         await trigger.StartAsync(record, topology, silent, client, cancellationToken);
         await writer.WriteAsync(record, topology, cancellationToken);
         await detections.SignalAsync(record, topology, client, cancellationToken);
+        await demotions.ReviewAsync(topology, client, cancellationToken);
         await rejoins.StartAsync(topology, cluster.State, client, cancellationToken);
     }
-
-    private static ClusterMember Disconnected(ClusterMember replica) =>
-        replica.Snapshot.Replication is { } channel
-            ? replica with
-            {
-                Snapshot = replica.Snapshot with
-                {
-                    Replication = channel with { Receiver = ReplicationThreadState.Other },
-                },
-            }
-            : replica;
 
     private ClusterTopology Compose(Func<ClusterMember, ClusterMember> change) =>
         reader.Compose(cluster.Id, [.. cluster.Members.Select(change)], cluster.State);
@@ -151,6 +144,11 @@ public sealed class ClusterEvaluation(
             if (cluster.Instances.TryGetValue(rejoined.Key, out var instance))
             {
                 instance.ProbeSoon();
+            }
+
+            if (rejoined.IsUnfenced)
+            {
+                await fence.WithdrawAsync(rejoined.Key, cancellationToken);
             }
         }
 

@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Monitoring.Outages;
 using Ham4Db.Functions.PseudoGtid;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Triggers;
@@ -16,6 +17,8 @@ public static class ClusterScope
             .AddScoped<LivenessChecks>()
             .AddScoped<FailureConfirmation>()
             .AddScoped<HangCheck>()
+            .AddScoped<OutageEvidence>()
+            .AddScoped<DemotionReview>()
             .AddScoped<ClusterEvaluation>()
             .AddScoped<RecoveryTrigger>()
             .AddScoped<OrphanedWork>()

@@ -1,5 +1,7 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Monitoring.Outages;
+using Ham4Db.Functions.Recovery;
 
 namespace Ham4Db.Functions.Monitoring;
 
@@ -8,6 +10,7 @@ public sealed class FailureConfirmation(
     MonitoredCluster cluster,
     FullProbes probes,
     HangCheck hang,
+    OutageEvidence outages,
     ClusterEvaluation evaluation,
     EngineRegistry engines,
     TimeProvider time
@@ -18,6 +21,7 @@ public sealed class FailureConfirmation(
 
     private static readonly TimeSpan NoticeTime = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PingPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan OpeningTime = TimeSpan.FromSeconds(3);
 
     /// <summary>Finds out, and has the cluster evaluated by that.</summary>
@@ -38,17 +42,35 @@ public sealed class FailureConfirmation(
         }
         await cluster.ReloadAsync(cancellationToken);
         var replicas = cluster.Topology.ReplicasOf(source.Key).Select(r => cluster.Instances[r.Key]).ToList();
-        var (again, asked) = (
-            engines.For(source.Key).PingAsync(source.Key, PingTimeout, cancellationToken),
-            time.GetSteadyNow()
-        );
+        var again = PingAsync(source, PingTimeout, cancellationToken);
         await probes.ProbeAsync(replicas, cancellationToken);
+        source.Outage?.NoteReceived(replicas.Select(r => r.Member), time.GetSteadyNow());
+        var areConnected =
+            !missed.IsAlive
+            && await AreStillConnectedAsync(source, replicas, missed.Failure!, again, cancellationToken);
+
+        // Until shortly before the tolerance ends, the regular pings and probes go on and report the outage.
         IReadOnlyList<ReceiverProgress> silent = [];
-        if (
-            !missed.IsAlive && await AreStillConnectedAsync(source, replicas, missed.Failure!, again, cancellationToken)
-        )
+        var toleranceEnd = outages.ToleranceEnd(source);
+        var remaining = toleranceEnd - time.GetSteadyNow();
+        if (remaining <= FailoverTimeouts.HangCheckLead && !missed.IsAlive)
         {
-            silent = await hang.RunAsync(source, replicas, again, asked - PingTimeout, cancellationToken);
+            if (areConnected)
+            {
+                using var checkEnded = new CancellationTokenSource();
+                again = PingUntilAsync(source, again, toleranceEnd, checkEnded.Token, cancellationToken);
+                silent = await hang.RunAsync(source, replicas, again, toleranceEnd, cancellationToken);
+                await checkEnded.CancelAsync();
+            }
+            else if (remaining > TimeSpan.Zero && source.Outage is { IsProcessDown: false } or { IsRestarting: true })
+            {
+                again = PingUntilAsync(source, again, toleranceEnd, CancellationToken.None, cancellationToken);
+            }
+        }
+
+        if (areConnected)
+        {
+            source.Outage?.NoteReplicasConnected(time.GetSteadyNow());
         }
 
         var answer = await again;
@@ -56,7 +78,8 @@ public sealed class FailureConfirmation(
         {
             return;
         }
-        probes.Record(source, new ProbeOutcome(null, failure with { IsPartial = answer.IsAlive }));
+
+        probes.RecordFailure(source, failure with { IsPartial = answer.IsAlive });
         await evaluation.RunAfterFailureAsync(silent, client, cancellationToken);
         if (silent.Count == 0 || await IsRecoveryOpenedAsync(cancellationToken))
         {
@@ -68,6 +91,47 @@ public sealed class FailureConfirmation(
         await evaluation.RunAfterFailureAsync([], client, cancellationToken);
     }
 
+    private async Task<LivenessOutcome> PingAsync(
+        InstanceProbeState source,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        var asked = time.GetSteadyNow();
+        var answer = await engines.For(source.Key).PingAsync(source.Key, timeout, cancellationToken);
+        source.NotePing(answer, asked);
+        return answer;
+    }
+
+    /// <summary>Pings until the source answers, stops refusing or starts to, or the time is over.</summary>
+    private async Task<LivenessOutcome> PingUntilAsync(
+        InstanceProbeState source,
+        Task<LivenessOutcome> first,
+        DateTimeOffset end,
+        CancellationToken stop,
+        CancellationToken cancellationToken
+    )
+    {
+        var answer = await first;
+        var wasDown = source.Outage?.IsProcessDown;
+        while (!answer.IsAlive && !stop.IsCancellationRequested && source.Outage?.IsProcessDown == wasDown)
+        {
+            var remaining = end - time.GetSteadyNow();
+            if (remaining <= TimeSpan.Zero)
+            {
+                break;
+            }
+
+            // Timers count whole milliseconds, and a refused ping returns immediately.
+            var slice = remaining < PingTimeout ? remaining + TimeSpan.FromMilliseconds(1) : PingTimeout;
+            var pause = Task.Delay(slice < PingPause ? slice : PingPause, time, cancellationToken);
+            answer = await PingAsync(source, slice, cancellationToken);
+            await pause;
+        }
+
+        return answer;
+    }
+
     private async Task<bool> AreStillConnectedAsync(
         InstanceProbeState source,
         List<InstanceProbeState> replicas,
@@ -76,6 +140,11 @@ public sealed class FailureConfirmation(
         CancellationToken cancellationToken
     )
     {
+        if (replicas.Count == 0)
+        {
+            return false;
+        }
+
         // Where the connection broke an instant ago the replicas are about to notice.
         var end = time.GetSteadyNow() + (failure.Kind is ProbeFailureKind.Timeout ? TimeSpan.Zero : NoticeTime);
         for (

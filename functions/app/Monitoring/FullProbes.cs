@@ -1,4 +1,5 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring.Measurements;
@@ -51,6 +52,7 @@ public sealed class FullProbes(
     public Task ProbeAsync(IEnumerable<InstanceProbeState> instances, CancellationToken cancellationToken)
     {
         var earlier = _earlier.Add(cluster.Members, cluster.Instances.Values.Any(IsPrimaryAway));
+        var state = cluster.State;
         return Task.WhenAll(
             instances.Select(async instance =>
             {
@@ -78,14 +80,18 @@ public sealed class FullProbes(
                 }
                 else
                 {
-                    Record(instance, outcome, await FindLostAsync(instance, outcome, earlier, cancellationToken));
+                    var lost = await FindLostAsync(instance, outcome, earlier, cancellationToken);
+                    Record(instance, outcome, state, lost);
                 }
             })
         );
     }
 
-    /// <summary>Takes the outcome of a probe, and what the instance lost at its restart.</summary>
-    public void Record(InstanceProbeState instance, ProbeOutcome outcome, string lost = "")
+    /// <summary>Records that an instance did not answer a ping.</summary>
+    public void RecordFailure(InstanceProbeState instance, ProbeFailure failure) =>
+        Record(instance, new ProbeOutcome(null, failure), cluster.State, lost: "");
+
+    private void Record(InstanceProbeState instance, ProbeOutcome outcome, ClusterState state, string lost)
     {
         var now = time.GetSteadyNow();
         // One that answers the short question all the time is not out of reach.
@@ -101,7 +107,7 @@ public sealed class FullProbes(
         {
             Log.ProbeFailed(logger, instance.Key, failure.Message);
         }
-        var member = TopologyReader.Apply(instance.Member, outcome, time.GetUtcNow());
+        var member = TopologyReader.Record(instance.Member, outcome, state, time);
         if (outcome.Snapshot is { } seen)
         {
             member = member with
@@ -133,13 +139,14 @@ public sealed class FullProbes(
         {
             return "";
         }
-        var before = instance.Unjudged ?? instance.Member;
+        var clock = time.GetClockMark();
+        var before = clock.Align(instance.Unjudged ?? instance.Member);
         var lost = RestartedPrimary.IsSeen(before, now)
             ? await RestartedPrimary.FindLostAsync(
                 engines.For(instance.Key),
                 before,
                 now,
-                [.. earlier, .. cluster.Members],
+                [.. earlier.Concat(cluster.Members).Select(clock.Align)],
                 cancellationToken
             )
             : "";

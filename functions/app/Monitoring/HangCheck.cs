@@ -1,5 +1,4 @@
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Monitoring;
 
@@ -11,7 +10,6 @@ public sealed class HangCheck(
     MonitoredCluster cluster,
     FullProbes probes,
     EngineRegistry engines,
-    Ham4DbOptions options,
     TimeProvider time,
     ILogger<HangCheck> logger
 )
@@ -32,14 +30,14 @@ public sealed class HangCheck(
     /// <param name="source">The source.</param>
     /// <param name="replicas">Its replicas, just probed.</param>
     /// <param name="ping">A ping under way; its answer ends the check.</param>
-    /// <param name="silentSince">When the ping before that one was sent.</param>
+    /// <param name="tolerated">When the tolerance ends, by the monotonic clock.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>All connected replicas, where all miss their heartbeats; otherwise none.</returns>
     public async Task<IReadOnlyList<ReceiverProgress>> RunAsync(
         InstanceProbeState source,
         IReadOnlyList<InstanceProbeState> replicas,
         Task<LivenessOutcome> ping,
-        DateTimeOffset silentSince,
+        DateTimeOffset tolerated,
         CancellationToken cancellationToken
     )
     {
@@ -47,7 +45,7 @@ public sealed class HangCheck(
         {
             return [];
         }
-        var tolerated = silentSince + TimeSpan.FromMilliseconds(options.HangToleranceMilliseconds);
+
         var connected = replicas.Where(IsConnected).ToList();
         await using (
             var receivers = await ReceiverWatch.OpenAsync(engines, connected.Select(r => r.Key), cancellationToken)
@@ -63,13 +61,22 @@ public sealed class HangCheck(
             var end = byHeartbeats
                 ? Later(tolerated, time.GetSteadyNow() + first.Max(p => p.HeartbeatPeriod!.Value) + Overdue)
                 : tolerated - ReconnectTime;
+            var latest = first;
             var lives = await UntilAsync(
                 end,
                 async () =>
-                    ping is { IsCompletedSuccessfully: true, Result.IsAlive: true }
-                    || !first.SequenceEqual(await receivers.ReadAsync(cancellationToken)),
+                {
+                    latest = await receivers.ReadAsync(cancellationToken);
+                    return ping is { IsCompletedSuccessfully: true, Result.IsAlive: true }
+                        || !first.SequenceEqual(latest);
+                },
                 cancellationToken
             );
+            if (latest.Except(first).Any(progress => first.Any(before => before.Replica == progress.Replica)))
+            {
+                source.Outage?.NoteHeard(time.GetSteadyNow());
+            }
+
             source.NextHangCheck = time.GetSteadyNow() + AgainAfterProgress;
             if (lives)
             {
@@ -104,7 +111,7 @@ public sealed class HangCheck(
         var windowEnds = await Task.WhenAll(
             replicas.Where(IsConnected).Select(replica => ReconnectAsync(replica.Member.Snapshot, cancellationToken))
         );
-        await UntilAsync(
+        var hasReconnected = await UntilAsync(
             windowEnds.Append(tolerated).Max(),
             async () =>
             {
@@ -113,6 +120,11 @@ public sealed class HangCheck(
             },
             cancellationToken
         );
+        if (hasReconnected)
+        {
+            source.Outage?.NoteHeard(time.GetSteadyNow());
+        }
+
         await cluster.AuditAsync(
             "reconnect-replicas",
             source.Key,

@@ -1,3 +1,6 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Monitoring.Outages;
+
 namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>What the prober remembers of one instance between probes. Times are steady where nothing else is said.</summary>
@@ -37,6 +40,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
 
     /// <summary>When it last said that it lives; null where it has not, or was not asked.</summary>
     public DateTimeOffset? AnsweredAt { get; private set; }
+
+    /// <summary>The present outage; null while it answers pings.</summary>
+    public OutageState? Outage { get; private set; }
 
     /// <summary>When its replicas may next be asked whether it hangs; null when they were not since it last answered.</summary>
     public DateTimeOffset? NextHangCheck { get; set; }
@@ -138,4 +144,20 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
 
     /// <summary>Counts an answered ping.</summary>
     public void Answered(DateTimeOffset now) => (MissedAnswers, AnsweredAt, NextHangCheck) = (0, now, null);
+
+    /// <summary>Begins, continues or ends the outage by the answer to a ping.</summary>
+    /// <param name="answer">The answer.</param>
+    /// <param name="asked">When the ping was sent.</param>
+    public void NotePing(LivenessOutcome answer, DateTimeOffset asked)
+    {
+        // A server that rejects our login is not silent. One that says that it is starting is not back yet.
+        if (answer.Failure is not { } failure || (answer.IsAlive && !failure.IsRestarting))
+        {
+            Outage = null;
+            return;
+        }
+
+        Outage ??= new OutageState(asked);
+        Outage.Note(failure, asked);
+    }
 }

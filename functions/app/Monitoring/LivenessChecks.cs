@@ -1,4 +1,5 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Monitoring.Outages;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Telemetry;
 
@@ -11,6 +12,7 @@ public sealed class LivenessChecks(
     FailureConfirmation confirmation,
     ClusterEvaluation evaluation,
     DemotedPrimaryFencer fencer,
+    OutageEvidence outages,
     EngineRegistry engines,
     ServiceMetrics metrics,
     PingInterval interval,
@@ -81,7 +83,15 @@ public sealed class LivenessChecks(
             {
                 continue;
             }
-            if (await fencer.FenceIfDemotedAsync(instance.Member.Snapshot, answer, cancellationToken))
+            instance.NotePing(answer, asked);
+            outages.Publish(instance);
+            var wasFenced = await fencer.FenceIfDemotedAsync(
+                instance.Member.Snapshot,
+                answer,
+                client,
+                cancellationToken
+            );
+            if (wasFenced)
             {
                 instance.ProbeSoon();
             }

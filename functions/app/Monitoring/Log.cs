@@ -51,4 +51,17 @@ internal static partial class Log
         "No Pseudo-GTID entry can be written on {Instance}; it needs DROP on `_pseudo_gtid_`: {Reason}"
     )]
     public static partial void PseudoGtidNotWritten(ILogger logger, InstanceKey instance, string reason);
+
+    [LoggerMessage(1014, LogLevel.Warning, "The recovery of {Instance} does not start: {Reason}")]
+    public static partial void Refused(ILogger logger, InstanceKey instance, string reason);
+
+    [LoggerMessage(1015, LogLevel.Error, "{Problem}")]
+    public static partial void NotFenced(ILogger logger, string problem);
+
+    [LoggerMessage(
+        1016,
+        LogLevel.Warning,
+        "Demoted primary {Instance} is accepted as the primary, because the other members replicate from it"
+    )]
+    public static partial void AcceptedAsPrimary(ILogger logger, InstanceKey instance);
 }

@@ -16,7 +16,7 @@ public static class RestartedPrimary
     public static bool IsSeen(ClusterMember before, InstanceSnapshot now) =>
         now.Replication is null
         && before is { IsUnseen: false, LostAtRestart.Length: 0, Snapshot.Replication: null }
-        && (before.RestartedReadOnly || IsNew(before, now) || before.Snapshot.StartedAt != now.StartedAt);
+        && (before.RestartedReadOnly || now.HasRestartedSince(before.Snapshot));
 
     /// <summary>What it wrote itself in an earlier life and lacks now, or has used the GTIDs of again; empty for nothing, null while it does not tell with what it started.</summary>
     /// <param name="engine">Its engine.</param>
@@ -47,18 +47,13 @@ public static class RestartedPrimary
         // It may have taken writes since, under the GTIDs of what it lost: its log tells with what it started.
         var known = members.Where(m => IsSurelyFromBefore(m, now)).Select(m => m.Snapshot.ExecutedGtidSet).ToList();
         // Only of one that has been a primary ever since: as a replica it may have fetched what it had lost.
-        if (known.Count == 0 || !IsNew(before, now))
+        if (known.Count == 0 || !now.HasRestartedSince(before.Snapshot))
         {
             return "";
         }
         var began = await ReadBeginningAsync(engine, now.Key, cancellationToken);
         return began is not { Length: > 0 } ? began : OlderState.Lost(now with { ExecutedGtidSet = began }, known);
     }
-
-    // A start right after the last look may seem to lie before it.
-    private static bool IsNew(ClusterMember before, InstanceSnapshot now) =>
-        now.FindStart() + (now.UptimeSeconds < before.Snapshot.UptimeSeconds ? Inexact : TimeSpan.Zero)
-        > before.Snapshot.SeenAt;
 
     // What a replica has of it, and cannot have got since.
     private static bool IsFromBefore(InstanceSnapshot replica, InstanceSnapshot primary) =>

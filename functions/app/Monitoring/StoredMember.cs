@@ -14,6 +14,7 @@ public sealed class StoredMember(ClusterMember member)
             member with
             {
                 LastChecked = default,
+                Clock = null,
                 Snapshot = member.Snapshot with { SeenAt = default, UptimeSeconds = 0, ProbeDuration = default },
             }
         );

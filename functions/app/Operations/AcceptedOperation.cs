@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Operations;
 /// The promise to run an operation or a recovery, written before it is started, so that whoever asked can find out what became of it whatever happens meanwhile.
 /// After that only <see cref="ClusterEntity"/> changes it: it opens each once, however often it is started, or says why not.
 /// </summary>
-public sealed record AcceptedOperation
+public sealed record AcceptedOperation : StoredRecord
 {
     /// <summary>Unique id; the record of the operation or recovery has the same.</summary>
     public required string Uid { get; init; }

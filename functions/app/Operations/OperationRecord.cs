@@ -3,7 +3,7 @@ using Ham4Db.Core.Operations;
 namespace Ham4Db.Functions.Operations;
 
 /// <summary>One operation on a cluster, from its opening to its end.</summary>
-public sealed record OperationRecord
+public sealed record OperationRecord : StoredRecord
 {
     /// <summary>Unique id.</summary>
     public required string Uid { get; init; }

@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Recovery;
 /// <param name="Plan">The plan on the final positions, or the one that says why nothing is done.</param>
 /// <param name="OldPrimaryServerId">Identity of the old primary; may be empty.</param>
 /// <param name="Problem">Why the recovery must not go on; empty when it may.</param>
-public sealed record PreparedRecovery(RecoveryPlan Plan, string OldPrimaryServerId, string Problem)
+public sealed record PreparedRecovery(RecoveryPlan Plan, string OldPrimaryServerId, string Problem) : IStepReport
 {
     /// <summary>The old primary passed on every transaction before it acknowledged it, and all to whom it did so were asked.</summary>
     public bool WasLossless { get; init; }
@@ -20,4 +20,10 @@ public sealed record PreparedRecovery(RecoveryPlan Plan, string OldPrimaryServer
 
     /// <summary>The process that prepared it, and has seen what it says.</summary>
     public string SeenBy { get; init; } = Evidence.ThisProcess;
+
+    /// <summary>The old primary did not confirm its fence, and is not known to be down.</summary>
+    public bool IsUnfenced { get; init; }
+
+    /// <inheritdoc/>
+    public StepResult ToResult() => Problem.Length == 0 ? StepResult.Done : StepResult.NotDone(Problem);
 }

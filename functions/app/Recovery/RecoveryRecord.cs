@@ -5,7 +5,7 @@ using Ham4Db.Functions.Clusters;
 namespace Ham4Db.Functions.Recovery;
 
 /// <summary>One recovery of a cluster, from its opening to its acknowledgement.</summary>
-public sealed record RecoveryRecord
+public sealed record RecoveryRecord : StoredRecord
 {
     /// <summary>Unique id.</summary>
     public required string Uid { get; init; }

@@ -5,7 +5,7 @@ using Ham4Db.Core.Ports;
 namespace Ham4Db.Functions.Recovery;
 
 /// <summary>Input of a recovery.</summary>
-public sealed record RecoveryRequest
+public sealed record RecoveryRequest : StoredRecord
 {
     /// <summary>Actor of recoveries that nobody asked for.</summary>
     public const string AutomaticActor = "ham4db";
@@ -76,4 +76,13 @@ public sealed record RecoveryRequest
 
     /// <summary>When the trouble was first noticed (UTC).</summary>
     public DateTimeOffset? NoticedAt { get; init; }
+
+    /// <summary>What the monitor had observed of the primary; null if it answers, and for an operator's command.</summary>
+    public PrimaryOutage? Outage { get; init; }
+
+    /// <summary>
+    /// On how many servers the recovery must hold its lock, as far as that many answer: the size of the quorum that
+    /// let it start. 0 where no quorum applies.
+    /// </summary>
+    public int LockQuorum { get; init; }
 }

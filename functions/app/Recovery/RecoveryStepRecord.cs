@@ -18,7 +18,7 @@ public sealed record RecoveryStepRecord(
     DateTimeOffset StartedAt,
     DateTimeOffset? EndedAt,
     string Error
-)
+) : StoredRecord
 {
     /// <summary>Error of a step in which the process died. Its recovery went on at the next start, with a step of its own where one was needed.</summary>
     public const string Interrupted =
@@ -32,4 +32,7 @@ public sealed record RecoveryStepRecord(
 
     /// <summary>Without GTIDs: where the old primary's log ends for the candidate, and where the candidate's own log stands then; null for other steps.</summary>
     public PositionEquivalence? Place { get; init; }
+
+    /// <summary>The step failed in a way that leaves open whether it took effect.</summary>
+    public bool MayHaveHappened { get; init; }
 }

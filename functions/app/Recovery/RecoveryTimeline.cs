@@ -1,4 +1,5 @@
 using Ham4Db.Core.Operations;
+using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Telemetry;
@@ -10,6 +11,9 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
 {
     /// <summary>The step that makes an old primary read-only.</summary>
     public const string Fence = "fence-old-primary";
+
+    /// <summary>The step that records that a fence, which was not confirmed at the time, is confirmed now.</summary>
+    public const string ConfirmFence = "confirm-fence";
 
     /// <summary>The step that stops a replica receiving from the old primary.</summary>
     public const string StopReceiver = "stop-receiver";
@@ -86,7 +90,15 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
         }
         catch (Exception exception)
         {
-            record = record with { EndedAt = time.GetUtcNow(), Error = exception.Message };
+            record = record with
+            {
+                EndedAt = time.GetUtcNow(),
+                Error = exception.Message,
+                MayHaveHappened =
+                    exception
+                        is not RecoverySupersededException
+                            and not InstanceOperationException { MayStillHappen: false },
+            };
             throw;
         }
         finally

@@ -10,6 +10,7 @@ namespace Ham4Db.Functions.ServiceDiscovery;
 /// <param name="IPv4">Address of the primary's host; empty while unknown.</param>
 /// <param name="IPv6">The same of the other family.</param>
 public sealed record PrimaryEndpoint(string Key, string ClusterId, InstanceKey Primary, string IPv4, string IPv6)
+    : StoredRecord
 {
     private static readonly string[] Endings = ["/hostname", "/port", "/ipv4", "/ipv6", "/epoch"];
 

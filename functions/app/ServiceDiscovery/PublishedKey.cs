@@ -4,4 +4,4 @@ namespace Ham4Db.Functions.ServiceDiscovery;
 /// <param name="Target">The store's name.</param>
 /// <param name="Row">The key as it was then.</param>
 /// <param name="Epoch">The cluster's epoch then.</param>
-public sealed record PublishedKey(string Target, PrimaryEndpoint Row, long Epoch);
+public sealed record PublishedKey(string Target, PrimaryEndpoint Row, long Epoch) : StoredRecord;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Ham4Db.Functions.Store;
 
@@ -13,6 +14,7 @@ public static class FleetJson
             IgnoreReadOnlyProperties = true,
             DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
             Converters = { new JsonStringEnumConverter() },
+            TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { KeepUnknownMembers } },
         };
 
     /// <summary>The text of a row.</summary>
@@ -22,4 +24,19 @@ public static class FleetJson
     public static T Read<T>(string json) =>
         JsonSerializer.Deserialize<T>(json, Options)
         ?? throw new JsonException($"A row of {typeof(T).Name} holds nothing.");
+
+    private static void KeepUnknownMembers(JsonTypeInfo type)
+    {
+        if (type.Kind != JsonTypeInfoKind.Object || !type.Type.IsAssignableTo(typeof(StoredRecord)))
+        {
+            return;
+        }
+
+        var unknown = type.CreateJsonPropertyInfo(typeof(Dictionary<string, JsonElement>), "unknownMembers");
+        unknown.Get = record => ((StoredRecord)record).GetUnknownMembers();
+        unknown.Set = (record, members) =>
+            ((StoredRecord)record).SetUnknownMembers((Dictionary<string, JsonElement>?)members);
+        unknown.IsExtensionData = true;
+        type.Properties.Add(unknown);
+    }
 }

@@ -1,7 +1,7 @@
 namespace Ham4Db.Functions.Store;
 
 /// <summary>A call that is done once, however often it is made.</summary>
-public sealed record IdempotentCall
+public sealed record IdempotentCall : StoredRecord
 {
     /// <summary>What was asked, so that a key that is used for something else is noticed.</summary>
     public required string Fingerprint { get; init; }

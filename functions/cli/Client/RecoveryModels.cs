@@ -77,3 +77,13 @@ internal sealed record RejoinModel(
     string Problem,
     bool IsAccepted
 );
+
+/// <summary>A demoted server that was accepted as the primary.</summary>
+/// <param name="Instance">The server.</param>
+/// <param name="Demoted">The servers that were demoted in its place.</param>
+/// <param name="IsReadOnly">The server is still read-only.</param>
+internal sealed record AcceptedPrimaryModel(
+    InstanceAddress Instance,
+    IReadOnlyList<InstanceAddress> Demoted,
+    bool IsReadOnly
+);

@@ -98,4 +98,16 @@ public static class BlockerCode
 
     /// <summary>An instance that cannot be reached may accept writes.</summary>
     public const string MayBeWritable = "may-be-writable";
+
+    /// <summary>Too few members confirm what an automatic recovery rests on.</summary>
+    public const string NoQuorum = "no-quorum";
+
+    /// <summary>Another manager still reaches the primary, or has not answered yet.</summary>
+    public const string Vetoed = "vetoed";
+
+    /// <summary>The primary has not been away for longer than the cluster tolerates.</summary>
+    public const string WithinTolerance = "within-tolerance";
+
+    /// <summary>So many primaries are silent together that an operator decides.</summary>
+    public const string FleetOutage = "fleet-outage";
 }

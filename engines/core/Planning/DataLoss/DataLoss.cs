@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Planning;
 /// <param name="Durability">What the cluster's replication promises at all.</param>
 /// <param name="MissingGtidSet">Transactions that some instance, reachable or not, is known to have had and the new primary would not; empty for none.</param>
 /// <param name="Description">One sentence for people; it also says what cannot be known.</param>
-public sealed record DataLoss(DurabilityClass Durability, string MissingGtidSet, string Description)
+public sealed record DataLoss(DurabilityClass Durability, string MissingGtidSet, string Description) : StoredRecord
 {
     /// <summary>Without GTIDs: the part of the old primary's binary log that somebody is known to have had and the new primary would not; null for none.</summary>
     public LogPart? MissingLog { get; init; }
@@ -22,4 +22,7 @@ public sealed record DataLoss(DurabilityClass Durability, string MissingGtidSet,
 
     /// <summary>Whether something known would be lost.</summary>
     public bool IsKnown => MissingGtidSet.Length > 0 || MissingLog is not null;
+
+    /// <summary>What the old primary turned out to have when it returned, such as "3 transactions"; null until then.</summary>
+    public string? Correction { get; init; }
 }

@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Planning;
 static class LossEstimate
 {
     // Milliseconds: a semi-synchronous primary that gives up sooner may do so before it is replaced and its clients have left.
-    const long ShortestSafeTimeout = 60_000;
+    internal const long ShortestSafeTimeout = 60_000;
 
     // The instances of a cluster are looked at together.
     static readonly TimeSpan OneLook = TimeSpan.FromSeconds(1);

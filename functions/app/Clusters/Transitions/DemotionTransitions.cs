@@ -1,3 +1,6 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Clusters.Transitions;
@@ -31,6 +34,71 @@ internal static class DemotionTransitions
             Demoted = rejoined
                 ? [.. state.Demoted.Where(d => d.Key != report.Key)]
                 : [.. state.Demoted.Select(d => d.Key == report.Key ? Tried(d, report) : d)],
+        };
+    }
+
+    /// <summary>Notes that a demoted primary was seen read-only or stopped.</summary>
+    public static ClusterState ConfirmFence(ClusterState state, InstanceKey key) =>
+        state with
+        {
+            Demoted = [.. state.Demoted.Select(d => d.Key == key ? d with { IsUnfenced = false } : d)],
+        };
+
+    /// <summary>The recovery without its warning that the old primary is not fenced.</summary>
+    public static RecoveryRecord ConfirmFence(RecoveryRecord recovery, InstanceKey key) =>
+        recovery with
+        {
+            Errors = [.. recovery.Errors.Where(error => error != OldPrimaryFence.Unconfirmed(key))],
+        };
+
+    /// <summary>The recovery with the loss that its old primary revealed when it returned.</summary>
+    public static RecoveryRecord CorrectLoss(RecoveryRecord recovery, RejoinReport report)
+    {
+        if (recovery.Plan is not { } plan || plan.Loss.Correction == report.Lost)
+        {
+            return recovery;
+        }
+
+        // A primary that waited for its replicas usually dies with commits that no client has been told of.
+        var wasWaiting = plan.Loss.Verdict == LossVerdict.None && recovery.Kind == RecoveryKind.DeadPrimary;
+        var caveat = wasWaiting ? " Its commits waited for replicas, so clients may never have seen them succeed." : "";
+        var loss = plan.Loss with
+        {
+            Correction = report.Lost,
+            Verdict = wasWaiting ? LossVerdict.Possible : LossVerdict.Known,
+            MissingGtidSet = report.ErrantGtidSet ?? plan.Loss.MissingGtidSet,
+            Description =
+                $"{report.Lost} lost: found on {report.Key} when it returned, and missing on the new primary.{caveat}",
+        };
+        return recovery with { Plan = plan with { Loss = loss } };
+    }
+
+    /// <summary>Ends the demotion of a server under a new epoch, unless anything was decided since the facts were checked.</summary>
+    public static ClusterState AcceptPrimary(ClusterState state, AcceptPrimary accept, DateTimeOffset now)
+    {
+        var isQuiet = state is { ActiveRecovery: null, ActiveOperation: null } && state.Epoch == accept.Epoch;
+        if (!isQuiet || state.Demoted.FirstOrDefault(d => d.Key == accept.Key) is not { } demotion)
+        {
+            return state;
+        }
+
+        var displaced = accept.Displaced.Select(key => new DemotedInstance
+        {
+            Key = key,
+            RecoveryUid = demotion.RecoveryUid,
+            At = now,
+            Successor = accept.Key,
+            PromotedAt = accept.ExecutedGtidSet,
+        });
+        var row = FleetTables.RowKey(accept.Key);
+        return state with
+        {
+            Epoch = state.Epoch + 1,
+            LatestPromotion = new LatestPromotion(accept.Key, now) { Epoch = state.Epoch + 1 },
+            Demoted = [.. state.Demoted.Where(d => d.Key != accept.Key), .. displaced],
+            Downtimes = state
+                .Downtimes.Where(d => d.Key != row || d.Value.Reason != Downtime.LostInRecovery)
+                .ToDictionary(),
         };
     }
 

@@ -3,6 +3,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Triggers;
 
 namespace Ham4Db.Functions.Clusters.Transitions;
@@ -70,7 +71,12 @@ internal static class RecoveryTransitions
     }
 
     /// <summary>Notes the plan of the active recovery, and marks the old primary and failed candidates as demoted.</summary>
-    public static ClusterState BeginPromotion(ClusterState state, BeginPromotion begin, DateTimeOffset now)
+    public static ClusterState BeginPromotion(
+        ClusterState state,
+        BeginPromotion begin,
+        DateTimeOffset now,
+        ClockMark? clock = null
+    )
     {
         var plan = begin.Plan;
         return state with
@@ -84,6 +90,7 @@ internal static class RecoveryTransitions
                 Demote(plan.OldPrimary, begin.OldPrimaryServerId) with
                 {
                     WasLossless = begin.WasLossless,
+                    IsUnfenced = begin.IsUnfenced,
                     FilteredBy = plan.FilteredBy,
                 },
                 .. begin.FailedCandidates.Select(key => Demote(key, "")),
@@ -97,6 +104,8 @@ internal static class RecoveryTransitions
                 ServerId = serverId,
                 RecoveryUid = begin.Uid,
                 At = now,
+                Clock = clock,
+                Successor = plan.Candidate,
                 PromotedAt = plan.Steps.FirstOrDefault(s => s.Kind == PlanStepKind.WaitForApply)?.GtidSet ?? "",
             };
     }
@@ -115,9 +124,9 @@ internal static class RecoveryTransitions
             EndedAt = now,
             Status = outcome.IsSuccessful ? RecoveryStatus.Succeeded : RecoveryStatus.Failed,
             Successor = outcome.Successor,
-            Plan = outcome.Plan ?? active.Plan,
+            Plan = CorrectedPlan(active, outcome),
             LostReplicas = outcome.LostReplicas,
-            Errors = outcome.Errors,
+            Errors = [.. outcome.Errors, .. UnconfirmedFences(state, outcome)],
         };
         return state with
         {
@@ -136,7 +145,7 @@ internal static class RecoveryTransitions
                     : state.FormerAlias,
             LatestPromotion =
                 closed.Kind.ChangesPrimary() && closed.Successor is { } successor
-                    ? new LatestPromotion(successor, now)
+                    ? new LatestPromotion(successor, now) { Epoch = active.Epoch }
                     : state.LatestPromotion,
             Announced = outcome.IsSuccessful
                 ? [.. state.Announced.Where(d => d.Instance != closed.Failed)]
@@ -229,4 +238,14 @@ internal static class RecoveryTransitions
 
     private static TimeSpan BlockPeriod(Ham4DbOptions options) =>
         TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds);
+
+    // The rejoin within a takeover reports to the entity directly, so the stored plan may know more than the outcome.
+    private static RecoveryPlan? CorrectedPlan(RecoveryRecord active, RecoveryOutcome outcome) =>
+        active.Plan?.Loss.Correction is null ? outcome.Plan ?? active.Plan : active.Plan;
+
+    private static IEnumerable<string> UnconfirmedFences(ClusterState state, RecoveryOutcome outcome) =>
+        state
+            .Demoted.Where(d => d.IsUnfenced && d.RecoveryUid == outcome.Uid)
+            .Where(_ => outcome.IsSuccessful || outcome.StaysDemoted)
+            .Select(d => OldPrimaryFence.Unconfirmed(d.Key));
 }

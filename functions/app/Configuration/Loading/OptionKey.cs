@@ -56,8 +56,9 @@ internal sealed class OptionKey
             ) == JsonSerializer.Serialize(right),
             (IReadOnlyList<ProxySqlAdmin> left, IReadOnlyList<ProxySqlAdmin> right) => JsonSerializer.Serialize(left)
                 == JsonSerializer.Serialize(right),
-            (IReadOnlyDictionary<string, string> left, IReadOnlyDictionary<string, string> right) => left.Order()
-                .SequenceEqual(right.Order()),
+            (IReadOnlyDictionary<string, string> left, IReadOnlyDictionary<string, string> right) => left.SequenceEqual(
+                right
+            ),
             (IEnumerable<object> left, IEnumerable<object> right) => left.SequenceEqual(right),
             var (left, right) => left.Equals(right),
         };

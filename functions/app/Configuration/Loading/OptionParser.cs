@@ -159,7 +159,9 @@ internal sealed class OptionParser(VariableExpansion variables)
     {
         if (
             given.ValueKind != JsonValueKind.Object
-            || given.EnumerateObject().Any(pair => pair.Value.ValueKind != JsonValueKind.String)
+            || given
+                .EnumerateObject()
+                .Any(pair => pair.Value.ValueKind is not (JsonValueKind.String or JsonValueKind.Number))
         )
         {
             return null;
@@ -167,7 +169,7 @@ internal sealed class OptionParser(VariableExpansion variables)
         var map = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var pair in given.EnumerateObject())
         {
-            map[pair.Name] = expand(pair.Value.GetString()!);
+            map[pair.Name] = expand(pair.Value.ToString());
         }
         return map;
     }

@@ -19,6 +19,7 @@ internal sealed class OptionRules(
     {
         options = WithoutReader(options);
         CheckPatterns(options);
+        CheckClusterSettings(options);
         CheckFiles(options);
         CheckAddresses(options);
         CheckCombinations(options);
@@ -106,9 +107,46 @@ internal sealed class OptionRules(
                 ClusterFilters.PatternOf(filter)
             );
         }
-        foreach (var filter in options.DataLossPolicyByCluster.Keys)
+    }
+
+    private void CheckClusterSettings(Ham4DbOptions options)
+    {
+        CheckByCluster(
+            nameof(options.DataLossPolicyByCluster),
+            options.DataLossPolicyByCluster,
+            value => Enum.GetNames<DataLossPolicy>().Contains(value.Trim(), StringComparer.OrdinalIgnoreCase),
+            "none, prefer, require"
+        );
+        CheckByCluster(
+            nameof(options.FailoverQuorumByCluster),
+            options.FailoverQuorumByCluster,
+            value => value.ToLowerInvariant() is FailoverQuorums.Majority or FailoverQuorums.Any,
+            "majority, any"
+        );
+        CheckByCluster(
+            nameof(options.HangToleranceMillisecondsByCluster),
+            options.HangToleranceMillisecondsByCluster,
+            value =>
+                int.TryParse(value, out var milliseconds)
+                && milliseconds is >= Ham4DbOptions.MinHangTolerance and <= Ham4DbOptions.MaxHangTolerance,
+            $"a whole number from {Ham4DbOptions.MinHangTolerance} to {Ham4DbOptions.MaxHangTolerance}"
+        );
+    }
+
+    private void CheckByCluster(
+        string key,
+        IReadOnlyDictionary<string, string> byCluster,
+        Func<string, bool> isValid,
+        string allowed
+    )
+    {
+        foreach (var (filter, value) in byCluster)
         {
-            CheckPattern(nameof(options.DataLossPolicyByCluster), filter, ClusterFilters.PatternOf(filter));
+            CheckPattern(key, filter, ClusterFilters.PatternOf(filter));
+            if (!isValid(value))
+            {
+                Fail(key, $"{key} is \"{value}\" for \"{filter}\"; allowed: {allowed}.");
+            }
         }
     }
 
@@ -249,16 +287,6 @@ internal sealed class OptionRules(
 
     private void CheckCombinations(Ham4DbOptions options)
     {
-        foreach (var (filter, policy) in options.DataLossPolicyByCluster)
-        {
-            if (!Enum.TryParse<DataLossPolicy>(policy, ignoreCase: true, out _) || int.TryParse(policy, out _))
-            {
-                Fail(
-                    nameof(options.DataLossPolicyByCluster),
-                    $"DataLossPolicyByCluster is \"{policy}\" for \"{filter}\"; allowed: none, prefer, require."
-                );
-            }
-        }
         if (
             options is
             { FailMasterPromotionIfSQLThreadNotUpToDate: true, DelayMasterPromotionIfSQLThreadNotUpToDate: true }

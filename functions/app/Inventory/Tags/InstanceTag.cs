@@ -4,7 +4,7 @@ namespace Ham4Db.Functions.Inventory.Tags;
 /// <param name="Key">The instance.</param>
 /// <param name="Name">Name, unique per instance.</param>
 /// <param name="Value">Value; may be empty.</param>
-public sealed record InstanceTag(InstanceKey Key, string Name, string Value)
+public sealed record InstanceTag(InstanceKey Key, string Name, string Value) : StoredRecord
 {
     /// <summary>As people read it: the name, with the value where there is one.</summary>
     public string Display => Value.Length == 0 ? Name : $"{Name}={Value}";

@@ -9,7 +9,7 @@ namespace Ham4Db.Functions.Managers.Leases;
 /// <param name="Term">Rises with each owner.</param>
 /// <param name="Beat">Rises with each sign of life of the owner.</param>
 /// <param name="At">When the owner gave the last one (UTC, by its clock): to be shown, and compared with nothing.</param>
-public sealed record ShardLease(int Shard, string Owner, long Term, long Beat, DateTimeOffset At)
+public sealed record ShardLease(int Shard, string Owner, long Term, long Beat, DateTimeOffset At) : StoredRecord
 {
     /// <summary>The lease of a shard that nobody has had.</summary>
     public static ShardLease Unowned(int shard) => new(shard, Owner: "", Term: 0, Beat: 0, DateTimeOffset.MinValue);

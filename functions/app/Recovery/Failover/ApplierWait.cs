@@ -17,14 +17,18 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
 
     /// <summary>Waits until everything that was received is applied.</summary>
     /// <param name="session">The instance.</param>
-    /// <param name="isAnotherReady">Somebody else could be promoted at once.</param>
+    /// <param name="conditions">What shortens the wait.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="InstanceOperationException">It is not, and is not going to be in time.</exception>
-    public Task ForReceivedAsync(IInstanceSession session, bool isAnotherReady, CancellationToken cancellationToken) =>
+    public Task ForReceivedAsync(
+        IInstanceSession session,
+        WaitConditions conditions,
+        CancellationToken cancellationToken
+    ) =>
         WaitAsync(
             session,
             $"{session.Key} has not applied everything that it received",
-            isAnotherReady,
+            conditions,
             limit => session.WaitForRelayLogAppliedAsync(limit, cancellationToken),
             cancellationToken
         );
@@ -35,13 +39,13 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
         IInstanceSession session,
         string gtidSet,
         InstanceKey source,
-        bool isAnotherReady,
+        WaitConditions conditions,
         CancellationToken cancellationToken
     ) =>
         WaitAsync(
             session,
             $"{session.Key} did not catch up with {source}",
-            isAnotherReady,
+            conditions,
             limit => session.WaitForGtidSetAsync(gtidSet, limit, cancellationToken),
             cancellationToken
         );
@@ -52,13 +56,13 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
         IInstanceSession session,
         BinlogCoordinates position,
         InstanceKey source,
-        bool isAnotherReady,
+        WaitConditions conditions,
         CancellationToken cancellationToken
     ) =>
         WaitAsync(
             session,
             $"{session.Key} did not catch up with {source}",
-            isAnotherReady,
+            conditions,
             limit => session.WaitForPositionAsync(position, limit, cancellationToken),
             cancellationToken
         );
@@ -87,7 +91,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     private async Task WaitAsync(
         IInstanceSession session,
         string problem,
-        bool isAnotherReady,
+        WaitConditions conditions,
         Func<TimeSpan, Task<bool>> waitAsync,
         CancellationToken cancellationToken
     )
@@ -95,7 +99,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
         var isPatient = options.DelayMasterPromotionIfSQLThreadNotUpToDate;
         var limit =
             isPatient ? PatientLimit
-            : isAnotherReady ? LimitWhereAnotherIsReady
+            : conditions.IsAnotherReady ? LimitWhereAnotherIsReady
             : Limit;
         var standstill = isPatient ? TimeSpan.FromSeconds(options.ReasonableReplicationLagSeconds) : limit;
         if (await waitAsync(Slice))
@@ -110,6 +114,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
         );
         while (!await waitAsync(Slice))
         {
+            conditions.ThrowIfPointless?.Invoke();
             var now = await PlaceAsync(session, cancellationToken);
             if (now != before)
             {
@@ -130,7 +135,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
             if (time.GetElapsedTime(started) >= limit)
             {
                 throw new InstanceOperationException(
-                    $"{problem} within {limit}{(isAnotherReady && !isPatient ? ", and another is ready" : "")}; it was not promoted."
+                    $"{problem} within {limit}{(conditions.IsAnotherReady && !isPatient ? ", and another is ready" : "")}; it was not promoted."
                 );
             }
         }
@@ -145,3 +150,8 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
         return (snapshot.Replication?.Executed ?? BinlogCoordinates.None, snapshot.ExecutedGtidSet);
     }
 }
+
+/// <summary>What shortens the wait for an applier.</summary>
+/// <param name="IsAnotherReady">Another candidate could be promoted immediately.</param>
+/// <param name="ThrowIfPointless">Runs once a second between statements, and throws to end the wait.</param>
+public sealed record WaitConditions(bool IsAnotherReady, Action? ThrowIfPointless = null);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
@@ -12,128 +11,311 @@ using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 
-/// <summary>Makes sure that the primary is dead, fences what can be fenced, cuts the replicas off from it and plans on their final positions.</summary>
+/// <summary>
+/// Prepares a failover in four phases: verify the failure under the lock, isolate the old primary, wait for its fence
+/// where that is possible, and plan on the replicas' final positions.
+/// </summary>
 public sealed class PrepareFailover(
     TopologyReader reader,
     EngineRegistry engines,
     PrimaryLock primaryLock,
-    FencedSessionFactory guard,
+    FencedSessionFactory sessions,
     FleetStore store,
-    WriteFence fence,
+    GateCheck gate,
+    OldPrimaryFence fence,
     RecoveryTimeline timeline,
     LostEventCounter losses,
     SelfFencingWait selfFencing,
-    Ham4DbOptions options
+    Ham4DbOptions options,
+    TimeProvider time
 )
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan PingTimeout = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan FenceTimeout = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(3);
-
-    /// <summary>Runs the activity. Run twice, it finds the replicas cut off already and plans the same. Where it ends with a problem, <see cref="UndoFailover"/> undoes what it did.</summary>
+    /// <summary>
+    /// Runs the activity. A second run finds the receivers stopped and makes the same plan. If it reports a problem,
+    /// <see cref="UndoFailover"/> reverts what it did.
+    /// </summary>
     [Function(DurableNames.PrepareFailover)]
     public async Task<PreparedRecovery> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var cancellationToken = context.CancellationToken;
-        var failed = input.Request.Primary;
-        var patience = Evidence.Patience(input.Request.SeenBy, ProbeTimeout);
-        await using var claim = primaryLock.Begin(input.Ticket, doubtful: [failed], cancellationToken);
-        var (topology, answer, silent) = await LookAsync(input, patience, cancellationToken);
-        if (WhyNot(topology, answer, silent, input) is { } known)
-        {
-            return known;
-        }
+        var request = input.Request;
+        await using var claim = primaryLock.Begin(
+            input.Ticket,
+            [request.Primary],
+            cancellationToken,
+            request.LockQuorum
+        );
+        var seen = await ObserveAsync(input, cancellationToken);
         try
         {
-            if (await claim.TakenAsync())
+            var refusal = Verify(input, seen);
+            if (refusal is not null)
             {
-                // What was seen is what was there before whoever had it began.
-                (topology, answer, silent) = await LookAsync(input, patience, cancellationToken);
-                if (WhyNot(topology, answer, silent, input) is { } changed)
-                {
-                    return changed;
-                }
+                return refusal;
             }
+
+            // If another manager held the lock meanwhile, the observation is stale.
+            var hadToWait = await claim.TakenAsync();
+            if (hadToWait)
+            {
+                seen = await ObserveAsync(input, cancellationToken);
+                refusal = Verify(input, seen);
+            }
+
+            return refusal ?? await PrepareAsync(input, seen, cancellationToken);
         }
         catch (RecoverySupersededException exception)
         {
-            return new PreparedRecovery(Plan(topology, input), IdentityOf(topology, failed), exception.Message);
+            return Refuse(input, seen, exception.Message);
         }
+    }
 
-        var (plan, serverId) = (Plan(topology, input), IdentityOf(topology, failed));
+    /// <summary>What forbids a plan, in words.</summary>
+    internal static string Explain(RecoveryPlan plan) => string.Join(' ', plan.Blockers.Select(b => b.Reason));
+
+    private async Task<PreparedRecovery> PrepareAsync(
+        RecoveryStepInput input,
+        Observation seen,
+        CancellationToken cancellationToken
+    )
+    {
         ConcurrentDictionary<InstanceKey, bool> overwritten = [];
-        // What stands still already, perhaps on somebody's purpose, is not to be started when this is undone.
-        Task[] StopReceivers() =>
-            [
-                .. plan
-                    .Steps.Where(s =>
-                        s.Kind == PlanStepKind.StopReceiver
-                        && topology.Members[s.Target].Snapshot.Replication?.Receiver != ReplicationThreadState.Stopped
-                    )
-                    .Select(s => StopReceiverAsync(input, s.Target, overwritten, cancellationToken)),
-            ];
-
-        try
+        var started = time.GetTimestamp();
+        var fenced = await IsolateAsync(input, seen, overwritten, cancellationToken);
+        if (fenced.Outcome != StepOutcome.NotDone && !seen.Ping.IsAlive)
         {
-            // Each moment in which they can reach a primary with an older state may spoil them.
-            var early = input.Request.Code == AnalysisCode.OutdatedPrimary ? StopReceivers() : null;
-            if (answer.IsAlive && await FenceLivingAsync(input, cancellationToken) is { Length: > 0 } unfenced)
-            {
-                await Task.WhenAll(early ?? []);
-                return new PreparedRecovery(plan, serverId, unfenced);
-            }
-
-            Task<bool>[] fences =
-            [
-                .. plan
-                    .Steps.Where(s => s.Kind == PlanStepKind.FenceOldPrimary && s.Target == failed)
-                    .Select(s => FenceAsync(input.Ticket, s, cancellationToken)),
-            ];
-            var others = plan
-                .Steps.Where(s => s.Kind == PlanStepKind.FenceOldPrimary && s.Target != failed)
-                .Select(s => FenceAsync(input.Ticket, s, cancellationToken));
-            var started = Stopwatch.GetTimestamp();
-            await Task.WhenAll([.. fences, .. others, .. early ?? StopReceivers()]);
-            var isFenced = answer.IsAlive || fences.Any(fence => fence.Result);
-            var hasWaited = !isFenced && await selfFencing.RunAsync(input.Ticket, failed, cancellationToken);
-            // A replica may have hung meanwhile, perhaps the best of them.
-            hasWaited |= !isFenced && Stopwatch.GetElapsedTime(started) > Moment;
-            if (hasWaited && await AfterWaitAsync(input, cancellationToken) is { Length: > 0 } back)
-            {
-                return new PreparedRecovery(plan, serverId, back);
-            }
-        }
-        catch (RecoverySupersededException exception)
-        {
-            return new PreparedRecovery(plan, serverId, exception.Message);
+            fenced = await AwaitFenceAsync(input, fenced, started, cancellationToken);
         }
 
-        topology = await reader.ProbeAsync(input.Ticket.ClusterId, patience, failed, cancellationToken);
-        plan = await losses.CompleteAsync(Plan(topology, input, overwritten.Keys), cancellationToken);
-        return new PreparedRecovery(plan, serverId, plan.IsExecutable ? "" : Explain(plan))
+        if (fenced.Outcome == StepOutcome.NotDone)
+        {
+            return Refuse(input, seen, fenced.Reason);
+        }
+
+        var topology = await reader.ProbeAsync(
+            input.Ticket.ClusterId,
+            ProbeTimeout(input),
+            input.Request.Primary,
+            cancellationToken
+        );
+        var plan = await losses.CompleteAsync(Plan(topology, input, overwritten.Keys), cancellationToken);
+        return new PreparedRecovery(
+            plan,
+            IdentityOf(topology, input.Request.Primary),
+            plan.IsExecutable ? "" : Explain(plan)
+        )
         {
             WasLossless = WasLossless(topology, plan),
+            IsUnfenced = !fenced.IsDone,
             Stranded = await FindStrandedAsync(topology, plan, input, cancellationToken),
         };
     }
 
-    private async Task<(ClusterTopology Topology, LivenessOutcome Answer, IReadOnlyList<InstanceKey> Silent)> LookAsync(
+    private async Task<Observation> ObserveAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    {
+        var failed = input.Request.Primary;
+        var pingTimeout = Evidence.Patience(input.Request.SeenBy, FailoverTimeouts.DeadPrimary);
+        var ping = engines.For(failed).PingAsync(failed, pingTimeout, cancellationToken);
+        var silent = FindStillSilentAsync(input.Request.SilentReplicas, cancellationToken);
+        var stopped = timeline.BegunAsync(input.Ticket, RecoveryTimeline.StopReceiver, cancellationToken);
+        var probed = await reader.ProbeAsync(input.Ticket.ClusterId, ProbeTimeout(input), failed, cancellationToken);
+        return new Observation(
+            probed,
+            Plan(probed, input),
+            await ping,
+            await silent,
+            HasIsolated: (await stopped).Count > 0
+        );
+    }
+
+    /// <summary>Why nothing may be changed; null if the failover may proceed.</summary>
+    private PreparedRecovery? Verify(RecoveryStepInput input, Observation seen)
+    {
+        var request = input.Request;
+        var topology = seen.Topology;
+        var succession = ForeignPromotion.Find(
+            topology,
+            seen.Plan.OldPrimary,
+            request.Replicas,
+            request.Replicas,
+            input.FailedCandidates
+        );
+        if (succession is not null)
+        {
+            var isSeen = topology.Members.GetValueOrDefault(succession.Successor) is { IsLastCheckValid: true };
+            return Refuse(input, seen, $"{succession.Reason} Nothing was changed.") with
+            {
+                SucceededBy = isSeen ? succession.Successor : null,
+            };
+        }
+
+        var dead = request.ReplacesLiving ? StepResult.Done : VerifyDead(seen, request.Primary);
+        if (!dead.IsDone)
+        {
+            return Refuse(input, seen, dead.Reason);
+        }
+
+        // Once this recovery has stopped the receivers, they can no longer testify. They did before it stopped them.
+        if (!seen.HasIsolated && gate.Refuse(request, seen.WithSilentDisconnected()) is { } blocker)
+        {
+            return Refuse(input, seen, $"{blocker.Reason} Nothing was changed.");
+        }
+
+        return seen.Plan.IsExecutable ? null : Refuse(input, seen, Explain(seen.Plan));
+    }
+
+    private static StepResult VerifyDead(Observation seen, InstanceKey failed)
+    {
+        if (seen.Ping.IsAlive)
+        {
+            var how = seen.Ping switch
+            {
+                { Failure: { } failure } => $" ({failure.Message})",
+                { IsWritable: false } => ", but it is read-only: make it writable, or let another take over",
+                _ => "",
+            };
+            return StepResult.NotDone($"{failed} answers again{how}; nothing was changed.");
+        }
+
+        var connected = seen
+            .Topology.ReplicasOf(failed)
+            .Where(r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true })
+            .Select(r => r.Key)
+            .Except(seen.Silent)
+            .ToList();
+        return connected.Count == 0
+            ? StepResult.Done
+            : StepResult.NotDone(
+                $"{connected.Count} of its replicas are still connected to {failed} ({string.Join(", ", connected)}); nothing was changed."
+            );
+    }
+
+    /// <summary>Fences the old primary and stops the replicas' receivers.</summary>
+    /// <returns>The result of the fence. "Not done" means that the old primary lives and refuses it.</returns>
+    private async Task<StepResult> IsolateAsync(
         RecoveryStepInput input,
-        TimeSpan patience,
+        Observation seen,
+        ConcurrentDictionary<InstanceKey, bool> overwritten,
+        CancellationToken cancellationToken
+    )
+    {
+        // A primary with an older state can corrupt its replicas at any moment, so they do not wait for its fence.
+        var stopsFirst = !seen.Ping.IsAlive || input.Request.Code == AnalysisCode.OutdatedPrimary;
+        var stopping = stopsFirst
+            ? StopReceiversAsync(input, seen, overwritten, cancellationToken)
+            : Task.CompletedTask;
+        var fencing = seen.Ping.IsAlive
+            ? FenceLivingAsync(input, cancellationToken)
+            : fence.FenceSilentAsync(
+                input.Ticket,
+                FenceStep(seen.Plan),
+                IsDown(input.Request, seen.Ping),
+                cancellationToken
+            );
+        var fencingFormer = fence.FenceFormerAsync(input.Ticket, seen.Plan, cancellationToken);
+        await Task.WhenAll(stopping, fencing, fencingFormer);
+
+        var fenced = await fencing;
+        if (!stopsFirst && fenced.Outcome != StepOutcome.NotDone)
+        {
+            await StopReceiversAsync(input, seen, overwritten, cancellationToken);
+        }
+
+        return fenced;
+    }
+
+    /// <summary>Waits for the agent of an unreachable primary to stop it. After any long wait the primary may be back.</summary>
+    private async Task<StepResult> AwaitFenceAsync(
+        RecoveryStepInput input,
+        StepResult fenced,
+        long started,
         CancellationToken cancellationToken
     )
     {
         var failed = input.Request.Primary;
-        var ping = engines
-            .For(failed)
-            .PingAsync(failed, Evidence.Patience(input.Request.SeenBy, PingTimeout), cancellationToken);
-        var silent = FindStillSilentAsync(input.Request.SilentReplicas, cancellationToken);
-        return (
-            await reader.ProbeAsync(input.Ticket.ClusterId, patience, failed, cancellationToken),
-            await ping,
-            await silent
+        var hasFencedItself = await selfFencing.RunAsync(input.Ticket, failed, cancellationToken);
+        if (!hasFencedItself && time.GetElapsedTime(started) < Evidence.Patient)
+        {
+            return fenced;
+        }
+
+        var answer = await engines.For(failed).PingAsync(failed, Evidence.Patient, cancellationToken);
+        if (!answer.IsAlive)
+        {
+            return hasFencedItself ? StepResult.Done : fenced;
+        }
+
+        return input.Request.ReplacesLiving
+            ? await FenceLivingAsync(input, cancellationToken)
+            : StepResult.NotDone($"{failed} answers again; nobody was promoted.");
+    }
+
+    private Task<StepResult> FenceLivingAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    {
+        var key = input.Request.Primary;
+        return fence.FenceLivingAsync(
+            input.Ticket,
+            key,
+            $"Make {key} read-only and end its client connections.",
+            cancellationToken
         );
+    }
+
+    private static PlanStep FenceStep(RecoveryPlan plan) =>
+        plan.Steps.First(s => s.Kind == PlanStepKind.FenceOldPrimary && s.Target == plan.OldPrimary);
+
+    private static bool IsDown(RecoveryRequest request, LivenessOutcome ping) =>
+        ping.Failure is { IsDown: true }
+        || (ping.Failure is { Kind: not ProbeFailureKind.Timeout } && request.Outage is { IsProcessDown: true })
+        || (ping.Failure is { Kind: ProbeFailureKind.Refused } && request.Outage is null);
+
+    // A receiver that is stopped already, perhaps on purpose, must not be started when the failover is undone.
+    private Task StopReceiversAsync(
+        RecoveryStepInput input,
+        Observation seen,
+        ConcurrentDictionary<InstanceKey, bool> overwritten,
+        CancellationToken cancellationToken
+    )
+    {
+        var replicas = seen
+            .Plan.Steps.Where(s => s.Kind == PlanStepKind.StopReceiver)
+            .Select(s => seen.Topology.Members[s.Target])
+            .Where(m => m.Snapshot.Replication?.Receiver != ReplicationThreadState.Stopped);
+        return Task.WhenAll(replicas.Select(m => StopReceiverAsync(input, m.Key, overwritten, cancellationToken)));
+    }
+
+    private async Task StopReceiverAsync(
+        RecoveryStepInput input,
+        InstanceKey key,
+        ConcurrentDictionary<InstanceKey, bool> overwritten,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await using var replica = await sessions.OpenAsync(input.Ticket, key, cancellationToken);
+
+            // Overwritten WAL cannot be detected after the receiver has stopped.
+            if (input.Request.Code == AnalysisCode.OutdatedPrimary)
+            {
+                var snapshot = await replica.Session.ProbeAsync(cancellationToken);
+                if (OlderState.IsOverwritten(snapshot))
+                {
+                    overwritten[key] = true;
+                }
+            }
+
+            await replica.ChangeAsync(
+                RecoveryTimeline.StopReceiver,
+                $"Stop receiving on {key}, so that its position is final.",
+                session => session.StopReceiverAsync(cancellationToken),
+                cancellationToken
+            );
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            // The next probe sees the replica as it is, and the final plan is made from that.
+        }
     }
 
     private async Task<IReadOnlyList<InstanceKey>> FindStillSilentAsync(
@@ -146,40 +328,9 @@ public sealed class PrepareFailover(
             before.Select(p => p.Replica),
             cancellationToken
         );
-        return [.. before.Intersect(await receivers.ReadAsync(cancellationToken)).Select(p => p.Replica)];
+        var now = await receivers.ReadAsync(cancellationToken);
+        return [.. before.Intersect(now).Select(p => p.Replica)];
     }
-
-    /// <summary>What forbids to change anything, by what is seen; null when nothing does.</summary>
-    private PreparedRecovery? WhyNot(
-        ClusterTopology topology,
-        LivenessOutcome answer,
-        IReadOnlyList<InstanceKey> silent,
-        RecoveryStepInput input
-    )
-    {
-        var (plan, failed, replicas) = (Plan(topology, input), input.Request.Primary, input.Request.Replicas);
-        PreparedRecovery Because(string problem) => new(plan, IdentityOf(topology, failed), problem);
-        if (
-            ForeignPromotion.Find(topology, plan.OldPrimary, replicas, replicas, input.FailedCandidates) is
-            { } succession
-        )
-        {
-            return Because($"{succession.Reason} Nothing was changed.") with
-            {
-                SucceededBy = topology.Members.GetValueOrDefault(succession.Successor) is { IsLastCheckValid: true }
-                    ? succession.Successor
-                    : null,
-            };
-        }
-        if (!input.Request.ReplacesLiving && LivenessProblem(topology, answer, silent, failed) is { Length: > 0 } alive)
-        {
-            return Because(alive);
-        }
-        return plan.IsExecutable ? null : Because(Explain(plan));
-    }
-
-    private static string IdentityOf(ClusterTopology topology, InstanceKey key) =>
-        topology.Members.TryGetValue(key, out var member) ? DirectoryEntry.IdentityOf(member.Snapshot) : "";
 
     private async Task<IReadOnlyList<InstanceKey>> FindStrandedAsync(
         ClusterTopology topology,
@@ -188,31 +339,29 @@ public sealed class PrepareFailover(
         CancellationToken cancellationToken
     )
     {
-        var before = await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken);
-        IEnumerable<InstanceKey> replicas = before.LastRecovery is { IsAbandoned: true, Plan.Candidate: { } left }
-            ? input.Request.Replicas.Append(left)
-            : input.Request.Replicas;
+        var state = await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken);
+        var replicas = input.Request.Replicas.ToHashSet();
+        if (state.LastRecovery is { IsAbandoned: true, Plan.Candidate: { } abandoned })
+        {
+            replicas.Add(abandoned);
+        }
+
         return
         [
             .. replicas
-                .Distinct()
+                .Where(key => key != plan.OldPrimary && key != plan.Candidate)
                 .Where(key =>
-                    key != plan.OldPrimary
-                    && key != plan.Candidate
-                    && topology.Members.GetValueOrDefault(key)
+                    topology.Members.GetValueOrDefault(key)
                         is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: true } }
                 ),
         ];
     }
 
     private static bool WasLossless(ClusterTopology topology, RecoveryPlan plan) =>
-        plan.Loss is { IsKnown: false, Durability: DurabilityClass.Synchronous }
+        plan.Loss is { IsKnown: false, Durability: DurabilityClass.Synchronous, Verdict: LossVerdict.None }
         && topology.Members.TryGetValue(plan.OldPrimary, out var old)
         && topology.ReplicasOf(plan.OldPrimary).Count(m => !m.IsLastCheckValid)
             < old.Snapshot.SemiSync.WaitForReplicaCount;
-
-    /// <summary>What forbids a plan, in words.</summary>
-    internal static string Explain(RecoveryPlan plan) => string.Join(' ', plan.Blockers.Select(b => b.Reason));
 
     private RecoveryPlan Plan(
         ClusterTopology topology,
@@ -230,112 +379,41 @@ public sealed class PrepareFailover(
         return RecoveryPlanner.PlanDeadPrimary(topology, input.Request.Primary, policy, input.Request.Designated);
     }
 
-    private static string LivenessProblem(
-        ClusterTopology topology,
-        LivenessOutcome ping,
-        IReadOnlyList<InstanceKey> silent,
-        InstanceKey failed
+    private static PreparedRecovery Refuse(RecoveryStepInput input, Observation seen, string reason) =>
+        new(seen.Plan, IdentityOf(seen.Topology, input.Request.Primary), reason);
+
+    private static string IdentityOf(ClusterTopology topology, InstanceKey key) =>
+        topology.Members.TryGetValue(key, out var member) ? DirectoryEntry.IdentityOf(member.Snapshot) : "";
+
+    private static TimeSpan ProbeTimeout(RecoveryStepInput input) =>
+        Evidence.Patience(input.Request.SeenBy, FailoverTimeouts.Probe);
+
+    /// <summary>The cluster before the failover changes anything.</summary>
+    /// <param name="Topology">Fresh probes of all members but the old primary.</param>
+    /// <param name="Plan">The plan on those probes.</param>
+    /// <param name="Ping">The old primary's answer.</param>
+    /// <param name="Silent">Replicas that call themselves connected, but whose heartbeats are still overdue.</param>
+    /// <param name="HasIsolated">An earlier run or attempt of this recovery has stopped receivers.</param>
+    private sealed record Observation(
+        ClusterTopology Topology,
+        RecoveryPlan Plan,
+        LivenessOutcome Ping,
+        IReadOnlyList<InstanceKey> Silent,
+        bool HasIsolated
     )
     {
-        if (ping.IsAlive)
+        public ClusterTopology WithSilentDisconnected()
         {
-            var how =
-                ping.Failure is { } failure ? $" ({failure.Message})"
-                : ping.IsWritable == false ? ", but it is read-only: make it writable, or let another take over"
-                : "";
-            return $"{failed} answers again{how}; nothing was changed.";
-        }
-
-        var connected = topology
-            .ReplicasOf(failed)
-            .Where(r =>
-                r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true } && !silent.Contains(r.Key)
-            )
-            .ToList();
-        return connected.Count == 0
-            ? ""
-            : $"{connected.Count} of its replicas are still connected to {failed} ({string.Join(", ", connected.Select(r => r.Key))}); nothing was changed.";
-    }
-
-    private async Task<string> FenceLivingAsync(RecoveryStepInput input, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await using var primary = await guard.OpenAsync(input.Ticket, input.Request.Primary, cancellationToken);
-            await fence.CloseGivenUpAsync(
-                input.Ticket,
-                primary,
-                $"Make {primary.Key} read-only and end its client connections.",
-                cancellationToken
-            );
-            return "";
-        }
-        catch (Exception exception) when (exception is not OperationCanceledException)
-        {
-            return $"{input.Request.Primary} answers and cannot be fenced: {exception.Message} Promoting another instance would make two writable primaries.";
-        }
-    }
-
-    private async Task<bool> FenceAsync(FencingToken ticket, PlanStep step, CancellationToken cancellationToken)
-    {
-        var isFenced = false;
-        await timeline.StepAsync(
-            ticket,
-            RecoveryTimeline.Fence,
-            step.Target,
-            step.Description,
-            async () =>
+            if (Silent.Count == 0)
             {
-                // It goes over a connection that is kept, which no lock ends.
-                await FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
-                isFenced = await engines.For(step.Target).TryFenceAsync(step.Target, FenceTimeout, cancellationToken);
-            },
-            cancellationToken
-        );
-        return isFenced;
-    }
-
-    // The wait is long: meanwhile it may have come back.
-    private async Task<string> AfterWaitAsync(RecoveryStepInput input, CancellationToken cancellationToken)
-    {
-        var failed = input.Request.Primary;
-        if (!(await engines.For(failed).PingAsync(failed, Evidence.Patient, cancellationToken)).IsAlive)
-        {
-            return "";
-        }
-        return input.Request.ReplacesLiving
-            ? await FenceLivingAsync(input, cancellationToken)
-            : $"{failed} answers again; nobody was promoted.";
-    }
-
-    private async Task StopReceiverAsync(
-        RecoveryStepInput input,
-        InstanceKey key,
-        ConcurrentDictionary<InstanceKey, bool> overwritten,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            await using var replica = await guard.OpenAsync(input.Ticket, key, cancellationToken);
-            // Once it is cut off nothing tells that any more.
-            if (
-                input.Request.Code == AnalysisCode.OutdatedPrimary
-                && OlderState.IsOverwritten(await replica.Session.ProbeAsync(cancellationToken))
-            )
-            {
-                overwritten[key] = true;
+                return Topology;
             }
-            await replica.ChangeAsync(
-                RecoveryTimeline.StopReceiver,
-                $"Stop receiving on {key}, so that its position is final.",
-                session => session.StopReceiverAsync(cancellationToken),
-                cancellationToken
-            );
-        }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
-        {
-            // The probe that follows sees it as it is; the plan on final positions decides without it.
+
+            var members = Topology.Members.Values.Select(m => Silent.Contains(m.Key) ? m.AsDisconnected() : m);
+            return new ClusterTopology(Topology.ClusterId, members, Topology.Alias)
+            {
+                FormerAlias = Topology.FormerAlias,
+            };
         }
     }
 }

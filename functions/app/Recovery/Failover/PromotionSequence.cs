@@ -18,7 +18,7 @@ public static class PromotionSequence
     )
     {
         // Should this process stand still from here on, the server ends the session before anybody else can have the locks of the claim: what is yet to be said is not heard any more.
-        await session.LimitSilenceAsync(PrimaryLock.LastWord, cancellationToken);
+        await session.LimitSilenceAsync(FailoverTimeouts.PromotionSessionIdle, cancellationToken);
         try
         {
             await claim.EnsureAsync(cancellationToken);

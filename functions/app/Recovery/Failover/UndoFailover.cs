@@ -16,7 +16,8 @@ public sealed class UndoFailover(
     FencedSessionFactory guard,
     WriteFence fence,
     RecoveryTimeline timeline,
-    ReplicationRestarter restarter
+    ReplicationRestarter restarter,
+    PromotionOutcomes promotions
 )
 {
     /// <summary>Runs the activity. Run twice, it ends the same.</summary>
@@ -51,14 +52,12 @@ public sealed class UndoFailover(
         await using var _ = held;
         var topology = await reader.ProbeAsync(input.Ticket.ClusterId, Evidence.Patient, dead: null, cancellationToken);
         List<string> problems = [];
-        var mayHaveSuccessor =
-            topology.Members.Values.Any(m =>
-                m.Key != old && (m.IsLastCheckValid ? !m.Snapshot.IsReadOnly : promoted.Contains(m.Key))
-            )
-            || await IsAnyWritableAsync(
-                topology.Members.Values.Where(m => m.Key != old && !m.IsLastCheckValid),
-                cancellationToken
-            );
+        var mayHaveSuccessor = await MayHaveSuccessorAsync(input.Ticket, topology, old, promoted, cancellationToken);
+        if (!mayHaveSuccessor && fenced.Contains(old))
+        {
+            await fence.WithdrawAsync(old, cancellationToken);
+        }
+
         if (mayHaveSuccessor)
         {
             problems.Add($"An instance other than {old} is writable, or cannot be checked: {old} stays read-only.");
@@ -71,7 +70,7 @@ public sealed class UndoFailover(
         {
             problems.AddRange(
                 fenced.Contains(old)
-                    ? await MakeWritableAsync(input.Ticket, held, whyNot, old, cancellationToken)
+                    ? await MakeWritableAsync(input, held, whyNot, cancellationToken)
                     : [$"{old} is read-only, and not by this recovery."]
             );
         }
@@ -101,6 +100,31 @@ public sealed class UndoFailover(
             )
         );
         return new UndoResult(mayHaveSuccessor, problems);
+    }
+
+    private async Task<bool> MayHaveSuccessorAsync(
+        FencingToken ticket,
+        ClusterTopology topology,
+        InstanceKey old,
+        IReadOnlySet<InstanceKey> promoted,
+        CancellationToken cancellationToken
+    )
+    {
+        var others = topology.Members.Values.Where(m => m.Key != old).ToList();
+        if (others.Exists(m => m is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }))
+        {
+            return true;
+        }
+
+        var outcomes = await Task.WhenAll(
+            promoted.Select(key => promotions.ResolveAsync(ticket, key, cancellationToken))
+        );
+        if (outcomes.Any(outcome => outcome != StepOutcome.NotDone))
+        {
+            return true;
+        }
+
+        return await IsAnyWritableAsync(others.Where(m => !m.IsLastCheckValid), cancellationToken);
     }
 
     // Somebody else may have made one the primary a moment ago: a full probe waits behind its first commits, and the short question does not.
@@ -133,13 +157,13 @@ public sealed class UndoFailover(
     }
 
     private async Task<IReadOnlyList<string>> MakeWritableAsync(
-        FencingToken ticket,
+        RecoveryStepInput input,
         FencedSession? old,
         string whyNot,
-        InstanceKey key,
         CancellationToken cancellationToken
     )
     {
+        var key = input.Request.Primary;
         if (old is null)
         {
             return [$"{key} could not be made writable again: {whyNot}"];
@@ -149,10 +173,19 @@ public sealed class UndoFailover(
             await old.ChangeAsync(
                 "unfence-old-primary",
                 $"Nobody was promoted and {key} lives: make it writable again.",
-                session => session.SetReadOnlyAsync(readOnly: false, cancellationToken),
+                async session =>
+                {
+                    // A restart may have switched it off.
+                    if (input.Plan is { UsesSemiSync: true } && key.Engine == DatabaseEngine.MySql)
+                    {
+                        await session.SetSemiSyncSourceAsync(enabled: true, cancellationToken);
+                    }
+
+                    await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
+                },
                 cancellationToken
             );
-            await fence.ResumeEventsAsync(ticket, old, cancellationToken);
+            await fence.ResumeEventsAsync(input.Ticket, old, cancellationToken);
             return [];
         }
         catch (Exception exception)

@@ -6,71 +6,60 @@ using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
 
-/// <summary>Keeps a primary that has lost its role from taking writes when it comes back.</summary>
+/// <summary>Keeps a demoted primary from accepting writes when it returns.</summary>
 public sealed class DemotedPrimaryFencer(
     MonitoredCluster cluster,
     EngineRegistry engines,
     FleetStore store,
     WriteFence fence,
+    DemotionReview review,
     ReturnedReplicas returned,
     ILogger<DemotedPrimaryFencer> logger
 )
 {
-    private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan FenceLockWait = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LockWait = TimeSpan.FromSeconds(1);
 
-    /// <summary>Makes a demoted primary read-only when it shows up writable.</summary>
-    /// <returns>Whether it was.</returns>
+    /// <summary>Fences a demoted primary that a ping found writable, unless the facts show that it is the primary.</summary>
+    /// <returns>Whether a fence was attempted.</returns>
     public async Task<bool> FenceIfDemotedAsync(
         InstanceSnapshot snapshot,
         LivenessOutcome answer,
+        DurableTaskClient client,
         CancellationToken cancellationToken
     )
     {
-        if (
-            answer.IsWritable != true
-            || !cluster.IsDemoted(snapshot)
-            || !await MustBeFencedAsync(snapshot, cancellationToken)
-        )
+        if (!cluster.IsDemoted(snapshot))
         {
             return false;
         }
-        Log.Fencing(logger, snapshot.Key);
-        var engine = engines.For(snapshot.Key);
-        if (engine.FenceStops)
+
+        if (answer.IsWritable == false || answer.Failure is { IsDown: true })
         {
-            if (await engine.TryFenceAsync(snapshot.Key, StopTime, cancellationToken))
-            {
-                await cluster.AuditAsync(
-                    "fence-demoted-primary",
-                    snapshot.Key,
-                    $"{snapshot.Key} came back writable after it was demoted and was stopped.",
-                    cancellationToken
-                );
-            }
-            return true;
+            await review.ConfirmFenceAsync(snapshot, client, cancellationToken);
         }
 
+        var demoted = answer.IsWritable == true ? await FindDemotionAsync(snapshot, cancellationToken) : null;
+        if (demoted is null)
+        {
+            return false;
+        }
+
+        var isPrimary = await review.TryAcceptAsync(demoted, client, cancellationToken);
+        if (isPrimary)
+        {
+            return false;
+        }
+
+        Log.Fencing(logger, snapshot.Key);
         try
         {
-            await using var session = await engine.OpenSessionAsync(
-                snapshot.Key,
-                TimeSpan.FromSeconds(1),
-                cancellationToken
-            );
-            // Whoever undoes the demotion holds the lock while it looks whether the instance is writable. One that a lost manager left behind must not keep two primaries writable.
-            await session.TryLockAsync(FencingToken.LockNameOf(cluster.Id), FenceLockWait, cancellationToken);
-            if (!await MustBeFencedAsync(snapshot, cancellationToken))
-            {
-                return false;
-            }
-            var left = await fence.CloseAsync(session, cancellationToken);
-            var rest = left.Count == 0 ? "" : " " + WriteFence.Describe(snapshot.Key, left);
-            await cluster.AuditAsync(
-                "fence-demoted-primary",
-                snapshot.Key,
-                $"{snapshot.Key} came back writable after it was demoted and was made read-only.{rest}",
-                cancellationToken
+            var engine = engines.For(snapshot.Key);
+            await (
+                engine.FenceStops
+                    ? StopAsync(engine, snapshot, cancellationToken)
+                    : MakeReadOnlyAsync(engine, snapshot, cancellationToken)
             );
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
@@ -81,35 +70,68 @@ public sealed class DemotedPrimaryFencer(
         return true;
     }
 
-    private async Task<bool> MustBeFencedAsync(InstanceSnapshot snapshot, CancellationToken cancellationToken)
+    private async Task StopAsync(IDatabaseEngine engine, InstanceSnapshot snapshot, CancellationToken cancellationToken)
     {
-        cluster.State = await store.States.GetAsync(cluster.Id, cancellationToken);
-        var demoted = cluster.State.Demoted.FirstOrDefault(d => d.Matches(snapshot));
-        // While one of two primaries is looked at a last time, and while it is stopped, that is its recovery's alone: it may find that nothing is to be stopped.
-        return demoted is not null
-            && !returned.Contains(demoted)
-            && IsReplaced(demoted)
-            && !(
-                cluster.State.ActiveRecovery?.Uid == demoted.RecoveryUid
-                && cluster.State.ActiveRecovery
-                    is { Kind: RecoveryKind.PlannedTakeover or RecoveryKind.DuplicatePrimary }
-                        or { IsBeingUndone: true }
-            );
+        var isStopped = await engine.TryFenceAsync(snapshot.Key, StopTimeout, cancellationToken);
+        if (isStopped)
+        {
+            await AuditAsync(snapshot.Key, "stopped.", cancellationToken);
+        }
     }
 
-    // While the store cannot be reached others may have given it its role back: then one that lost it before that is left alone, unless there is a primary whom others follow.
-    private bool IsReplaced(DemotedInstance demoted) =>
-        store.DetachedSince is not { } since
-        || demoted.At > since
-        || (
-            !IsFollowed(demoted.Key)
-            && cluster.Topology.Members.Values.Any(m =>
-                m.Key != demoted.Key && m is { IsLastCheckValid: true, Snapshot.IsReadOnly: false } && IsFollowed(m.Key)
-            )
-        );
+    private async Task MakeReadOnlyAsync(
+        IDatabaseEngine engine,
+        InstanceSnapshot snapshot,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var session = await engine.OpenSessionAsync(snapshot.Key, ConnectTimeout, cancellationToken);
 
-    private bool IsFollowed(InstanceKey key) =>
-        cluster
-            .Topology.ReplicasOf(key)
-            .Any(r => r is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true });
+        // If this process is suspended after the last check below, the server closes the session before a late fence.
+        await session.LimitSilenceAsync(FailoverTimeouts.PromotionSessionIdle, cancellationToken);
+
+        // A recovery that undoes the demotion holds this lock. The fence goes on without it after a while, because a
+        // lock that a lost manager left behind must not keep two primaries writable.
+        await session.TryLockAsync(FencingToken.LockNameOf(cluster.Id), LockWait, cancellationToken);
+        var demoted = await FindDemotionAsync(snapshot, cancellationToken);
+        if (demoted is null)
+        {
+            return;
+        }
+
+        var left = await fence.CloseAsync(session, cancellationToken);
+        var rest = left.Count == 0 ? "" : " " + WriteFence.Describe(snapshot.Key, left);
+        await AuditAsync(snapshot.Key, $"made read-only.{rest}", cancellationToken);
+    }
+
+    /// <summary>The demotion as the store has it now; null if there is none to enforce.</summary>
+    private async Task<DemotedInstance?> FindDemotionAsync(
+        InstanceSnapshot snapshot,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = await store.States.GetAsync(cluster.Id, cancellationToken);
+        cluster.State = state;
+        var demoted = state.Demoted.FirstOrDefault(d => d.Matches(snapshot));
+        if (demoted is null || returned.Contains(demoted))
+        {
+            return null;
+        }
+
+        // These recoveries decide for themselves whether and when their demoted server stops accepting writes.
+        var isLeftToRecovery =
+            state.ActiveRecovery?.Uid == demoted.RecoveryUid
+            && state.ActiveRecovery
+                is { Kind: RecoveryKind.PlannedTakeover or RecoveryKind.DuplicatePrimary }
+                    or { IsBeingUndone: true };
+        return isLeftToRecovery ? null : demoted;
+    }
+
+    private Task AuditAsync(InstanceKey key, string result, CancellationToken cancellationToken) =>
+        cluster.AuditAsync(
+            "fence-demoted-primary",
+            key,
+            $"{key} came back writable after it was demoted and was {result}",
+            cancellationToken
+        );
 }

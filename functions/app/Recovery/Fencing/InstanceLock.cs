@@ -33,7 +33,7 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
             {
                 _session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, cancellationToken);
                 _session.ActFor(ticket.Uid, ticket.Epoch);
-                await _session.LimitSilenceAsync(PrimaryLock.Silence, cancellationToken);
+                await _session.LimitSilenceAsync(FailoverTimeouts.LockSessionIdle, cancellationToken);
                 IsHeld = await _session.TryLockAsync(PrimaryLock.Name, TimeSpan.Zero, cancellationToken);
                 IsOut = false;
             },
@@ -61,7 +61,7 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
     /// <summary>Whether the session still lives, and with it the lock; that also begins its time anew.</summary>
     public async Task<bool> IsStillHeldAsync(CancellationToken cancellationToken)
     {
-        await UseAsync(() => _session!.LimitSilenceAsync(PrimaryLock.Silence, cancellationToken));
+        await UseAsync(() => _session!.LimitSilenceAsync(FailoverTimeouts.LockSessionIdle, cancellationToken));
         return IsHeld;
     }
 

@@ -5,39 +5,44 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 /// <summary>The <see cref="PrimaryLock"/> of one step: being taken, held, and given back when it is disposed.</summary>
 public sealed class PrimaryClaim : IAsyncDisposable
 {
-    // Longer than a manager that hangs can keep it.
-    private static readonly TimeSpan Patience = PrimaryLock.Silence + TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PingTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly FencingToken _ticket;
+    private readonly LockQuorum _quorum;
     private readonly EngineRegistry _engines;
     private readonly SupersededSessions _superseded;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _end;
     private readonly Task<bool> _taking;
-    private IReadOnlyList<InstanceLock> _seats = [];
+    private IReadOnlyList<InstanceLock> _locks = [];
     private IReadOnlyList<InstanceLock> _counted = [];
     private long _confirmed;
+    private int _known;
 
     internal PrimaryClaim(
         FencingToken ticket,
-        Task<IReadOnlyList<InstanceLock>> seats,
+        LockQuorum quorum,
+        Task<ClusterLocks> locks,
         EngineRegistry engines,
         SupersededSessions superseded,
         TimeProvider time,
         CancellationToken cancellationToken
     )
     {
-        (_ticket, _engines, _superseded, _time) = (ticket, engines, superseded, time);
+        _ticket = ticket;
+        _quorum = quorum;
+        _engines = engines;
+        _superseded = superseded;
+        _time = time;
         _end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _taking = TakeAsync(seats, cancellationToken);
+        _taking = TakeAsync(locks, cancellationToken);
     }
 
     /// <summary>The instances that answered when it was taken.</summary>
-    public IEnumerable<InstanceKey> Living => _seats.Where(s => !s.IsOut).Select(s => s.Key);
+    public IEnumerable<InstanceKey> Living => _locks.Where(s => !s.IsOut).Select(s => s.Key);
 
     /// <summary>Returns when it is held.</summary>
     /// <returns>Whether somebody else had it meanwhile, so that what was seen before may be out of date.</returns>
@@ -48,12 +53,13 @@ public sealed class PrimaryClaim : IAsyncDisposable
     /// <exception cref="InstanceOperationException">It was lost.</exception>
     public async Task EnsureAsync(CancellationToken cancellationToken)
     {
-        if (_time.GetElapsedTime(_confirmed) < PrimaryLock.Fresh)
+        var isFresh = _time.GetElapsedTime(Volatile.Read(ref _confirmed)) < FailoverTimeouts.LockConfirmationAge;
+        if (isFresh && IsTaken)
         {
             return;
         }
         var held = await ConfirmAsync();
-        if (IsMajority(held, _counted.Count))
+        if (IsQuorum(held, _counted.Count))
         {
             return;
         }
@@ -62,7 +68,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
             _counted.Where(s => !s.IsHeld).Select(s => MayLiveAsync(s.Key, cancellationToken)),
             enough: int.MaxValue
         );
-        if (!IsMajority(held, held + others))
+        if (!IsQuorum(held, held + others))
         {
             throw new InstanceOperationException(
                 $"The locks '{PrimaryLock.Name}' of this recovery are gone: it stood still for too long, and another manager may have changed the primary since."
@@ -75,13 +81,12 @@ public sealed class PrimaryClaim : IAsyncDisposable
     {
         await _end.CancelAsync();
         // A server that hangs is not waited for.
-        await Task.WhenAny(LeaveAsync(), Task.Delay(Moment, CancellationToken.None));
+        await Task.WhenAny(LeaveAsync(), Task.Delay(ReleaseTimeout, CancellationToken.None));
     }
 
-    private bool IsTaken => IsMajority(_seats.Count(s => s.IsHeld), _seats.Count(s => !s.IsOut));
+    private bool IsTaken => IsQuorum(_locks.Count(s => s.IsHeld), _locks.Count(s => !s.IsOut));
 
-    // Where nobody can be asked there is nobody to change either.
-    private static bool IsMajority(int held, int living) => held * 2 > living || living == 0;
+    private bool IsQuorum(int held, int living) => held >= _quorum.Needed(living, _known);
 
     private async Task<bool> MayLiveAsync(InstanceKey key, CancellationToken cancellationToken) =>
         (await _engines.For(key).PingAsync(key, PingTimeout, cancellationToken)).Failure?.Kind
@@ -103,20 +108,28 @@ public sealed class PrimaryClaim : IAsyncDisposable
         return count;
     }
 
-    private async Task<bool> TakeAsync(Task<IReadOnlyList<InstanceLock>> seats, CancellationToken cancellationToken)
+    private async Task<bool> TakeAsync(Task<ClusterLocks> locks, CancellationToken cancellationToken)
     {
-        _seats = await seats;
-        List<Task> opening = [.. _seats.Select(s => s.OpenAsync(cancellationToken))];
-        while ((!IsTaken || _seats.All(s => s.IsOut)) && opening.Count > 0)
+        (_locks, _known) = await locks;
+        List<Task> opening = [.. _locks.Select(s => s.OpenAsync(cancellationToken))];
+        while ((!IsTaken || _locks.All(s => s.IsOut)) && opening.Count > 0)
         {
             opening.Remove(await Task.WhenAny(opening));
         }
+        var answering = Living.Count();
+        if (!IsQuorum(answering, answering))
+        {
+            throw new RecoverySupersededException(
+                $"This manager cannot reach the shared store, and reaches only {answering} of {_known} servers. Nothing was promoted."
+            );
+        }
+
         var hadToWait = !IsTaken;
         if (hadToWait)
         {
             await WaitAsync(_end.Token);
         }
-        (_counted, _confirmed) = ([.. _seats.Where(s => !s.IsOut)], _time.GetTimestamp());
+        (_counted, _confirmed) = ([.. _locks.Where(s => !s.IsOut)], _time.GetTimestamp());
         _ = KeepAsync(_end.Token);
         return hadToWait;
     }
@@ -137,13 +150,13 @@ public sealed class PrimaryClaim : IAsyncDisposable
             {
                 return;
             }
-            if (_time.GetElapsedTime(started) > Patience)
+            if (_time.GetElapsedTime(started) > FailoverTimeouts.LockWait)
             {
                 throw new RecoverySupersededException(await DescribeAsync(cancellationToken));
             }
             await AllAsync(s => s.ReleaseAsync(cancellationToken));
             await Task.Delay(ShortestPause * (1 + Random.Shared.NextDouble()), _time, cancellationToken);
-            if (_seats.FirstOrDefault(s => !s.IsOut) is { } first)
+            if (_locks.FirstOrDefault(s => !s.IsOut) is { } first)
             {
                 await first.TryAsync(Turn, cancellationToken);
             }
@@ -157,23 +170,23 @@ public sealed class PrimaryClaim : IAsyncDisposable
 
     // One that holds it here may have left a change half made elsewhere.
     private async Task<bool> EndSupersededAsync(CancellationToken cancellationToken) =>
-        (await Task.WhenAll(_seats.Select(s => s.EndSupersededAsync(_superseded, cancellationToken)))).Any(ended =>
+        (await Task.WhenAll(_locks.Select(s => s.EndSupersededAsync(_superseded, cancellationToken)))).Any(ended =>
             ended
         );
 
-    private Task AllAsync(Func<InstanceLock, Task> use) => Task.WhenAll(_seats.Where(s => !s.IsOut).Select(use));
+    private Task AllAsync(Func<InstanceLock, Task> use) => Task.WhenAll(_locks.Where(s => !s.IsOut).Select(use));
 
     private async Task LeaveAsync()
     {
         await Task.WhenAny(_taking);
         _ = _taking.Exception;
-        await Task.WhenAll(_seats.Select(s => s.DisposeAsync().AsTask()));
+        await Task.WhenAll(_locks.Select(s => s.DisposeAsync().AsTask()));
         _end.Dispose();
     }
 
     private async Task<string> DescribeAsync(CancellationToken cancellationToken)
     {
-        var taken = _seats.Where(s => s is { IsHeld: false, IsOut: false }).ToList();
+        var taken = _locks.Where(s => s is { IsHeld: false, IsOut: false }).ToList();
         var holders = await Task.WhenAll(taken.Select(s => s.DescribeHolderAsync(cancellationToken)));
         var who = holders.Where(h => h.Length > 0).Distinct().ToList();
         return $"{(who.Count == 0 ? "Somebody" : string.Join(" and ", who))} holds the lock '{PrimaryLock.Name}' on {string.Join(", ", taken.Select(s => s.Key))}: another manager is changing the primary of {_ticket.ClusterId}. Nothing was changed.";
@@ -186,11 +199,11 @@ public sealed class PrimaryClaim : IAsyncDisposable
         var asked = _time.GetTimestamp();
         var held = await CountAsync(
             _counted.Where(s => s.IsHeld).Select(s => s.IsStillHeldAsync(CancellationToken.None)),
-            enough: _counted.Count / 2 + 1
+            enough: _quorum.Needed(_counted.Count, _known)
         );
-        if (IsMajority(held, _counted.Count))
+        if (IsQuorum(held, _counted.Count))
         {
-            _confirmed = asked;
+            Volatile.Write(ref _confirmed, asked);
         }
         return held;
     }
@@ -199,7 +212,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
     {
         while (!cancellationToken.IsCancellationRequested)
         {
-            await Task.WhenAny(Task.Delay(PrimaryLock.Silence / 4, _time, cancellationToken));
+            await Task.WhenAny(Task.Delay(FailoverTimeouts.LockKeepAlive, _time, cancellationToken));
             if (cancellationToken.IsCancellationRequested)
             {
                 return;

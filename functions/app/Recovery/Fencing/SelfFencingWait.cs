@@ -24,6 +24,11 @@ public sealed class SelfFencingWait(
     private static readonly TimeSpan Spare = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
+    /// <summary>Whether a failover of this primary would wait for its agent to stop it.</summary>
+    public bool AppliesTo(InstanceKey primary) =>
+        options.PromoteUnreachedAfterSeconds > 0
+        && agents.Beside(primary).Any(agent => agent.Report.SelfFencingSeconds > 0);
+
     /// <summary>Waits if there is something to wait for.</summary>
     /// <returns>Whether it has waited.</returns>
     public async Task<bool> RunAsync(FencingToken ticket, InstanceKey primary, CancellationToken cancellationToken)
@@ -34,7 +39,7 @@ public sealed class SelfFencingWait(
             return false;
         }
         await agents.RefreshAsync(cancellationToken);
-        if (!agents.Beside(primary).Any(agent => agent.Report.SelfFencingSeconds > 0))
+        if (!AppliesTo(primary))
         {
             return false;
         }

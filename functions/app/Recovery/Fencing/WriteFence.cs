@@ -48,8 +48,9 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
     /// As <see cref="CloseAsync(FencingToken, FencedSession, string, string, CancellationToken)"/>, for a server that a person has given up. Where its commits wait, as with a full disk,
     /// the switch to read-only waits behind them: it is left with the server, which takes it before any new commit when it goes on.
     /// </summary>
+    /// <returns>Whether the server confirmed that it is read-only.</returns>
     /// <exception cref="InstanceOperationException">It refuses, and takes writes.</exception>
-    public async Task CloseGivenUpAsync(
+    public async Task<bool> CloseGivenUpAsync(
         FencingToken ticket,
         FencedSession instance,
         string message,
@@ -59,12 +60,13 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
         try
         {
             await CloseAsync(ticket, instance, RecoveryTimeline.Fence, message, cancellationToken);
+            return true;
         }
         catch (InstanceUnreachableException)
         {
             // The session may have been ended by who is in charge now.
             await instance.EnsureInChargeAsync(cancellationToken);
-            await engines.For(instance.Key).TryFenceAsync(instance.Key, ConnectTimeout, cancellationToken);
+            return await engines.For(instance.Key).TryFenceAsync(instance.Key, ConnectTimeout, cancellationToken);
         }
     }
 
@@ -83,6 +85,19 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
         var events = await SwitchEventsAsync(session, enabled: false, cancellationToken);
         var left = (await session.KillClientConnectionsAsync(cancellationToken)).Left;
         return events.Length == 0 ? left : [.. left, events];
+    }
+
+    /// <summary>Withdraws fence requests that are still on their way, because the demotion that sent them has ended.</summary>
+    public async Task WithdrawAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await engines.For(key).WithdrawFenceAsync(key, cancellationToken);
+        }
+        catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
+        {
+            // The engine withdraws them again before it makes the instance writable, and then reports a failure.
+        }
     }
 
     /// <summary>Lets the scheduled events of a primary run again. That they do not is told, and never a reason to go without a primary.</summary>

@@ -93,7 +93,12 @@ public sealed class RejoinByRebuild(EngineRegistry engines, FleetStore store, Re
                     {
                         return Decision(
                             $"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never got them. Inspect them, or discard them with 'ham4db rejoin --discard'."
-                        );
+                        ) with
+                        {
+                            Lost = own.Commits is { } commits
+                                ? $"{commits} transaction{(commits == 1 ? "" : "s")}"
+                                : "",
+                        };
                     }
                 }
             }

@@ -153,6 +153,7 @@ public sealed class RejoinOldPrimary(
                     again
                 )
                 {
+                    Lost = CountLost(mine, again, demotion),
                     OwnLog = $"other transactions under the same GTIDs ({again})",
                 };
             }
@@ -177,7 +178,10 @@ public sealed class RejoinOldPrimary(
                     key,
                     $"{key} has transactions that {primary} never had: {errant}. It stays read-only and does not replicate until they are dealt with.",
                     errant
-                );
+                )
+                {
+                    Lost = CountLost(mine, errant, demotion),
+                };
             }
 
             // Another manager may have brought it back.
@@ -236,6 +240,20 @@ public sealed class RejoinOldPrimary(
         return began.Length == 0 ? "" : OlderState.UsedAgain(mine, began, demotion.PromotedAt);
     }
 
+    // MariaDB names only the newest transaction of each domain, so the count starts where the successor was promoted.
+    private static string CountLost(InstanceSnapshot old, string errant, DemotedInstance demotion)
+    {
+        var lost = GtidSet.Parse(old.GtidKind, errant);
+        if (old.GtidKind != GtidKind.MariaDb)
+        {
+            return lost.Amount(lost.Count);
+        }
+
+        var count =
+            demotion.PromotedAt.Length == 0 ? 0 : lost.CountBeyond(GtidSet.Parse(old.GtidKind, demotion.PromotedAt));
+        return count > 0 ? lost.Amount(count) : "At least 1 transaction";
+    }
+
     // Where the primary that was replaced began is of interest only if it has begun anew since.
     private async Task<bool> StartedBehindAsync(
         InstanceSnapshot mine,
@@ -254,7 +272,8 @@ public sealed class RejoinOldPrimary(
         {
             return false;
         }
-        var lost = (recovery.NoticedAt ?? recovery.StartedAt) - JustBefore;
+        var clockStep = time.GetClockMark().StepSince(demotion.Clock);
+        var lost = (recovery.NoticedAt ?? recovery.StartedAt) + clockStep - JustBefore;
         // What was restored may have a clock that is behind.
         return recovery.Code == AnalysisCode.OutdatedPrimary
             || mine.FindStart() >= lost

@@ -90,11 +90,19 @@ public sealed class RejoinReplica(
             {
                 throw new InstanceOperationException(stale);
             }
-            if (WhyNot(mine, theirs, topology) is { Length: > 0 } reason)
+            var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
+            var promotedAt = state.Demoted.FirstOrDefault(d => d.Key == source)?.PromotedAt
+                ?? state
+                    .LastRecovery?.Plan?.Steps.FirstOrDefault(s =>
+                        s.Kind == PlanStepKind.WaitForApply && s.Target == primary
+                    )
+                    ?.GtidSet
+                ?? "";
+            if (WhyNot(mine, theirs, topology, promotedAt) is { Length: > 0 } reason)
             {
                 return $"{key} does not follow {primary}: {reason}.";
             }
-            if ((await store.States.GetAsync(ticket.ClusterId, cancellationToken)).Epoch != ticket.Epoch)
+            if (state.Epoch != ticket.Epoch)
             {
                 return $"A newer recovery decides about {key}.";
             }
@@ -114,7 +122,7 @@ public sealed class RejoinReplica(
         }
     }
 
-    private string WhyNot(InstanceSnapshot mine, InstanceSnapshot theirs, ClusterTopology topology)
+    private string WhyNot(InstanceSnapshot mine, InstanceSnapshot theirs, ClusterTopology topology, string promotedAt)
     {
         var (can, reason) = ReplicationCompatibility.CanReplicateFrom(
             new ClusterMember { Snapshot = mine },
@@ -129,7 +137,7 @@ public sealed class RejoinReplica(
         {
             return "";
         }
-        var alone = ErrantTransactions.LeftBehind(mine, theirs, promotedAt: "").ToString()!;
+        var alone = ErrantTransactions.OfAbsentReplica(mine, theirs, promotedAt).ToString()!;
         return alone.Length == 0 ? "" : $"it has transactions that {theirs.Key} never had: {alone}";
     }
 

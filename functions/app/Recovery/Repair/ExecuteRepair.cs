@@ -25,7 +25,7 @@ public sealed class ExecuteRepair(
         var plan = input.Plan!;
         // Only these decide over who takes writes.
         await using var claim = plan.Kind is RecoveryKind.DuplicatePrimary or RecoveryKind.ReadOnlyPrimary
-            ? primaryLock.Begin(input.Ticket, doubtful: [], context.CancellationToken)
+            ? primaryLock.Begin(input.Ticket, doubtful: [], context.CancellationToken, input.Request.LockQuorum)
             : null;
         try
         {

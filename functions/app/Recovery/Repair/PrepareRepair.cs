@@ -7,7 +7,7 @@ using Ham4Db.Functions.Recovery.Failover;
 namespace Ham4Db.Functions.Recovery.Repair;
 
 /// <summary>Plans a recovery in which the primary stays, on a fresh look at every instance.</summary>
-public sealed class PrepareRepair(TopologyReader reader, Ham4DbOptions options)
+public sealed class PrepareRepair(TopologyReader reader, GateCheck gate, Ham4DbOptions options)
 {
     /// <summary>Runs the activity; it changes nothing.</summary>
     [Function(DurableNames.PrepareRepair)]
@@ -28,7 +28,9 @@ public sealed class PrepareRepair(TopologyReader reader, Ham4DbOptions options)
             Policies.ForRecovery(options, topology),
             request.Designated
         );
-        var problem = request.Kind.ReplacesSource() ? LivenessProblem(topology, request) : "";
+        var problem = request.Kind.ReplacesSource()
+            ? LivenessProblem(topology, request)
+            : gate.Refuse(request, topology)?.Reason ?? "";
         if (problem.Length == 0 && !plan.IsExecutable)
         {
             problem = PrepareFailover.Explain(plan);

@@ -17,7 +17,9 @@ public sealed class SwitchPrimary(
     TopologyReader reader,
     RepointReplicas replicas,
     ReplicationRestarter restarter,
+    PromotionOutcomes promotions,
     WriteFence fence,
+    OldPrimaryFence oldPrimaries,
     RecoveryTimeline timeline,
     BinlogPositionMap place,
     FleetStore store,
@@ -54,7 +56,15 @@ public sealed class SwitchPrimary(
         {
             // Not after the rest: where the candidate has died, commits wait for these.
             var restarting = RestartReceiversAsync(input);
-            var undone = await UndoAsync(input, candidate, exception.Message);
+
+            // The undo takes the candidate's lock again, to prove that nothing of this session can still take effect.
+            if (candidate is not null)
+            {
+                await candidate.DisposeAsync();
+                candidate = null;
+            }
+
+            var undone = await UndoAsync(input, exception.Message);
             return undone with { Error = string.Join(' ', [undone.Error, .. await restarting]) };
         }
         finally
@@ -133,7 +143,7 @@ public sealed class SwitchPrimary(
     )
     {
         await using var old = await guard.OpenAsync(input.Ticket, input.Plan!.OldPrimary, cancellationToken);
-        await FenceOthersAsync(input, cancellationToken);
+        await oldPrimaries.FenceFormerAsync(input.Ticket, input.Plan, cancellationToken);
         // Clients need not wait for what the candidate catches up on now, nor for a session's first probe. Where commits are stuck that probe would be too.
         if ((await engines.For(old.Key).ProbeAsync(old.Key, AnswerTimeout, cancellationToken)).Succeeded)
         {
@@ -180,23 +190,6 @@ public sealed class SwitchPrimary(
         var topology = await reader.LookAsync(input.Ticket.ClusterId, claim.Living, AnswerTimeout, cancellationToken);
         return ForeignPromotion.Find(topology, input.Plan!, input.Request.Replicas, begun is { } own ? [own] : []);
     }
-
-    // Whoever lost the role before, or may be a second primary, is not to accept writes beside the new one.
-    private Task FenceOthersAsync(RecoveryStepInput input, CancellationToken cancellationToken) =>
-        Task.WhenAll(
-            input
-                .Plan!.Steps.Where(s => s.Kind == PlanStepKind.FenceOldPrimary)
-                .Select(step =>
-                    timeline.StepAsync(
-                        input.Ticket,
-                        RecoveryTimeline.Fence,
-                        step.Target,
-                        step.Description,
-                        () => engines.For(step.Target).TryFenceAsync(step.Target, AnswerTimeout, cancellationToken),
-                        cancellationToken
-                    )
-                )
-        );
 
     private async Task WaitAsync(
         RecoveryStepInput input,
@@ -251,7 +244,7 @@ public sealed class SwitchPrimary(
     }
 
     // What was done is read from the steps, which tell also what a process did that died.
-    private async Task<PromotionResult> UndoAsync(RecoveryStepInput input, FencedSession? candidate, string cause)
+    private async Task<PromotionResult> UndoAsync(RecoveryStepInput input, string cause)
     {
         var (key, oldKey) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
         var demoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Demote, CancellationToken.None);
@@ -262,18 +255,16 @@ public sealed class SwitchPrimary(
         try
         {
             // If the candidate may have become writable, the old primary stays read-only: one writable primary too few is better than one too many.
-            var promoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, CancellationToken.None);
-            var isWritable = (
-                await engines.For(key).PingAsync(key, Evidence.Patient, CancellationToken.None)
-            ).IsWritable;
-            if (isWritable == true || (isWritable is null && promoted.Contains(key)))
+            var promotion = await promotions.ResolveAsync(input.Ticket, key, CancellationToken.None);
+            if (promotion != StepOutcome.NotDone)
             {
-                return new PromotionResult(
-                    $"{cause} {key} is writable, or cannot be checked: {oldKey} stays read-only.",
-                    MayTryAnother: false,
-                    MayBeWritable: true
+                return PromotionResult.Of(
+                    StepResult.Unknown(
+                        $"{cause} {key} is writable, or cannot be checked, or its promotion may still complete: {oldKey} stays read-only."
+                    )
                 );
             }
+
             await using var claim = primaryLock.Begin(input.Ticket, doubtful: [], CancellationToken.None);
             await claim.TakenAsync();
             if (await FindOtherAsync(input, claim, begun: null, CancellationToken.None) is { } succession)
@@ -297,17 +288,35 @@ public sealed class SwitchPrimary(
                 )
             );
             await fence.ResumeEventsAsync(input.Ticket, old, CancellationToken.None);
-            if (candidate is not null && (await candidate.Session.ProbeAsync(CancellationToken.None)).IsReplica)
-            {
-                await candidate.Session.StartReplicationAsync(CancellationToken.None);
-            }
-            return new PromotionResult(await movingBack, MayTryAnother: false);
+            var problems = await ResumeCandidateAsync(input.Ticket, key);
+            return PromotionResult.Of(StepResult.NotDone(string.Join(' ', [await movingBack, .. problems])));
         }
         catch (Exception exception)
             when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
             )
         {
             return new PromotionResult($"{cause} This could not be undone: {exception.Message}", MayTryAnother: false);
+        }
+    }
+
+    private async Task<IReadOnlyList<string>> ResumeCandidateAsync(FencingToken ticket, InstanceKey key)
+    {
+        try
+        {
+            await using var candidate = await guard.OpenAsync(ticket, key, CancellationToken.None);
+            var snapshot = await candidate.Session.ProbeAsync(CancellationToken.None);
+            if (snapshot.IsReplica)
+            {
+                await candidate.Session.StartReplicationAsync(CancellationToken.None);
+            }
+
+            return [];
+        }
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
+        {
+            return [$"Replication on {key} could not be restarted: {exception.Message}"];
         }
     }
 

@@ -119,7 +119,9 @@ public static class RecoveryGate
             );
         }
         if (
-            state.RecentRecoveries.Where(r => HoldsBack(r, request)).MaxBy(r => BlockedUntil(r, blockPeriod))
+            state
+                .RecentRecoveries.Where(r => HoldsBack(r, request) && !IsFailureFromTheFuture(r, now))
+                .MaxBy(r => BlockedUntil(r, blockPeriod))
                 is { } last
             && BlockedUntil(last, blockPeriod) is var until
             && until > now
@@ -154,6 +156,10 @@ public static class RecoveryGate
                 || earlier.Kind.ReplacesSource(),
             _ => earlier.Kind == request.Kind && earlier.Failed == request.Primary,
         };
+
+    // After the clock was set back, the pause before the next attempt would last as long as the step.
+    private static bool IsFailureFromTheFuture(RecentRecovery recovery, DateTimeOffset now) =>
+        recovery.Status == RecoveryStatus.Failed && recovery.StartedAt > now + FailedRetry;
 
     // A recovery that failed is tried again soon: what stood in its way may have gone. A standby that does not start was started several times already.
     private static DateTimeOffset BlockedUntil(RecentRecovery recovery, TimeSpan blockPeriod) =>

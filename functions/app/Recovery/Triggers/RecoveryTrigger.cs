@@ -4,6 +4,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Monitoring.Outages;
 using Ham4Db.Functions.Recovery.Failover;
 
 namespace Ham4Db.Functions.Recovery.Triggers;
@@ -12,6 +13,8 @@ namespace Ham4Db.Functions.Recovery.Triggers;
 public sealed class RecoveryTrigger(
     MonitoredCluster cluster,
     StartThrottle starts,
+    OutageEvidence outages,
+    GateCheck gate,
     Ham4DbOptions options,
     TimeProvider time,
     ILogger<RecoveryTrigger> logger
@@ -39,27 +42,29 @@ public sealed class RecoveryTrigger(
             )
             .Select(c => Request(c.Kind, c.Finding, record, topology) with { SilentReplicas = silent })
             .ToList();
-        // One that is held back must not keep another from its turn.
-        if ((requests.FirstOrDefault(r => !IsHeldBack(r, now)) ?? requests.FirstOrDefault()) is not { } request)
+        // A recovery that is held back must not keep another from its turn.
+        var request = requests.Find(r => !IsHeldBack(r, now) && WhyNot(r, topology) is null)
+            ?? requests.FirstOrDefault();
+        if (request is null)
         {
-            return;
-        }
-        var isAboutALoss = request.Kind == RecoveryKind.DeadPrimary || request.Kind.ReplacesSource();
-        if (isAboutALoss && !request.ReplacesLiving && !HasWitness(topology.ReplicasOf(request.Primary)))
-        {
-            await RefuseAsync(record.Findings.First(f => f.Instance == request.Primary), client, cancellationToken);
             return;
         }
 
-        if (
-            await starts.StartAsync(
-                RecoverCluster.InstanceId(cluster.Id),
-                DurableNames.RecoverCluster,
-                request,
-                client,
-                cancellationToken
-            ) && !IsHeldBack(request, now)
-        )
+        if (WhyNot(request, topology) is { } blocker)
+        {
+            await RefuseAsync(request, blocker, client, cancellationToken);
+            return;
+        }
+
+        request = request with { LockQuorum = gate.LockQuorumOf(request, topology) };
+        var isStarted = await starts.StartAsync(
+            RecoverCluster.InstanceId(cluster.Id),
+            DurableNames.RecoverCluster,
+            request,
+            client,
+            cancellationToken
+        );
+        if (isStarted && !IsHeldBack(request, now))
         {
             Log.Recovering(logger, request.Primary, cluster.Id);
         }
@@ -102,30 +107,47 @@ public sealed class RecoveryTrigger(
             Primary = finding.Instance,
             Replicas = [.. topology.ReplicasOf(finding.Instance).Select(r => r.Key)],
             SeenBy = Evidence.ThisProcess,
+            Outage = cluster.Instances.TryGetValue(finding.Instance, out var failed) ? outages.Describe(failed) : null,
             NoticedAt = cluster.Instances.TryGetValue(finding.Instance, out var watch) ? watch.TroubleSince : null,
         };
 
-    // A stopped receiver says nothing of its source: at least one replica must have tried to reach it and failed.
-    private static bool HasWitness(IReadOnlyList<ClusterMember> replicas) =>
-        replicas.Any(r =>
-            r.IsLastCheckValid
-            && r.Snapshot.Replication is { Receiver: ReplicationThreadState.Other } or { IsFailingToConnect: true }
-        );
-
-    private async Task RefuseAsync(Finding finding, DurableTaskClient client, CancellationToken cancellationToken)
+    private PlanBlocker? WhyNot(RecoveryRequest request, ClusterTopology topology)
     {
-        var reason =
-            $"{finding.Instance} does not answer us, but none of its replicas says that it cannot reach it: their receivers are stopped. Start replication on one of them, or force a failover.";
-        var now = time.GetUtcNow();
-        if (cluster.State.Block?.Reason == reason || !starts.May("refuse"))
+        if (request.Kind.ReplacesSource())
+        {
+            var hasWitness = topology.ReplicasOf(request.Primary).Any(Witnesses.CannotConnect);
+            return hasWitness ? null : PromotionGate.NoWitness(request.Primary);
+        }
+
+        if (request is { Kind: RecoveryKind.DeadPrimary, ReplacesLiving: false, Outage: null })
+        {
+            return new PlanBlocker(BlockerCode.WithinTolerance, $"{request.Primary} still answers pings.");
+        }
+
+        return gate.Refuse(request, topology);
+    }
+
+    private async Task RefuseAsync(
+        RecoveryRequest request,
+        PlanBlocker blocker,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        if (cluster.State.Block?.Reason == blocker.Reason || !starts.May("refuse:" + blocker.Code))
         {
             return;
         }
-        await cluster.SignalAsync(
-            client,
-            ClusterOperations.Refuse,
-            new BlockedRecovery(finding.Instance, finding.Code, reason, "", now, Until: null),
-            cancellationToken
+
+        Log.Refused(logger, request.Primary, blocker.Reason);
+        var block = new BlockedRecovery(
+            request.Primary,
+            request.Code,
+            blocker.Reason,
+            "",
+            time.GetUtcNow(),
+            Until: null
         );
+        await cluster.SignalAsync(client, ClusterOperations.Refuse, block, cancellationToken);
     }
 }

@@ -5,7 +5,7 @@ namespace Ham4Db.Functions.Webhooks.Delivery;
 /// <summary>An event on its way to an address.</summary>
 /// <param name="Endpoint">Name of the address.</param>
 /// <param name="Event">The event.</param>
-public sealed record WebhookDelivery(string Endpoint, HookEvent Event)
+public sealed record WebhookDelivery(string Endpoint, HookEvent Event) : StoredRecord
 {
     /// <summary>Attempts so far.</summary>
     public int Attempts { get; init; }

@@ -5,7 +5,7 @@ namespace Ham4Db.Functions.Webhooks.Events;
 /// <param name="Point">One of <see cref="HookPoint"/>.</param>
 /// <param name="At">When (UTC).</param>
 /// <param name="Fields">What is told of it.</param>
-public sealed record HookEvent(string Id, string Point, DateTimeOffset At, HookFields Fields)
+public sealed record HookEvent(string Id, string Point, DateTimeOffset At, HookFields Fields) : StoredRecord
 {
     /// <summary>Address of the instance that it is about; empty for none.</summary>
     public string Subject => Address(Fields.FailedHost, Fields.FailedPort);

@@ -48,6 +48,18 @@ internal sealed record RejoinView(
     bool IsAccepted
 );
 
+/// <summary>A demoted server that is accepted as the primary.</summary>
+/// <param name="Instance">The server.</param>
+/// <param name="Demoted">The servers that are demoted in its place. They rejoin it unless they have diverged.</param>
+/// <param name="IsReadOnly">The server is read-only; accepting it does not change that.</param>
+/// <param name="IsAccepted">False after a dry run.</param>
+internal sealed record AcceptedPrimaryView(
+    InstanceKey Instance,
+    IReadOnlyList<InstanceKey> Demoted,
+    bool IsReadOnly,
+    bool IsAccepted
+);
+
 /// <summary>What somebody says about recoveries that they have seen.</summary>
 /// <param name="Comment">The words.</param>
 internal sealed record CommentBody(string? Comment);

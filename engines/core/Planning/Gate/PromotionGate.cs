@@ -1,0 +1,180 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Planning;
+
+/// <summary>
+/// The one gate before every automatic change of the server that accepts writes, whichever detector asked for it. Pure.
+/// </summary>
+/// <remarks>
+/// Replacing a primary takes more than half of its replicas, and confirming it in its role takes at least half. Any two
+/// such sets share a replica, so the two sides of a partition cannot both pass. An operator's command skips the gate.
+/// </remarks>
+public static class PromotionGate
+{
+    /// <summary>Why a primary that does not answer must not be replaced yet; null if it may be.</summary>
+    /// <param name="topology">The cluster.</param>
+    /// <param name="primary">The primary that does not answer.</param>
+    /// <param name="outage">What this manager has observed.</param>
+    /// <param name="policy">The cluster's settings.</param>
+    public static PlanBlocker? CheckFailover(
+        ClusterTopology topology,
+        ClusterMember primary,
+        PrimaryOutage outage,
+        GatePolicy policy
+    ) =>
+        CheckWitnesses(topology, primary, policy)
+        ?? CheckStore(topology, primary, policy)
+        ?? CheckFleet(primary, outage, policy)
+        ?? CheckTolerance(primary, outage, policy)
+        ?? CheckManagers(primary, outage, policy)
+        ?? CheckFence(primary, outage, policy);
+
+    /// <summary>
+    /// Why a primary that answers must not be made writable or replaced from here; null if it may be. Its replicas on
+    /// the other side of a partition may have a new primary already.
+    /// </summary>
+    /// <param name="topology">The cluster.</param>
+    /// <param name="primary">The primary.</param>
+    /// <param name="policy">The cluster's settings.</param>
+    public static PlanBlocker? CheckLivingPrimary(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
+    {
+        var witnesses = Witnesses.OfRole(topology, primary);
+        if (policy.RequiresMajority && witnesses.Missing.Count >= witnesses.Majority)
+        {
+            return new(
+                BlockerCode.NoQuorum,
+                $"Most replicas of {primary.Key} cannot be reached and may have another primary. "
+                    + $"Missing witnesses: {string.Join(", ", witnesses.Missing)}. {Override(primary)}"
+            );
+        }
+
+        return CheckStore(topology, primary, policy);
+    }
+
+    private static PlanBlocker? CheckWitnesses(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
+    {
+        if (!topology.ReplicasOf(primary.Key).Any(Witnesses.CannotConnect))
+        {
+            return NoWitness(primary.Key);
+        }
+
+        var witnesses = Witnesses.OfFailure(topology, primary);
+        if (!policy.RequiresMajority || primary.IsKnownDown || witnesses.Confirming.Count >= witnesses.Majority)
+        {
+            return null;
+        }
+
+        return new(
+            BlockerCode.NoQuorum,
+            $"Only {witnesses.Confirming.Count} of {witnesses.Total} replicas confirm that {primary.Key} has failed, and "
+                + $"{witnesses.Majority} must: this manager may be on the minority side of a partition. "
+                + $"Missing witnesses: {string.Join(", ", witnesses.Missing)}. {Override(primary)}"
+        );
+    }
+
+    /// <summary>The refusal for a source that none of its replicas tries to reach.</summary>
+    public static PlanBlocker NoWitness(InstanceKey source) =>
+        new(
+            BlockerCode.NoQuorum,
+            $"{source} does not answer us, but none of its replicas says that it cannot reach it: their receivers are "
+                + "stopped. Start replication on one of them, or force a failover."
+        );
+
+    private static PlanBlocker? CheckStore(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
+    {
+        if (!policy.RequiresMajority || !policy.IsWithoutStore)
+        {
+            return null;
+        }
+
+        var members = topology.Members.Values.Where(m => topology.CanonicalKey(m.Key) == m.Key).ToList();
+        var missing = members.Where(m => !m.IsLastCheckValid).Select(m => m.Key).ToList();
+        if (missing.Count * 2 < members.Count)
+        {
+            return null;
+        }
+
+        return new(
+            BlockerCode.NoQuorum,
+            $"This manager cannot reach the shared store, so it needs a majority of all {members.Count} members. "
+                + $"Missing witnesses: {string.Join(", ", missing)}. {Override(primary)}"
+        );
+    }
+
+    private static PlanBlocker? CheckFleet(ClusterMember primary, PrimaryOutage outage, GatePolicy policy)
+    {
+        var limit = policy.MaxSimultaneousFailovers;
+        if (outage.IsKilled || limit == 0 || outage.SilentPrimaries <= limit)
+        {
+            return null;
+        }
+
+        return new(
+            BlockerCode.FleetOutage,
+            $"More than {limit} primaries are silent at the same time (MaxSimultaneousFailovers), which suggests a "
+                + $"network failure. {Override(primary)}"
+        );
+    }
+
+    private static PlanBlocker? CheckTolerance(ClusterMember primary, PrimaryOutage outage, GatePolicy policy)
+    {
+        var tolerance = policy.ToleranceFor(outage);
+        if (outage.Duration >= tolerance)
+        {
+            return null;
+        }
+
+        var state = outage.IsRestarting ? "is restarting" : "is silent";
+        var fleet = outage.SilentPrimaries > 1 ? ", because several primaries are silent" : "";
+        return new(
+            BlockerCode.WithinTolerance,
+            $"{primary.Key} {state} and has {tolerance.TotalSeconds:0.#} s to return{fleet}. {Override(primary)}"
+        );
+    }
+
+    private static PlanBlocker? CheckManagers(ClusterMember primary, PrimaryOutage outage, GatePolicy policy)
+    {
+        if (!policy.RequiresMajority || outage.IsKilled)
+        {
+            return null;
+        }
+
+        if (outage.ReachedBy.Count > 0)
+        {
+            return new(
+                BlockerCode.Vetoed,
+                $"Manager {string.Join(", ", outage.ReachedBy)} still reaches {primary.Key}. {Override(primary)}"
+            );
+        }
+
+        return outage.AwaitsManagers
+            ? new(BlockerCode.Vetoed, $"The other managers are checking whether they reach {primary.Key}.")
+            : null;
+    }
+
+    // Without replicas, a primary acknowledges nothing only if its commits wait for them.
+    private static PlanBlocker? CheckFence(ClusterMember primary, PrimaryOutage outage, GatePolicy policy)
+    {
+        if (policy.DataLoss != DataLossPolicy.Require || outage.IsProcessDown || outage.FencesItself)
+        {
+            return null;
+        }
+
+        if (WaitsForReplicas(primary.Snapshot))
+        {
+            return null;
+        }
+
+        return new(
+            BlockerCode.MayBeWritable,
+            $"{primary.Key} cannot be fenced and may still acknowledge writes without its replicas, and DataLossPolicy "
+                + $"is require. {Override(primary)}"
+        );
+    }
+
+    private static bool WaitsForReplicas(InstanceSnapshot primary) =>
+        ClusterTopology.DurabilityOf(primary) != DurabilityClass.Asynchronous
+        && primary.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout;
+
+    private static string Override(ClusterMember primary) => $"To proceed anyway, run 'ham4db recover {primary.Key}'.";
+}

@@ -1,0 +1,86 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Fencing;
+
+namespace Ham4Db.Functions.Monitoring.Outages;
+
+/// <summary>Collects what the <see cref="PromotionGate"/> needs to know about a primary that does not answer.</summary>
+public sealed class OutageEvidence(
+    MonitoredCluster cluster,
+    PrimarySuspicions suspicions,
+    ManagerHeartbeats managers,
+    SelfFencingWait selfFencing,
+    Ham4DbOptions options,
+    TimeProvider time
+)
+{
+    // Primaries that go silent within this time of each other are taken for victims of one event.
+    private static readonly TimeSpan SameEvent = TimeSpan.FromSeconds(10);
+
+    /// <summary>Tells the other clusters' monitors and the other managers whether an instance is a silent primary.</summary>
+    public void Publish(InstanceProbeState instance)
+    {
+        if (instance.Outage is { IsProcessDown: false } outage && IsReplaceable(instance.Key))
+        {
+            suspicions.Suspect(instance.Key, outage.Since);
+        }
+        else
+        {
+            suspicions.Clear(instance.Key);
+        }
+    }
+
+    /// <summary>The outage of an instance as of now; null while it answers pings.</summary>
+    public PrimaryOutage? Describe(InstanceProbeState instance)
+    {
+        // An instance that its agent has fenced is down, and is not pinged.
+        if (instance.Member is { IsLastCheckValid: true, Snapshot.Condition.State: ServerState.Fenced })
+        {
+            return new PrimaryOutage { IsProcessDown = true };
+        }
+
+        if (instance.Outage is not { } outage)
+        {
+            return null;
+        }
+
+        var key = instance.Key;
+        var duration = time.GetSteadyNow() - outage.Since;
+        var others = managers.Living.Where(manager => manager.Name != managers.Name).ToList();
+        var silentTogether = others
+            .SelectMany(manager => manager.Suspects)
+            .Concat(suspicions.Own)
+            .Where(suspect => suspect.Key != key && (suspect.SilentFor - duration).Duration() < SameEvent)
+            .DistinctBy(suspect => suspect.Key);
+        var isUnanswered = others.Exists(manager => !manager.Reaches.Contains(key) && !manager.Misses.Contains(key));
+        return new PrimaryOutage
+        {
+            Duration = time.GetSteadyNow() - outage.QuietSince,
+            IsProcessDown = outage.IsProcessDown,
+            IsRestarting = outage.IsRestarting,
+            FencesItself = selfFencing.AppliesTo(key),
+            SilentPrimaries = 1 + silentTogether.Count(),
+            ReachedBy = [.. others.Where(manager => manager.Reaches.Contains(key)).Select(manager => manager.Name)],
+            AwaitsManagers = isUnanswered && duration < FailoverTimeouts.ManagerOpinions,
+        };
+    }
+
+    /// <summary>The monotonic time at which the tolerance for an instance ends, unless it turns out to be killed.</summary>
+    public DateTimeOffset ToleranceEnd(InstanceProbeState instance)
+    {
+        var outage = Describe(instance) ?? new PrimaryOutage();
+        var policy = Policies.ForGate(options, cluster.Topology, isWithoutStore: false);
+        var tolerance = policy.ToleranceFor(outage with { IsProcessDown = false });
+        return (instance.Outage?.QuietSince ?? time.GetSteadyNow()) + tolerance;
+    }
+
+    private bool IsReplaceable(InstanceKey key)
+    {
+        var topology = cluster.Topology;
+        return topology.Primary is { IsDemoted: false } primary
+            && primary.Key == key
+            && topology.ReplicasOf(key).Count > 0;
+    }
+}

@@ -1,0 +1,57 @@
+using Ham4Db.Core.Ports;
+
+namespace Ham4Db.Functions.Monitoring.Outages;
+
+/// <summary>One uninterrupted period in which a source has not answered pings. All times are monotonic.</summary>
+/// <param name="since">When the first unanswered ping was sent.</param>
+public sealed class OutageState(DateTimeOffset since)
+{
+    // A dying process closes all of its connections together. A rejecting firewall leaves idle connections open.
+    private static readonly TimeSpan ReplicasNoticeWithin = TimeSpan.FromMilliseconds(1200);
+
+    private DateTimeOffset? _closedSince;
+    private DateTimeOffset? _heardAt;
+    private Dictionary<InstanceKey, BinlogCoordinates> _received = [];
+    private bool _haveReplicasOutlasted;
+
+    /// <summary>When the first unanswered ping was sent.</summary>
+    public DateTimeOffset Since => since;
+
+    /// <summary>Since when nobody has heard from the source. The tolerance counts from here.</summary>
+    public DateTimeOffset QuietSince => _heardAt ?? since;
+
+    /// <summary>The server announced a shutdown or a recovery during this outage.</summary>
+    public bool IsRestarting { get; private set; }
+
+    /// <summary>Its host closes our connections, and nothing suggests that a firewall does so.</summary>
+    public bool IsProcessDown => _closedSince is not null && (IsRestarting || !_haveReplicasOutlasted);
+
+    /// <summary>Records why a ping failed.</summary>
+    public void Note(ProbeFailure failure, DateTimeOffset now)
+    {
+        IsRestarting |= failure.IsRestarting;
+        var isClosed = failure.IsDown || failure.Kind is ProbeFailureKind.Refused or ProbeFailureKind.Disconnected;
+        _closedSince = isClosed ? _closedSince ?? now : null;
+    }
+
+    /// <summary>Records that replicas still called themselves connected.</summary>
+    public void NoteReplicasConnected(DateTimeOffset now) =>
+        _haveReplicasOutlasted |= now - _closedSince >= ReplicasNoticeWithin;
+
+    /// <summary>Records that a replica has heard from the source, which is therefore silent only toward this manager.</summary>
+    public void NoteHeard(DateTimeOffset now) => _heardAt = now;
+
+    /// <summary>Compares what connected replicas have received with their previous probe in this outage.</summary>
+    public void NoteReceived(IEnumerable<ClusterMember> replicas, DateTimeOffset now)
+    {
+        var received = replicas
+            .Where(r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true })
+            .ToDictionary(r => r.Key, r => r.Snapshot.Replication!.Read);
+        if (received.Any(pair => _received.TryGetValue(pair.Key, out var before) && before != pair.Value))
+        {
+            NoteHeard(now);
+        }
+
+        _received = received;
+    }
+}

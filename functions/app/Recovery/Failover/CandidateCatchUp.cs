@@ -1,0 +1,147 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Replicas;
+
+namespace Ham4Db.Functions.Recovery.Failover;
+
+/// <summary>Lets the candidate of a failover apply what it has received, and fetch from its siblings what it lacks.</summary>
+public sealed class CandidateCatchUp(
+    EngineRegistry engines,
+    TopologyReader reader,
+    BinlogPositionMap place,
+    ApplierWait applier
+)
+{
+    private static readonly TimeSpan DonorTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>Returns when the candidate has applied everything; <paramref name="throwIfPointless"/> can end the wait.</summary>
+    public async Task RunAsync(
+        RecoveryStepInput input,
+        FencedSession candidate,
+        InstanceSnapshot snapshot,
+        Action throwIfPointless,
+        CancellationToken cancellationToken
+    )
+    {
+        await EnsureUntouchedAsync(input, snapshot, cancellationToken);
+        var conditions = new WaitConditions(IsAnotherReady: input.Plan!.Alternative is not null, throwIfPointless);
+        BinlogCoordinates? fetched = null;
+        foreach (var step in input.Plan!.Steps.Where(s => s.Kind == PlanStepKind.CatchUp))
+        {
+            if (step.Positioning == Positioning.PseudoGtid)
+            {
+                fetched = await FetchByEntriesAsync(input.Ticket, candidate, step, conditions, cancellationToken);
+            }
+            else
+            {
+                await FetchAsync(candidate, step, conditions, cancellationToken);
+            }
+        }
+
+        await candidate.ChangeAsync(
+            "wait-for-apply",
+            $"Wait until {candidate.Key} has applied everything that it received.",
+            async session =>
+            {
+                await applier.ForReceivedAsync(session, conditions, cancellationToken);
+                if (input.Plan!.UsesPositions)
+                {
+                    await session.StopReplicationAsync(cancellationToken);
+                }
+            },
+            cancellationToken
+        );
+        if (input.Plan.UsesPositions)
+        {
+            await place.FixAsync(input.Ticket, input.Plan.OldPrimary, candidate, fetched, cancellationToken);
+        }
+    }
+
+    // Another operator may have moved it since it was planned; its source is the old primary, or a sibling that it catches up from.
+    private async Task EnsureUntouchedAsync(
+        RecoveryStepInput input,
+        InstanceSnapshot snapshot,
+        CancellationToken cancellationToken
+    )
+    {
+        var (plan, source) = (
+            input.Plan!,
+            await reader.SourceOfAsync(input.Ticket.ClusterId, snapshot, cancellationToken)
+        );
+        if (plan.Verdicts.Any(v => v.Instance == source) || source == plan.OldPrimary)
+        {
+            return;
+        }
+        throw new RecoverySupersededException(
+            $"{snapshot.Key} replicates from {source}, which is not part of the plan: another operator moved it. Nothing was promoted."
+        );
+    }
+
+    // Pointing it elsewhere drops what it has received and not applied, so that comes first. The plan says how far the sibling can take it.
+    private Task FetchAsync(
+        FencedSession candidate,
+        PlanStep step,
+        WaitConditions conditions,
+        CancellationToken cancellationToken
+    ) =>
+        candidate.ChangeAsync(
+            "catch-up",
+            step.Description,
+            async session =>
+            {
+                await applier.ForReceivedAsync(session, conditions, cancellationToken);
+                await session.StopReplicationAsync(cancellationToken);
+                await session.RepointAsync(step.Source!.Value, new RepointOptions(), cancellationToken);
+                await session.StartReplicationAsync(cancellationToken);
+                await applier.ForGtidSetAsync(session, step.GtidSet, step.Source!.Value, conditions, cancellationToken);
+                await session.StopReceiverAsync(cancellationToken);
+            },
+            cancellationToken
+        );
+
+    /// <summary>Fetches from a sibling whose log tells by its entries where the candidate goes on. Where that one stands in the old primary's log, the candidate stands afterwards.</summary>
+    private async Task<BinlogCoordinates> FetchByEntriesAsync(
+        FencingToken ticket,
+        FencedSession candidate,
+        PlanStep step,
+        WaitConditions conditions,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = step.Source!.Value;
+        await using var donor = await engines.For(key).OpenSessionAsync(key, DonorTimeout, cancellationToken);
+        await applier.ForReceivedAsync(donor, conditions, cancellationToken);
+        var given = await donor.ProbeAsync(cancellationToken);
+        if (
+            given
+            is not {
+                BinlogPosition.IsEmpty: false,
+                Replication: { Receiver: ReplicationThreadState.Stopped, Executed.IsEmpty: false } there
+            }
+        )
+        {
+            throw new InstanceOperationException(
+                $"The position of {key} is still changing, so {candidate.Key} cannot catch up with it."
+            );
+        }
+        await candidate.ChangeAsync(
+            "catch-up",
+            step.Description,
+            async session =>
+            {
+                // A run before this one may have pointed it there already; what it has received of another log would be thrown away.
+                if ((await session.ProbeAsync(cancellationToken)).Replication?.Source != key)
+                {
+                    await applier.ForReceivedAsync(session, conditions, cancellationToken);
+                }
+                await place.MoveAsync(ticket, session, key, cancellationToken, cancellationToken);
+                await applier.ForPositionAsync(session, given.BinlogPosition, key, conditions, cancellationToken);
+                await session.StopReceiverAsync(cancellationToken);
+            },
+            cancellationToken
+        );
+        return there.Executed;
+    }
+}

@@ -1,0 +1,95 @@
+namespace Ham4Db.Functions.Recovery.Failover;
+
+/// <summary>The orchestration of a failover: prepare, demote, promote and repoint, or else undo.</summary>
+internal sealed class FailoverFlow(RecoveryRun run, RecoveryStepInput input, RecoveryOutcome outcome)
+{
+    // Each further attempt plans again, without the candidates that failed.
+    private const int MaxAttempts = 3;
+
+    private RecoveryStepInput _input = input;
+    private RecoveryOutcome _outcome = outcome;
+    private PreparedRecovery? _prepared;
+
+    /// <summary>Runs the failover, or resumes it where a lost manager left it.</summary>
+    public async Task<RecoveryOutcome> RunAsync(RecoverySoFar? soFar)
+    {
+        if (soFar is null)
+        {
+            return await PrepareAsync(attempt: 1);
+        }
+
+        _input = _input with { FailedCandidates = soFar.FailedCandidates };
+        _outcome = _outcome with { Plan = soFar.Plan };
+        var step = _input with { Plan = soFar.Plan };
+        if (soFar.IsBeingUndone)
+        {
+            _outcome = _outcome.With("It was given up, and its manager was lost while it was undone.");
+            return await UndoAsync(step);
+        }
+
+        return await PromoteAsync(step, attempt: 1);
+    }
+
+    private async Task<RecoveryOutcome> PrepareAsync(int attempt)
+    {
+        var (result, prepared) = await run.StepAsync<PreparedRecovery>(DurableNames.PrepareFailover, _input);
+        _prepared = prepared;
+        _outcome = _outcome with { Plan = prepared?.Plan ?? _outcome.Plan };
+        if (result.IsDone)
+        {
+            result = await run.DemoteAsync(_input, prepared!);
+        }
+
+        // The old primary must not return beside a server that somebody else has promoted.
+        if (prepared?.SucceededBy is { } successor)
+        {
+            await run.DemoteAsync(_input, prepared with { Plan = prepared.Plan with { Candidate = successor } });
+        }
+
+        if (!result.IsDone)
+        {
+            _outcome = _outcome.With(result.Reason);
+            return await UndoAsync(_input);
+        }
+
+        return await PromoteAsync(_input with { Plan = prepared!.Plan, PreparedBy = prepared.SeenBy }, attempt);
+    }
+
+    private async Task<RecoveryOutcome> PromoteAsync(RecoveryStepInput step, int attempt)
+    {
+        var (result, promotion) = await run.StepAsync<PromotionResult>(DurableNames.PromoteCandidate, step);
+        if (result.IsDone)
+        {
+            return await run.RepointAsync(step, _outcome, promotion!.Repointed);
+        }
+
+        _outcome = _outcome.With(result.Reason);
+        if (attempt == MaxAttempts || promotion is not { MayTryAnother: true })
+        {
+            return await UndoAsync(step);
+        }
+
+        _input = _input with { FailedCandidates = [.. _input.FailedCandidates, step.Plan!.Candidate!.Value] };
+        return await PrepareAsync(attempt + 1);
+    }
+
+    private async Task<RecoveryOutcome> UndoAsync(RecoveryStepInput step)
+    {
+        await run.Cluster.CallAsync(ClusterOperations.BeginUndo, step.Ticket.Uid);
+        var (result, report) = await run.StepAsync<UndoResult>(DurableNames.UndoFailover, step);
+        var undone = report ?? new UndoResult(MayHaveSuccessor: true, [result.Reason]);
+
+        // Candidates that have lost their source rejoin like former primaries.
+        if (undone.Stranded.Count > 0 && step.Plan is { } plan)
+        {
+            var prepared = _prepared ?? new PreparedRecovery(plan, OldPrimaryServerId: "", Problem: "");
+            await run.DemoteAsync(step, prepared with { Stranded = undone.Stranded });
+        }
+
+        return _outcome with
+        {
+            Errors = [.. _outcome.Errors, .. undone.Problems],
+            StaysDemoted = undone.MayHaveSuccessor || _prepared?.SucceededBy is not null,
+        };
+    }
+}

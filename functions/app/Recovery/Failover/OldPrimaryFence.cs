@@ -1,0 +1,112 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Recovery.Failover;
+
+/// <summary>Fences old primaries, and records a fence as done only if it is confirmed.</summary>
+public sealed class OldPrimaryFence(
+    EngineRegistry engines,
+    FencedSessionFactory sessions,
+    WriteFence fence,
+    FleetStore store,
+    RecoveryTimeline timeline,
+    ILogger<OldPrimaryFence> logger
+)
+{
+    private static readonly TimeSpan FormerPrimaryTimeout = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Fences a primary that answers.</summary>
+    public async Task<StepResult> FenceLivingAsync(
+        FencingToken ticket,
+        InstanceKey key,
+        string message,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await using var primary = await sessions.OpenAsync(ticket, key, cancellationToken);
+            var isConfirmed = await fence.CloseGivenUpAsync(ticket, primary, message, cancellationToken);
+            return isConfirmed ? StepResult.Done : StepResult.Unknown(Unconfirmed(key));
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            return StepResult.NotDone(
+                $"{key} answers and cannot be fenced: {exception.Message} Promoting another instance would make two writable primaries."
+            );
+        }
+    }
+
+    /// <summary>Sends a fence request to a primary that does not answer.</summary>
+    /// <param name="ticket">The recovery.</param>
+    /// <param name="step">The plan's step.</param>
+    /// <param name="isDown">Its process is known to be gone, which confirms that it accepts no writes.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public Task<StepResult> FenceSilentAsync(
+        FencingToken ticket,
+        PlanStep step,
+        bool isDown,
+        CancellationToken cancellationToken
+    )
+    {
+        var message = isDown
+            ? $"{step.Target} refuses connections and is taken to be down. It is made read-only when it returns."
+            : step.Description;
+        return RequestAsync(ticket, step.Target, message, isDown, FailoverTimeouts.DeadPrimary, cancellationToken);
+    }
+
+    /// <summary>Fences the other servers that may be writable: earlier primaries and lost co-primaries.</summary>
+    public Task FenceFormerAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken) =>
+        Task.WhenAll(
+            plan.Steps.Where(s => s.Kind == PlanStepKind.FenceOldPrimary && s.Target != plan.OldPrimary)
+                .Select(step => FenceFormerAsync(ticket, step, cancellationToken))
+        );
+
+    /// <summary>The sentence for a fence that is not confirmed.</summary>
+    public static string Unconfirmed(InstanceKey key) =>
+        $"{key} is not fenced and may still accept writes: it has not confirmed that it is read-only.";
+
+    private async Task FenceFormerAsync(FencingToken ticket, PlanStep step, CancellationToken cancellationToken)
+    {
+        var members = await store.Members.ListAsync(ticket.ClusterId, cancellationToken);
+        var member = members.FirstOrDefault(m => m.Key == step.Target);
+        var timeout = member is { IsLastCheckValid: true } ? FailoverTimeouts.Probe : FormerPrimaryTimeout;
+        var isDown = member is { RefusesConnections: true };
+        await RequestAsync(ticket, step.Target, step.Description, isDown, timeout, cancellationToken);
+    }
+
+    private async Task<StepResult> RequestAsync(
+        FencingToken ticket,
+        InstanceKey key,
+        string message,
+        bool isDown,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await timeline.StepAsync(ticket, RecoveryTimeline.Fence, key, message, SendAsync, cancellationToken);
+            return StepResult.Done;
+        }
+        catch (InstanceOperationException exception)
+        {
+            Log.NotFenced(logger, exception.Message);
+            return StepResult.Unknown(exception.Message);
+        }
+
+        async Task SendAsync()
+        {
+            // The request uses a kept connection, which no lock protects, so the epoch is checked here.
+            await FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+            var isConfirmed = await engines.For(key).TryFenceAsync(key, timeout, cancellationToken);
+            if (!isConfirmed && !isDown)
+            {
+                throw new InstanceOperationException(Unconfirmed(key)) { MayStillHappen = true };
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Recovery.Failover;
+
+/// <summary>
+/// Finds out what became of a promotion that did not report success. Only after <see cref="StepOutcome.NotDone"/> may
+/// the old primary be reopened. The answer comes from the timeline and the server, so any manager gets the same one.
+/// </summary>
+public sealed class PromotionOutcomes(EngineRegistry engines, FencedSessionFactory sessions, FleetStore store)
+{
+    /// <summary>The outcome of the promotion of one candidate.</summary>
+    public async Task<StepOutcome> ResolveAsync(
+        FencingToken ticket,
+        InstanceKey candidate,
+        CancellationToken cancellationToken
+    )
+    {
+        var steps = await store.Steps.ListAsync(ticket.Uid, cancellationToken);
+        var attempts = steps.FindAll(s => s.Step == RecoveryTimeline.Promote && s.Target == candidate);
+        var answer = await engines.For(candidate).PingAsync(candidate, Evidence.Patient, cancellationToken);
+        if (answer.IsWritable == true)
+        {
+            return StepOutcome.Done;
+        }
+
+        if (attempts.TrueForAll(WasRefused))
+        {
+            return StepOutcome.NotDone;
+        }
+
+        // PostgreSQL and openGauss go on with a promotion after the session that requested it has ended.
+        if (answer.IsWritable is null || candidate.Engine != DatabaseEngine.MySql)
+        {
+            return StepOutcome.Unknown;
+        }
+
+        return await ResolveUnderLockAsync(ticket, candidate, cancellationToken);
+    }
+
+    /// <summary>Whether a candidate's process is gone, so that it accepts no writes whatever became of its promotion.</summary>
+    public async Task<bool> IsDownAsync(InstanceKey candidate, CancellationToken cancellationToken)
+    {
+        var answer = await engines.For(candidate).PingAsync(candidate, Evidence.Patient, cancellationToken);
+        return answer.Failure is { Kind: ProbeFailureKind.Refused } or { IsDown: true };
+    }
+
+    private static bool WasRefused(RecoveryStepRecord step) =>
+        step is { MayHaveHappened: false, Error: not ("" or RecoveryStepRecord.Interrupted) };
+
+    // The promoting session held the cluster's lock. Whoever holds it now knows that no statement of that session is left.
+    private async Task<StepOutcome> ResolveUnderLockAsync(
+        FencingToken ticket,
+        InstanceKey candidate,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await using var locked = await sessions.OpenAsync(ticket, candidate, cancellationToken);
+            var snapshot = await locked.Session.ProbeAsync(cancellationToken);
+            return snapshot.IsReadOnly ? StepOutcome.NotDone : StepOutcome.Done;
+        }
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
+        {
+            return StepOutcome.Unknown;
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Recovery.Triggers;
+
+namespace Ham4Db.Functions.Recovery.Fencing;
+
+/// <summary>Checks stored demotions against fresh probes, so that a stale record never stops a working cluster.</summary>
+public sealed class DemotionReview(
+    MonitoredCluster cluster,
+    EngineRegistry engines,
+    TopologyReader reader,
+    StartThrottle starts,
+    ILogger<DemotionReview> logger
+)
+{
+    private static readonly TimeSpan PingTimeout = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan SignalEvery = TimeSpan.FromSeconds(1);
+
+    /// <summary>Reviews the demoted servers that the regular probes show to be acting as the primary.</summary>
+    public async Task ReviewAsync(
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = cluster.State;
+        if (state.ActiveRecovery is not null)
+        {
+            return;
+        }
+
+        foreach (var demoted in state.Demoted.Where(d => IsActing(topology, state, d)))
+        {
+            await TryAcceptAsync(demoted, client, cancellationToken);
+        }
+    }
+
+    /// <summary>Ends the demotion of a server if fresh probes show that it is the primary.</summary>
+    /// <returns>Whether it is the primary, and so must not be fenced.</returns>
+    public async Task<bool> TryAcceptAsync(
+        DemotedInstance demoted,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = cluster.State;
+
+        // With two writers every millisecond counts, and one ping settles the usual case.
+        var hasWriter = await HasOtherWriterAsync(demoted.Key, cancellationToken);
+        if (hasWriter)
+        {
+            return false;
+        }
+
+        var topology = await reader.ProbeAsync(cluster.Id, FailoverTimeouts.Probe, dead: null, cancellationToken);
+        if (!IsActing(topology, state, demoted))
+        {
+            return false;
+        }
+
+        if (
+            state is { ActiveRecovery: null, ActiveOperation: null }
+            && starts.May($"accept:{demoted.Key}", SignalEvery)
+        )
+        {
+            Log.AcceptedAsPrimary(logger, demoted.Key);
+            var accept = AcceptPrimary.Of(topology, demoted.Key, state.Epoch);
+            await cluster.SignalAsync(client, ClusterOperations.AcceptPrimary, accept, cancellationToken);
+            await cluster.AuditAsync(
+                "accept-primary",
+                demoted.Key,
+                $"{demoted.Key} is accepted as the primary: the other members replicate from it, and none accepts writes.",
+                cancellationToken
+            );
+        }
+
+        return true;
+    }
+
+    /// <summary>Reports that a demoted server accepts no writes, if its fence is still unconfirmed.</summary>
+    public async Task ConfirmFenceAsync(
+        InstanceSnapshot snapshot,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var demoted = cluster.State.Demoted.FirstOrDefault(d => d.IsUnfenced && d.Matches(snapshot));
+        if (demoted is not null && starts.May($"confirm:{demoted.Key}", SignalEvery))
+        {
+            await cluster.SignalAsync(client, ClusterOperations.ConfirmFence, demoted.Key, cancellationToken);
+        }
+    }
+
+    private static bool IsActing(ClusterTopology topology, ClusterState state, DemotedInstance demoted)
+    {
+        var promoted = state.LatestPromotion?.Key;
+        var successor = demoted.Successor ?? promoted;
+        return ActingPrimary.Is(topology, demoted.Key, successor, wasPromoted: successor == promoted);
+    }
+
+    private async Task<bool> HasOtherWriterAsync(InstanceKey demoted, CancellationToken cancellationToken)
+    {
+        if (cluster.Topology.Primary is not { IsLastCheckValid: true } primary || primary.Key == demoted)
+        {
+            return false;
+        }
+
+        var answer = await engines.For(primary.Key).PingAsync(primary.Key, PingTimeout, cancellationToken);
+        return answer.IsWritable == true;
+    }
+}
