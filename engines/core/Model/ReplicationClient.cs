@@ -12,7 +12,33 @@ public sealed record ReplicationClient
     /// <summary>The address at which the client would serve; null when the source's report gives none.</summary>
     public InstanceKey? Address { get; init; }
 
-    /// <summary>Whether this client is <paramref name="member"/>. False means "not known to be".</summary>
-    public bool Is(ClusterMember member) =>
-        ServerNumber != 0 ? ServerNumber == member.Snapshot.ServerNumber : Address == member.Key;
+    /// <summary>Its application_name (PostgreSQL), which several clients may share; empty elsewhere.</summary>
+    public string Name { get; init; } = "";
+
+    /// <summary>The IP address that it connects from (PostgreSQL); empty for a Unix socket and elsewhere.</summary>
+    public string Host { get; init; } = "";
+
+    /// <summary>It is known not to be a standby: a subscriber or a program such as pg_receivewal.</summary>
+    public bool IsTool { get; init; }
+
+    /// <summary>
+    /// Commits wait for it, or would if another client left (PostgreSQL). Other engines report only how many clients
+    /// acknowledge: <see cref="SemiSyncStatus.ConnectedReplicas"/>.
+    /// </summary>
+    public bool Acknowledges { get; init; }
+
+    /// <summary>
+    /// Whether this client is <paramref name="member"/>. False means "not known to be". A name that several standbys
+    /// share matches all of them; <see cref="ReportedClients"/> tells those apart where it can.
+    /// </summary>
+    public bool Is(ClusterMember member)
+    {
+        if (ServerNumber != 0)
+        {
+            var own = member.Snapshot.ServerNumber;
+            return ServerNumber == own || ServerNumber == InstanceSnapshot.StandInFor(own);
+        }
+
+        return Address == member.Key || (Name.Length > 0 && Name == member.Snapshot.SemiSync.StandbyName);
+    }
 }

@@ -35,4 +35,7 @@ public sealed record SemiSyncStatus
 
     /// <summary>Priority from DetectSemiSyncEnforcedQuery; 0 is always asynchronous.</summary>
     public int Priority { get; init; }
+
+    /// <summary>The application_name under which a PostgreSQL standby connects to its source; empty elsewhere.</summary>
+    public string StandbyName { get; init; } = "";
 }

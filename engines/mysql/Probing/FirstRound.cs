@@ -6,7 +6,7 @@ namespace Ham4Db.Engines.MySql.Probing;
 /// <param name="Values">Variables and, when asked for, status values.</param>
 /// <param name="Channels">Replication channels.</param>
 /// <param name="Binlog">The server's own binary log position; null where it could not be asked for.</param>
-/// <param name="Replicas">Registered replicas; null when not asked for or refused.</param>
+/// <param name="Replicas">Registered replicas; null when refused.</param>
 /// <param name="HasStatus">Status values were asked for.</param>
 internal sealed record FirstRound(
     ServerValues Values,

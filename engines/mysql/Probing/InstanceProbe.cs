@@ -92,7 +92,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
         var facts = isLearning ? null : connection.Facts;
         var (hasStatus, mayWait) = (HasStatus(facts), MayWait(facts));
         var asked = facts is null ? FirstBatch(connection, facts) : facts.FirstBatch ??= FirstBatch(connection, facts);
-        var needed = asked.Statements.Count - (options.DiscoverByShowSlaveHosts ? 1 : 0);
+        var needed = asked.Statements.Count - 1;
         var batch = await connection.QueryAsync(asked, left(), cancellationToken);
         var tables = batch.Tables;
         if (tables.Count < needed)
@@ -152,10 +152,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
             statements.Add(dialect.BinlogStatus);
         }
         // Last, because it is the one that accounts often may not run.
-        if (options.DiscoverByShowSlaveHosts)
-        {
-            statements.Add(dialect.Replicas);
-        }
+        statements.Add(dialect.Replicas);
         var batch = new RepeatedBatch(statements);
         // Servers of a version have the same columns. What they call themselves is theirs to choose, hence the limit.
         return _batches.TryGetValue((connection.Version, batch.Sql), out var shared) ? shared

@@ -29,6 +29,27 @@ internal static class ReplicaList
         return [.. replicas.Distinct().Order()];
     }
 
+    /// <summary>
+    /// The registered clients by server_id; null when the server refused to list them. Every replica registers, with
+    /// or without report_host. A program such as mysqlbinlog does not, and cannot be a member either.
+    /// </summary>
+    public static List<ReplicationClient>? Clients(ResultTable? registrations)
+    {
+        if (registrations is null)
+        {
+            return null;
+        }
+
+        return
+        [
+            .. Enumerable
+                .Range(0, registrations.Count)
+                .Select(row => ServerValues.ParseNumber(registrations.Find(row, "Server_id")) ?? 0)
+                .Order()
+                .Select(number => new ReplicationClient { ServerNumber = number }),
+        ];
+    }
+
     /// <summary>Hosts that binary logs are sent to. The port that they listen on is not told there; ours is assumed.</summary>
     public static IEnumerable<InstanceKey> FromDumpConnections(ResultTable table, int port)
     {

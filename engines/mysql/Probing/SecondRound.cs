@@ -132,9 +132,9 @@ internal sealed class SecondRound(MySqlEngineOptions options, InstanceKey key, I
     }
 
     /// <summary>Every replica registers itself, so that only one without an address makes the process list necessary.</summary>
-    private static bool NeedsDumpConnections(FirstRound first)
+    private bool NeedsDumpConnections(FirstRound first)
     {
-        if (first.Replicas is null)
+        if (first.Replicas is null || !options.DiscoverByShowSlaveHosts)
         {
             return true;
         }

@@ -70,6 +70,7 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
                     : replication,
             OtherChannels = [.. channels.Where(channel => channel != replication)],
             Replicas = Replicas(key, first, answers),
+            ReplicationClients = ReplicaList.Clients(first.Replicas),
             SemiSync = SemiSyncReader.Read(values, (int)Math.Clamp(semiSyncPriority, 0, int.MaxValue)),
             LagSeconds = Lag(answers) ?? replication?.LagSeconds,
             DataCenter = First(memory.Answer(Question.DataCenter), _dataCenter(reportedHost)),
@@ -143,13 +144,16 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
             _ => key.Host,
         };
 
-    private static List<InstanceKey> Replicas(
+    private List<InstanceKey> Replicas(
         InstanceKey key,
         FirstRound first,
         IReadOnlyDictionary<Question, ResultTable> answers
     )
     {
-        var replicas = first.Replicas is null ? [] : ReplicaList.FromRegistrations(first.Replicas, out _);
+        var replicas =
+            first.Replicas is null || !options.DiscoverByShowSlaveHosts
+                ? []
+                : ReplicaList.FromRegistrations(first.Replicas, out _);
         if (!answers.TryGetValue(Question.DumpConnections, out var dumps))
         {
             return replicas;

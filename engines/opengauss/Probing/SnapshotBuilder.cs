@@ -63,6 +63,7 @@ internal sealed class SnapshotBuilder(
             [
                 .. instance.Senders.Select(s => _neighbours.StandbyOf(s.Channel)).OfType<InstanceKey>().Distinct(),
             ],
+            ReplicationClients = Clients(),
             OtherMembers = _neighbours.All(),
             SemiSync = SemiSync(),
             LagSeconds = replication?.LagSeconds,
@@ -85,6 +86,23 @@ internal sealed class SnapshotBuilder(
             },
             ProbeDuration = duration,
         };
+    }
+
+    // An instance that does not answer its agent, or is not running normally, lists no senders whether it has any or not.
+    private List<ReplicationClient>? Clients()
+    {
+        if (!instance.Answers || _state != ServerState.Normal)
+        {
+            return null;
+        }
+
+        return
+        [
+            .. instance
+                .Senders.Select(sender => _neighbours.StandbyOf(sender.Channel))
+                .Order()
+                .Select(address => new ReplicationClient { Address = address }),
+        ];
     }
 
     private ReplicationStatus? Replication()

@@ -37,7 +37,7 @@ internal static class ProbeStatements
     /// pg_receivewal, pg_basebackup and their like do not. Who does not tell what is on disk acknowledges nothing.
     /// </summary>
     public const string Senders = """
-        SELECT application_name, host(client_addr), state, CASE WHEN flush_lsn IS NOT NULL THEN sync_state END, (replay_lsn IS NOT NULL AND state <> 'backup' AND slot_type IS DISTINCT FROM 'logical')::text, slot_name
+        SELECT application_name, host(client_addr), state, CASE WHEN flush_lsn IS NOT NULL THEN sync_state END, (replay_lsn IS NOT NULL AND state <> 'backup' AND slot_type IS DISTINCT FROM 'logical')::text, slot_name, slot_type
         FROM pg_stat_replication LEFT JOIN pg_replication_slots ON active_pid = pid
         """;
 

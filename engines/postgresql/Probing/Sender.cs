@@ -9,6 +9,12 @@ namespace Ham4Db.Engines.PostgreSql.Probing;
 /// <param name="Slot">The slot that it uses; empty for none.</param>
 internal sealed record Sender(string Name, string Host, bool IsStreaming, bool IsWaitedFor, bool IsStandby, string Slot)
 {
+    /// <summary>The account may not see its state, which takes pg_read_all_stats.</summary>
+    public bool IsHidden { get; private init; }
+
+    /// <summary>It receives the physical log, and not decoded changes or a base backup.</summary>
+    public bool IsPhysical { get; private init; }
+
     /// <summary>Reads a row.</summary>
     public static Sender Of(string?[] row) =>
         new(
@@ -18,5 +24,9 @@ internal sealed record Sender(string Name, string Host, bool IsStreaming, bool I
             row[3] is "sync" or "quorum" or "potential",
             row[4] is "true" or "t",
             row[5] ?? ""
-        );
+        )
+        {
+            IsHidden = row[2] is null,
+            IsPhysical = row[2] != "backup" && row[6] != "logical",
+        };
 }

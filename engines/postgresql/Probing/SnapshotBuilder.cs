@@ -55,6 +55,7 @@ internal sealed class SnapshotBuilder(
                 : "",
             Replication = replication,
             Replicas = Replicas(),
+            ReplicationClients = Clients(),
             SemiSync = SemiSync(),
             XidMark = Mark(),
             StartPosition = beginning is null
@@ -121,6 +122,32 @@ internal sealed class SnapshotBuilder(
                 .Distinct(),
         ];
 
+    // Sorted, so that the stored row changes only when the clients do. A subscriber matters only if it acknowledges.
+    private List<ReplicationClient>? Clients()
+    {
+        if (senders.Any(sender => sender.IsHidden))
+        {
+            return null;
+        }
+
+        return
+        [
+            .. senders
+                .Where(sender => sender.IsPhysical || sender.IsWaitedFor)
+                .Select(sender => new ReplicationClient
+                {
+                    Address = sender.IsPhysical ? AddressOf(sender.Name) : null,
+                    Name = sender.Name,
+                    Host = sender.Host,
+                    // A standby that has just connected has not reported a replay position either.
+                    IsTool = !sender.IsPhysical || sender is { IsStreaming: true, IsStandby: false },
+                    Acknowledges = sender.IsWaitedFor,
+                })
+                .OrderBy(client => client.Name, StringComparer.Ordinal)
+                .ThenBy(client => client.Host, StringComparer.Ordinal),
+        ];
+    }
+
     private static InstanceKey? AddressOf(string name) =>
         name.LastIndexOf(':') > 0 && InstanceKey.TryParse(name, DatabaseEngine.PostgreSql, 0, out var address)
             ? address
@@ -139,6 +166,7 @@ internal sealed class SnapshotBuilder(
             WaitForReplicaCount = _waited.Count,
             ConnectedReplicas = senders.Count(s => s is { IsStandby: true, IsStreaming: true, IsWaitedFor: true }),
             IsLossless = facts.SynchronousCommit is "on" or "remote_apply",
+            StandbyName = facts.IsInRecovery ? facts.StandbyName : "",
         };
     }
 
