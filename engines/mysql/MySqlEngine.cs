@@ -71,7 +71,8 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
         }
         catch (InstanceUnreachableException exception)
         {
-            return new(null, FailureClassifier.OfWhole(key, exception, timeout));
+            var failure = FailureClassifier.OfWhole(key, exception, timeout);
+            return new(null, await link.Liveness.ExplainAsync(failure, Left(), cancellationToken));
         }
     }
 

@@ -82,7 +82,7 @@ public sealed class PostgreSqlEngine(
         }
         catch (InstanceUnreachableException exception)
         {
-            return new(null, exception.Failure);
+            return new(null, await link.Liveness.ExplainAsync(exception.Failure, Left(), cancellationToken));
         }
     }
 

@@ -1,17 +1,16 @@
-using System.Net.Sockets;
 using System.Reflection;
 
 namespace Ham4Db.Engines.Shared;
 
 /// <summary>
-/// Finds a connection's socket. Drivers tell of a closed connection only while it is occupied, and a statement that sleeps for that would fill
-/// process lists and slow logs. Should a new driver hide it elsewhere, a test fails and polling still notices.
+/// Finds a connection's socket and stream. Drivers tell of a closed connection only while it is occupied, and not how
+/// it was closed. Should a new driver hide them elsewhere, a test fails and polling still notices.
 /// </summary>
 internal static class DriverSocket
 {
     /// <summary>Follows private fields and properties from a connection.</summary>
-    public static Socket? Find(object connection, params string[] path) =>
-        path.Aggregate<string, object?>(connection, Read) as Socket;
+    public static T? Find<T>(object connection, params string[] path)
+        where T : class => path.Aggregate<string, object?>(connection, Read) as T;
 
     private static object? Read(object? owner, string name)
     {

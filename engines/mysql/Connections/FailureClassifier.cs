@@ -44,7 +44,10 @@ internal static class FailureClassifier
             MySqlException farewell when Farewells.Contains(farewell.Number) => new(
                 ProbeFailureKind.Disconnected,
                 $"{key} ended the connection"
-            ),
+            )
+            {
+                IsRestarting = farewell.ErrorCode == MySqlErrorCode.ServerShutdown,
+            },
             MySqlException { SqlState: not null } error => OfServer(key, error),
             _ when InnerSocketError(exception) is { } socketError => OfSocket(key, socketError, timeout),
             _ when IsTlsFailure(exception) => Untrusted(key),

@@ -32,7 +32,12 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
     public bool IsUsable { get; private set; } = true;
 
     /// <inheritdoc/>
-    public Socket? Socket => field ??= DriverSocket.Find(connection, "m_session", "m_socket");
+    public Socket? Socket => field ??= DriverSocket.Find<Socket>(connection, "m_session", "m_socket");
+
+    /// <summary>The stream below the driver, with TLS if that is in use; null where the driver hides it.</summary>
+    public Stream? Stream =>
+        DriverSocket.Find<Stream>(connection, "m_session", "m_sslStream")
+        ?? DriverSocket.Find<Stream>(connection, "m_session", "m_stream");
 
     /// <summary>Sends a statement without a result along with the first batch, which costs no round trip. A server that does not know what it sets does without it.</summary>
     public void BeginWith(string statement) => _first = statement;

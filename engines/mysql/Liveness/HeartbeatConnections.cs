@@ -41,6 +41,10 @@ internal sealed class HeartbeatConnections(
         timeout => FailureClassifier.Timeout(key, timeout),
         options.ConnectTimeout
     );
+    private readonly ShutdownWatch<ServerConnection> _watch = new(
+        () => opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None),
+        ShutdownListener.ListenAsync
+    );
 
     private Task<bool>? _fence;
 
@@ -82,6 +86,7 @@ internal sealed class HeartbeatConnections(
 
             var isWritable = answer.Scalar is "0" or "OFF";
             _kept.Give(connection);
+            _watch.Answered();
             if (isWritable)
             {
                 _kept.KeepSpare();
@@ -96,7 +101,7 @@ internal sealed class HeartbeatConnections(
                     is { Kind: ProbeFailureKind.AccessDenied or ProbeFailureKind.TooManyConnections }
                         or { IsPartial: true },
                 null,
-                FailureClassifier.OfWhole(key, exception, timeout)
+                await ExplainAsync(FailureClassifier.OfWhole(key, exception, timeout), Left(), cancellationToken)
             );
         }
     }
@@ -142,11 +147,22 @@ internal sealed class HeartbeatConnections(
     /// <summary>Takes a kept connection, if one is idle.</summary>
     public ServerConnection? TakeAny() => _kept.Take();
 
+    /// <inheritdoc cref="ShutdownWatch{T}.ExplainAsync"/>
+    public Task<ProbeFailure> ExplainAsync(
+        ProbeFailure failure,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => _watch.ExplainAsync(failure, timeout, cancellationToken);
+
     /// <inheritdoc cref="KeptConnections{T}.WhenDisconnected"/>
     public Task WhenDisconnected() => _kept.WhenDisconnected();
 
     /// <summary>Closes idle connections; a request that waits for a hung server stays.</summary>
-    public void Dispose() => _kept.Dispose();
+    public void Dispose()
+    {
+        _kept.Dispose();
+        _watch.Dispose();
+    }
 
     private static RepeatedBatch Question(MySqlDialect dialect) =>
         dialect switch

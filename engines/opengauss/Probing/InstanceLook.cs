@@ -165,7 +165,10 @@ internal sealed class InstanceLook(
             { Answers: false } => new(
                 ProbeFailureKind.Timeout,
                 $"{key} does not answer its agent; its process is in the state {AgentStatus.Clean(instance.Process.State)}."
-            ),
+            )
+            {
+                IsRestarting = instance.State == State.Starting,
+            },
             _ => null,
         };
 

@@ -89,7 +89,10 @@ internal static class FailureClassifier
             PostgresErrorCodes.CannotConnectNow => new(
                 ProbeFailureKind.Refused,
                 $"{key} takes no connections: {Clean(error.MessageText)}"
-            ),
+            )
+            {
+                IsRestarting = true,
+            },
             var state when EndsConnection(state) => new(
                 ProbeFailureKind.Disconnected,
                 $"{key} ended the connection: {Clean(error.MessageText)}"

@@ -18,7 +18,7 @@ internal sealed class ServerConnection(InstanceKey key, NpgsqlConnection connect
     public bool IsUsable => !_isBroken && connection.State == System.Data.ConnectionState.Open;
 
     /// <inheritdoc/>
-    public Socket? Socket => field ??= DriverSocket.Find(connection, "Connector", "_socket");
+    public Socket? Socket => field ??= DriverSocket.Find<Socket>(connection, "Connector", "_socket");
 
     /// <summary>Asks several questions in one round trip.</summary>
     /// <returns>The rows of each, as text; null for NULL.</returns>
@@ -61,6 +61,24 @@ internal sealed class ServerConnection(InstanceKey key, NpgsqlConnection connect
         TimeSpan timeout,
         CancellationToken cancellationToken
     ) => (await AskAsync([question], timeout, cancellationToken))[0];
+
+    /// <summary>Passes the server's notices and warnings to <paramref name="receive"/> from now on.</summary>
+    public void OnNotice(Action<PostgresNotice> receive) => connection.Notice += (_, sent) => receive(sent.Notice);
+
+    /// <summary>Reads what the server sends on its own, for at most <paramref name="duration"/>.</summary>
+    /// <exception cref="InstanceUnreachableException">The connection ended.</exception>
+    public async Task ListenAsync(TimeSpan duration, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await connection.WaitAsync(duration, cancellationToken);
+        }
+        catch (Exception exception) when (exception is NpgsqlException or InvalidOperationException)
+        {
+            _isBroken = true;
+            throw FailureClassifier.Unreachable(key, exception, duration);
+        }
+    }
 
     /// <summary>Closes it without waiting for a server that hangs.</summary>
     public void Dispose() => _ = Task.Run(connection.Dispose);

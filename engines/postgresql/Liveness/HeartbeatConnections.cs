@@ -31,6 +31,10 @@ internal sealed class HeartbeatConnections(
         timeout => FailureClassifier.Timeout(key, timeout),
         options.ConnectTimeout
     );
+    private readonly ShutdownWatch<ServerConnection> _watch = new(
+        () => opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None),
+        ShutdownListener.ListenAsync
+    );
 
     private Task<bool>? _fence;
 
@@ -59,6 +63,7 @@ internal sealed class HeartbeatConnections(
 
             var isWritable = answer[0][0] is "true" or "t";
             _kept.Give(connection);
+            _watch.Answered();
             if (isWritable)
             {
                 _kept.KeepSpare();
@@ -71,7 +76,7 @@ internal sealed class HeartbeatConnections(
             return new(
                 exception.Failure.Kind is ProbeFailureKind.AccessDenied or ProbeFailureKind.TooManyConnections,
                 null,
-                exception.Failure
+                await ExplainAsync(exception.Failure, Left(), cancellationToken)
             );
         }
         catch (PostgresException exception)
@@ -110,11 +115,22 @@ internal sealed class HeartbeatConnections(
         }
     }
 
+    /// <inheritdoc cref="ShutdownWatch{T}.ExplainAsync"/>
+    public Task<ProbeFailure> ExplainAsync(
+        ProbeFailure failure,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => _watch.ExplainAsync(failure, timeout, cancellationToken);
+
     /// <inheritdoc cref="KeptConnections{T}.WhenDisconnected"/>
     public Task WhenDisconnected() => _kept.WhenDisconnected();
 
     /// <summary>Closes idle connections; a request that waits for a hung server stays.</summary>
-    public void Dispose() => _kept.Dispose();
+    public void Dispose()
+    {
+        _kept.Dispose();
+        _watch.Dispose();
+    }
 
     private async Task<bool> FenceAsync(ServerConnection connection)
     {
