@@ -38,4 +38,7 @@ public sealed record SemiSyncStatus
 
     /// <summary>The application_name under which a PostgreSQL standby connects to its source; empty elsewhere.</summary>
     public string StandbyName { get; init; } = "";
+
+    /// <summary>synchronous_standby_names of a PostgreSQL primary; empty elsewhere.</summary>
+    public string SynchronousStandbyNames { get; init; } = "";
 }

@@ -8,9 +8,6 @@ static class LossEstimate
     // Milliseconds: a semi-synchronous primary that gives up sooner may do so before it is replaced and its clients have left.
     const long ShortestSafeTimeout = 60_000;
 
-    // The instances of a cluster are looked at together.
-    static readonly TimeSpan OneLook = TimeSpan.FromSeconds(1);
-
     public static DataLoss Of(CandidateAssessment candidate)
     {
         var context = candidate.Context;
@@ -92,7 +89,7 @@ static class LossEstimate
 
     /// <summary>
     /// Why those that remain may not have all that was acknowledged by a primary whose commits wait for replicas, without a full stop; null when one of them has.
-    /// A replica that was lost before the primary was last seen has acknowledged nothing since, and what was there by then is known.
+    /// A replica that the primary reported gone has acknowledged nothing since, and what was there by then is known.
     /// </summary>
     public static string? WhyUncertain(FailoverContext context)
     {
@@ -105,15 +102,12 @@ static class LossEstimate
             return null;
         }
         var waited = old.Snapshot.SemiSync.WaitForReplicaCount;
-        var silent = context
-            .Tree.Where(m =>
-                context.IsDirect(m)
-                && !m.IsLastCheckValid
-                && m.Snapshot.SemiSync.ReplicaEnabled
-                && m.Snapshot.SeenAt + OneLook >= old.Snapshot.SeenAt
-            )
-            .Select(m => m.Key)
-            .ToList();
+        var acknowledgers = new Acknowledgers(context);
+        if (acknowledgers.AreHidden)
+        {
+            return $"{old.Key} did not show which standbys acknowledged its commits, because the account lacks pg_monitor";
+        }
+        var silent = acknowledgers.FindUnreachable();
         return silent.Count >= waited
             ? $"{old.Key} waited for {waited} of its replicas, and {string.Join(", ", silent)}, which may hold the only copy, cannot be reached"
             : null;

@@ -1,0 +1,93 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Planning;
+
+/// <summary>
+/// Finds the clients that may have acknowledged the old primary's last commits and cannot be asked now. It goes by what
+/// the primary reported at its last check, so it includes clients that are not members of the cluster.
+/// </summary>
+sealed class Acknowledgers
+{
+    // The instances of a cluster are probed together.
+    static readonly TimeSpan ProbeRound = TimeSpan.FromSeconds(1);
+
+    readonly InstanceSnapshot _primary;
+    readonly IReadOnlyList<ClusterMember> _direct;
+    readonly ReportedClients _reported;
+    readonly ReportedClients _moved;
+
+    public Acknowledgers(FailoverContext context)
+    {
+        _primary = context.Old.Snapshot;
+        _direct = [.. context.Tree.Where(context.IsDirect)];
+        _reported = new(_primary, _direct);
+        // An earlier attempt may have pointed a replica at a sibling since the primary reported it.
+        _moved = new(_primary, [.. context.Tree.Where(member => !context.IsDirect(member))]);
+    }
+
+    /// <summary>The primary waits for standbys by name, but was not allowed to show who was connected.</summary>
+    public bool AreHidden => NamesStandbys && _primary.ReplicationClients is null;
+
+    bool NamesStandbys => _primary.SemiSync.SynchronousStandbyNames.Length > 0;
+
+    IReadOnlyList<ReplicationClient> Clients => _primary.ReplicationClients ?? [];
+
+    /// <summary>Describes each possible acknowledger that is not a reachable member.</summary>
+    public IReadOnlyList<string> FindUnreachable()
+    {
+        var silent = _direct.Where(member => !member.IsLastCheckValid && MayHaveAcknowledged(member)).ToList();
+        var others = NamesStandbys ? FindOthersByName(silent) : FindOthersByCount(silent);
+        return [.. silent.Select(member => member.Key.ToString()), .. others];
+    }
+
+    // The times only add suspects: a replica that ran after the primary's last report may have connected since.
+    bool MayHaveAcknowledged(ClusterMember member) =>
+        IsWaitedFor(member) && (IsListed(member) || member.Snapshot.SeenAt + ProbeRound >= _primary.SeenAt);
+
+    bool IsWaitedFor(ClusterMember member) =>
+        NamesStandbys
+            ? StandbyNames
+                .Parse(_primary.SemiSync.SynchronousStandbyNames)
+                .Includes(member.Snapshot.SemiSync.StandbyName)
+            : member.Snapshot.SemiSync.ReplicaEnabled;
+
+    bool IsListed(ClusterMember member) => Clients.SelectMany(Identify).Any(listed => listed.Key == member.Key);
+
+    IReadOnlyList<ClusterMember> Identify(ReplicationClient client) =>
+        _reported.Identify(client) is { Count: > 0 } direct ? direct : _moved.Identify(client);
+
+    // PostgreSQL marks each client that acknowledges. Names need not be unique, so a member accounts for one client only.
+    List<string> FindOthersByName(List<ClusterMember> silent)
+    {
+        HashSet<InstanceKey> accounted = [];
+        List<string> others = [];
+        foreach (var client in Clients.Where(client => client.Acknowledges))
+        {
+            var member = Identify(client)
+                .Where(known => !client.IsTool && (known.IsLastCheckValid || silent.Contains(known)))
+                .FirstOrDefault(known => !accounted.Contains(known.Key));
+            if (member is null)
+            {
+                others.Add($"the replication client '{client.Name}'");
+            }
+            else
+            {
+                accounted.Add(member.Key);
+            }
+        }
+
+        return others;
+    }
+
+    // MySQL reports only how many clients acknowledge. Those that no member accounts for are somebody else.
+    IEnumerable<string> FindOthersByCount(List<ClusterMember> silent)
+    {
+        var accounted = _direct
+            .Where(member => !_reported.IsGone(member))
+            .Concat(Clients.SelectMany(Identify))
+            .DistinctBy(member => member.Key)
+            .Count(member => member.IsLastCheckValid ? IsWaitedFor(member) : silent.Contains(member));
+        var others = Math.Max(0, _primary.SemiSync.ConnectedReplicas - accounted);
+        return Enumerable.Repeat("an unidentified replication client", others);
+    }
+}

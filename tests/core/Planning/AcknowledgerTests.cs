@@ -1,0 +1,91 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Tests.Fixtures;
+
+namespace Ham4Db.Core.Tests.Planning;
+
+/// <summary>"No loss" rests on whom the lost primary, 1, reported as acknowledging. 2 and 3 are its replicas.</summary>
+public class AcknowledgerTests
+{
+    [Theory]
+    [InlineData("n2", 1, "n2* n3", 0, true)]
+    [InlineData("n2", 1, "n2* n3", 3, true)]
+    [InlineData("n2", 1, "n2* n3", 2, false)]
+    [InlineData("ANY 1 (*)", 1, "n3*", 2, true)]
+    [InlineData("ANY 1 (*)", 1, "n2* n3* pg_receivewal*", 0, false)]
+    [InlineData("ANY 1 (*)", 1, "n2* n3* pg_receivewal", 0, true)]
+    [InlineData("ANY 1 (*)", 1, "n2* n3* n3*", 0, false)]
+    [InlineData("ANY 2 (*)", 2, "n2* n3* pg_receivewal*", 0, true)]
+    [InlineData("ANY 2 (*)", 2, "n2* n3* pg_receivewal*", 2, false)]
+    [InlineData("n2", 1, null, 0, false)]
+    public void PostgreSql_names_them(string setting, int count, string? clients, int lost, bool isSafe)
+    {
+        var fleet = PhysicalFleet
+            .Of(DatabaseEngine.PostgreSql)
+            .Snapshot([2, 3, 4], s => s with { SemiSync = new() { StandbyName = $"n{s.Key.Port}" } })
+            .Snapshot([1], s =>
+                s with
+                {
+                    SemiSync = Waiting(count) with { SynchronousStandbyNames = setting },
+                    ReplicationClients = clients
+                        ?.Split(' ')
+                        .Select(name => new ReplicationClient
+                        {
+                            Name = name.TrimEnd('*'),
+                            Acknowledges = name.EndsWith('*'),
+                        })
+                        .ToList(),
+                }
+            );
+
+        AssertVerdict(isSafe, fleet, lost, PhysicalFleet.Key(1, DatabaseEngine.PostgreSql));
+    }
+
+    [Theory]
+    [InlineData(new[] { 2, 3 }, 2, 0, true)]
+    [InlineData(new[] { 2, 3 }, 2, 2, false)]
+    [InlineData(new[] { 3 }, 1, 2, true)]
+    [InlineData(new[] { 2, 3, 99 }, 2, 0, true)]
+    [InlineData(new[] { 2, 3, 99 }, 3, 0, false)]
+    [InlineData(new[] { 3, 99 }, 2, 0, false)]
+    public void MySql_counts_them(int[] registered, int acknowledging, int lost, bool isSafe)
+    {
+        var fleet = TestFleet
+            .Oracle(2)
+            .Snapshot([2, 3], s => s with { ServerNumber = s.Key.Port, SemiSync = new() { ReplicaEnabled = true } })
+            .Snapshot([1], s =>
+                s with
+                {
+                    SemiSync = Waiting(1) with { ConnectedReplicas = acknowledging },
+                    ReplicationClients = [.. registered.Select(id => new ReplicationClient { ServerNumber = id })],
+                }
+            );
+
+        AssertVerdict(isSafe, fleet, lost, TestFleet.Key(1));
+    }
+
+    static SemiSyncStatus Waiting(int count) =>
+        new()
+        {
+            SourceEnabled = true,
+            SourceActive = true,
+            IsLossless = true,
+            WaitForReplicaCount = count,
+        };
+
+    // The manager lost sight of that replica long ago, which says nothing about its connection to the primary.
+    static void AssertVerdict(bool isSafe, TestFleet fleet, int lost, InstanceKey primary)
+    {
+        fleet.Invalid(1).NoReceiver(2, 3);
+        if (lost > 0)
+        {
+            fleet.Invalid(lost).Snapshot([lost], s => s with { SeenAt = TestFleet.Now.AddHours(-1) });
+        }
+
+        var policy = new RecoveryPolicy { DataLoss = DataLossPolicy.Require };
+        var plan = RecoveryPlanner.PlanDeadPrimary(fleet.Topology, primary, policy);
+
+        Assert.Equal(isSafe ? LossVerdict.None : LossVerdict.Possible, plan.Loss.Verdict);
+        Assert.Equal(!isSafe, plan.Blockers.Any(blocker => blocker.Code == BlockerCode.UnreachableSibling));
+    }
+}
