@@ -3,14 +3,14 @@
 # The last line is "N passed, N failed", with ", N skipped" behind it when something was; the exit code is 0 only if nothing failed.
 set -uo pipefail
 cd "$(dirname "$0")"
-all=(format core runtime storage scaleout managers mysql agent opengauss postgresql app cli endtoend durability faults web infra packages)
+all=(format model core runtime storage scaleout managers mysql agent opengauss postgresql app cli endtoend durability faults web infra packages)
 results=artifacts/tests
 limit=1800 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
 # A suite starts when a lane is free, in this order: those that mostly wait beside those that compute, the short ones last.
 # More lanes are slower: servers, managers and their watchers cost processor time for as long as they are up.
 three_at_a_time=(endtoend managers infra faults app mysql storage agent postgresql scaleout runtime opengauss packages)
-two_at_a_time=(durability web cli format core)
+two_at_a_time=(durability web cli model format core)
 declare -A starts_after=(
   [opengauss]='endtoend'           # many database servers at once: beside each other they would not answer in time
   [web]='endtoend managers faults' # the browser drops its requests when a network is made
@@ -28,7 +28,7 @@ main() {
   trap 'exit 130' INT TERM
   rm -rf "$results"
   mkdir -p "$results"
-  if prepare && install_and_build; then
+  if prepare_model && { [ "${suites[*]}" = model ] || { prepare && install_and_build; }; }; then
     for suite in "${three_at_a_time[@]}"; do start "$suite" 3; done
     for suite in "${two_at_a_time[@]}"; do start "$suite" 2; done
     wait
@@ -39,6 +39,9 @@ main() {
   [ $skipped -eq 0 ] && echo "$passed passed, $failed failed" || echo "$passed passed, $failed failed, $skipped skipped"
   [ $failed -eq 0 ]
 }
+
+# The model needs neither .NET nor a build. gencat stands for the C headers, which gcc only recommends.
+prepare_model() { ! chosen model || need spin:spin gcc:gcc gencat:libc6-dev; }
 
 # Database servers are no matter of this: the tests fetch and unpack them themselves.
 prepare() {
@@ -104,7 +107,7 @@ build() {
 solution() {
   local whole=Ham4Db.Functions.sln suite projects=()
   ! chosen format || { echo "$whole"; return; }
-  for suite in "${suites[@]}"; do projects+=("tests/$suite/"*.csproj); done
+  for suite in "${suites[@]}"; do [ "$suite" = model ] || projects+=("tests/$suite/"*.csproj); done
   jq -n --arg path "$PWD/$whole" '{solution: {$path, projects: $ARGS.positional}}' --args "${projects[@]}" >"$results/suites.slnf"
   echo "$results/suites.slnf"
 }
@@ -140,6 +143,7 @@ run() {
   passed=0 failed=0 skipped=0
   case $1 in
     format) run_format ;;
+    model) run_model ;;
     packages) flock "$results/packages.lock" true && run_suite packages ;;
     *) run_suite "$1" ;;
   esac >"$results/$1.out"
@@ -191,6 +195,17 @@ run_format() {
   else
     head -n 40 "$results/format.log"
     count format 0 1 0 "run: dotnet csharpier format ."
+  fi
+}
+
+# Each search of the model checker counts as one test.
+run_model() {
+  local start=$SECONDS log=$results/model.log
+  timeout --foreground --kill-after=10 "$limit" tests/model/run.sh >"$log" 2>&1 || grep -v '^ok ' "$log" | head -n 150
+  if [[ $(tail -n 1 "$log") =~ ^([0-9]+)\ passed,\ ([0-9]+)\ failed$ ]]; then
+    count model "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}" 0 "$((SECONDS - start)) s"
+  else
+    count model 0 1 0 "it ended without a result"
   fi
 }
 
