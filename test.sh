@@ -75,7 +75,7 @@ need() {
 
 # The build needs none of these, and both wait for downloads.
 install_and_build() {
-  need ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux chromium-headless-shell:chromium-headless-shell sqlite3:sqlite3 rpmbuild:rpm mmdebstrap:mmdebstrap &
+  need ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux nft:nftables faketime:faketime chromium-headless-shell:chromium-headless-shell sqlite3:sqlite3 rpmbuild:rpm mmdebstrap:mmdebstrap &
   local installing=$! built=0
   build || built=1
   wait $installing && return $built

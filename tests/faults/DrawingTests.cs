@@ -47,5 +47,35 @@ public sealed class DrawingTests
         );
         Assert.Equal([2, 3, 4, 5, 6, 7], Many.Select(round => round.SourceOf.Count).Distinct().Order());
         Assert.Equal([1, 2, 3], Many.Select(round => round.Faults.Count).Distinct().Order());
+        Assert.Equal([1, 2, 3], Many.Select(round => round.Placement.Managers.Count).Distinct().Order());
+        Assert.Equal([0, 1, 2, 3], Many.Select(round => round.Placement.Neighbors).Distinct().Order());
+        Assert.Equal(Enum.GetValues<Trait>(), Many.SelectMany(round => round.Traits).Distinct().Order());
+        Assert.Contains(Many, round => round.Traits.Count >= 4);
     }
+
+    [Fact]
+    public void Half_of_the_rounds_use_the_defaults() =>
+        Assert.InRange(Many.Count(round => round.Settings.UsesDefaults), 900, 1100);
+
+    [Fact]
+    public void Partitions_are_drawn_on_every_engine_in_every_mode_and_are_rarely_long()
+    {
+        var cuts = Many.SelectMany(round =>
+                round.Faults.Where(fault => fault.Kind == FaultKind.Partition).Select(fault => (round, fault))
+            )
+            .ToList();
+        Assert.Equal(12, cuts.Select(cut => (cut.round.Engine, cut.fault.Mode)).Distinct().Count());
+        Assert.All(cuts, cut => Assert.InRange(cut.fault.Sides!.Count, 1, cut.round.Placement.CountSides() - 1));
+        Assert.InRange(cuts.Max(cut => cut.fault.BackAfterMilliseconds!.Value), 100_000, 120_000);
+        Assert.InRange(cuts.Count(cut => cut.fault.BackAfterMilliseconds > 45_000), 1, cuts.Count / 20);
+    }
+
+    [Theory]
+    [InlineData("--parallel", "0")]
+    [InlineData("--engine", "1")]
+    [InlineData("--round", "no-such-file.json")]
+    [InlineData("--rounds")]
+    [InlineData("--unknown", "1")]
+    public void Wrong_options_are_refused(params string[] args) =>
+        Assert.Throws<FormatException>(() => new LabOptions(args));
 }

@@ -5,6 +5,11 @@ using Xunit.Runner.InProc.SystemConsole;
 return args switch
 {
     ["lab", .. var rest] => await LabCommand.RunAsync(rest),
+    [Isolation.Command, var folder, var service, var stalls] => await Isolation.ServeAsync(
+        folder,
+        service,
+        int.Parse(stalls)
+    ),
     _ when args.Contains("--server") => await TestPlatformTestFramework.RunAsync(
         args,
         SelfRegisteredExtensions.AddSelfRegisteredExtensions

@@ -3,26 +3,57 @@ using Ham4Db.Faults.Tests.Drawing;
 
 namespace Ham4Db.Faults.Tests;
 
-/// <summary>Whole rounds on real servers: those in the folder "rounds", of which each once went wrong or stands for a kind.</summary>
-public sealed class RoundTests
+/// <summary>
+/// Whole rounds on real servers, from the folder "rounds". Each once failed or stands for a kind of fault.
+/// Rounds mostly wait, so they are in two classes, which run side by side.
+/// </summary>
+public static class RoundTests
 {
     private static readonly string Folder = typeof(RoundTests)
         .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
         .Single(m => m.Key == "Rounds")
         .Value!;
 
-    public static TheoryData<string> Kept { get; } =
-    [
-        .. Directory
-            .GetFiles(Folder, "*.json")
-            .Select(file => Path.GetFileNameWithoutExtension(file)!)
-            .Order(StringComparer.Ordinal),
-    ];
+    private static TheoryData<string> In(params string[] folders) =>
+        [
+            .. folders
+                .SelectMany(folder => Directory.GetFiles(Path.Combine(Folder, folder), "*.json"))
+                .Select(file => Path.GetRelativePath(Folder, file))
+                .Order(StringComparer.Ordinal),
+        ];
 
-    [Theory, MemberData(nameof(Kept))]
-    public async Task A_round_goes_well(string name)
+    private static async Task RunAsync(string file)
     {
-        var result = await LabRun.RunAsync(Round.Read(Path.Combine(Folder, name + ".json")));
+        Assert.SkipWhen(Isolation.WhyUnavailable is not null, Isolation.WhyUnavailable ?? "");
+        var result = await Isolation.RunAsync(Round.Read(Path.Combine(Folder, file)));
         Assert.True(result.Wrongs.Count == 0, $"{result}\n{result.Log}");
+    }
+
+    public sealed class Crashes
+    {
+        public static TheoryData<string> Kept { get; } = In("crashes");
+
+        [Theory, MemberData(nameof(Kept))]
+        public Task A_round_passes(string file) => RunAsync(file);
+    }
+
+    public sealed class PartitionsAndOldDecisions
+    {
+        public static TheoryData<string> Kept { get; } = In("partitions", "decisions");
+
+        public static TheoryData<string> LongOnes { get; } = In("long");
+
+        [Theory, MemberData(nameof(Kept))]
+        public Task A_round_passes(string file) => RunAsync(file);
+
+        [Theory, MemberData(nameof(LongOnes))]
+        public Task A_long_round_passes(string file)
+        {
+            Assert.SkipUnless(
+                Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1",
+                "Set HAM4DB_ALL_TESTS=1 to run it."
+            );
+            return RunAsync(file);
+        }
     }
 }

@@ -30,6 +30,7 @@ public static class AgentExecutable
     /// <summary>Starts one that ends when this process does, however that ends.</summary>
     /// <param name="configuration">Its configuration's file.</param>
     /// <param name="logFile">What it logs.</param>
-    public static Task<Process> StartWithUsAsync(string configuration, string logFile) =>
-        ServerLauncher.StartAsync([.. Command, "--config", configuration], logFile);
+    /// <param name="host">The host that it runs on; null for this machine's own network.</param>
+    public static Task<Process> StartWithUsAsync(string configuration, string logFile, NetworkHost? host = null) =>
+        ServerLauncher.StartAsync([.. host?.Enter ?? [], .. Command, "--config", configuration], logFile);
 }

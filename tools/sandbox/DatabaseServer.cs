@@ -10,7 +10,7 @@ public sealed class DatabaseServer : IDatabaseServer
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
     private readonly ServerInstallation _installation;
     private readonly Func<int, string> _configuration;
-    private readonly string? _namespace;
+    private readonly NetworkHost? _networkHost;
     private readonly string _folder;
     private Process? _process;
 
@@ -20,13 +20,13 @@ public sealed class DatabaseServer : IDatabaseServer
         string folder,
         string host,
         int port,
-        string? networkNamespace,
+        NetworkHost? networkHost,
         Func<int, string> configuration
     )
     {
         _installation = installation;
         _configuration = configuration;
-        _namespace = networkNamespace;
+        _networkHost = networkHost;
         _folder = folder;
         ServerNumber = index + 1;
         Host = host;
@@ -225,9 +225,10 @@ public sealed class DatabaseServer : IDatabaseServer
     )
     {
         var own = Path.Combine(folder, $"{index + 1}");
-        var host = network?.AddressOf(index) ?? "127.0.0.1";
-        var port = network is null ? FreePorts.Choose() : 3306;
-        return new DatabaseServer(installation, index, own, host, port, network?.NamespaceOf(index), actualPort =>
+        var networkHost = options.Hosts?[index] ?? network?.HostOf(index);
+        var host = networkHost?.Address ?? "127.0.0.1";
+        var port = networkHost is null ? FreePorts.Choose() : 3306;
+        return new DatabaseServer(installation, index, own, host, port, networkHost, actualPort =>
             ServerConfiguration.Text(installation, options, index, own, host, actualPort)
         );
     }
@@ -261,7 +262,7 @@ public sealed class DatabaseServer : IDatabaseServer
             }
             catch (TopologyException e)
                 when (attempt < Attempts
-                    && _namespace is null
+                    && _networkHost is null
                     && e.Message.Contains("Bind on TCP/IP port", StringComparison.Ordinal)
                 )
             {
@@ -283,7 +284,7 @@ public sealed class DatabaseServer : IDatabaseServer
         _process?.Dispose();
         _process = await ServerLauncher.StartAsync(
             [
-                .. _namespace is null ? Array.Empty<string>() : ["nsenter", $"--net=/run/netns/{_namespace}"],
+                .. _networkHost?.Enter ?? [],
                 .. _installation.Command,
                 $"--defaults-file={Path.Combine(_folder, "my.cnf")}",
                 .. readOnly ? [] : writable,

@@ -32,6 +32,11 @@ public static class ServerBinaries
         CancellationToken cancellationToken
     ) => InstallAsync(flavor, progress, cancellationToken);
 
+    /// <summary>The same for the default version of PostgreSQL.</summary>
+    /// <exception cref="TopologyException">It cannot be had here; the message says why.</exception>
+    public static Task EnsurePostgreSqlAsync(CancellationToken cancellationToken) =>
+        PostgreSql.PostgreSqlInstallation.FindAsync(version: null, progress: null, cancellationToken);
+
     internal static async Task<ServerInstallation> InstallAsync(
         ServerFlavor flavor,
         IProgress<string>? progress,

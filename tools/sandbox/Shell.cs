@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Ham4Db.Topologies;
 
 /// <summary>Runs a program to its end.</summary>
-internal static class Shell
+public static class Shell
 {
     /// <returns>What it printed.</returns>
     /// <exception cref="TopologyException">It is missing or failed; the message holds the end of what it said.</exception>

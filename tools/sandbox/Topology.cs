@@ -64,7 +64,7 @@ public sealed class Topology : IAsyncDisposable
         var installation = await ServerBinaries.InstallAsync(options.Flavor, options.Progress, cancellationToken);
         var template = await DataTemplate.EnsureAsync(installation, options.Progress, cancellationToken);
         var indexes = Enumerable.Range(0, options.Layout.SourceOf.Count);
-        if (options.Pool is { } pool && ServerPool.Serves(options))
+        if (options.Pool is { } pool && options.Hosts is null && ServerPool.Serves(options))
         {
             PooledServer[] pooled = [.. indexes.Select(index => pool.Take(installation, options, index))];
             return await new Topology(options, [.. pooled.Select(one => one.Server)], network: null, () =>

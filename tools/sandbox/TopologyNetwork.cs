@@ -115,6 +115,8 @@ public sealed class TopologyNetwork
     /// <summary>The address of a host.</summary>
     public string AddressOf(int index) => $"{_subnet}{index + 11}";
 
+    internal NetworkHost HostOf(int index) => new(AddressOf(index), $"/run/netns/{NamespaceOf(index)}");
+
     internal async Task CreateAsync(CancellationToken cancellationToken)
     {
         await IpAsync($"link add {_name} type bridge", cancellationToken);

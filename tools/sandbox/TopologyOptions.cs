@@ -38,6 +38,9 @@ public sealed record TopologyOptions
     /// <summary>With <see cref="UseNetworkNamespaces"/>: further hosts on the same network, numbered after the servers, for what else a test runs.</summary>
     public int SpareHosts { get; init; }
 
+    /// <summary>One host per server, on a network of the caller's; null for loopback or <see cref="UseNetworkNamespaces"/>.</summary>
+    public IReadOnlyList<NetworkHost>? Hosts { get; init; }
+
     /// <summary>An empty or missing folder for data and logs, removed on dispose; null chooses one in memory or temp.</summary>
     public string? Folder { get; init; }
 

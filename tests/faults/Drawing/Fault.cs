@@ -9,6 +9,34 @@ internal sealed record Fault(FaultKind Kind, FaultTarget Target, int AfterMillis
 {
     /// <summary>How old the state is that a server comes back with, where it is an older one.</summary>
     public int StateAgeMilliseconds { get; init; }
+
+    /// <summary>For <see cref="FaultKind.Partition"/>: the sides that are cut off from all others.</summary>
+    public IReadOnlyList<int>? Sides { get; init; }
+
+    /// <summary>For a network fault: what happens to the packets.</summary>
+    public CutMode Mode { get; init; }
+
+    /// <summary>For <see cref="FaultKind.ClockStep"/>: the size of the step; negative for backward.</summary>
+    public int StepSeconds { get; init; }
+
+    /// <summary>For <see cref="FaultKind.Takeover"/>: the first primary is to get its role back.</summary>
+    public bool IsToFirstPrimary { get; init; }
+}
+
+/// <summary>What a network fault does to packets.</summary>
+internal enum CutMode
+{
+    /// <summary>Packets are dropped in both directions.</summary>
+    Drop,
+
+    /// <summary>Packets are answered with a TCP reset, which looks like a process that has ended.</summary>
+    Reject,
+
+    /// <summary>Only packets to the hosts that are cut off are dropped.</summary>
+    DropInbound,
+
+    /// <summary>Only packets from the hosts that are cut off are dropped.</summary>
+    DropOutbound,
 }
 
 /// <summary>Whom a fault strikes.</summary>
@@ -59,4 +87,25 @@ internal enum FaultKind
 
     /// <summary>A person asks for a planned takeover.</summary>
     Takeover,
+
+    /// <summary>Some sides are cut off from the others.</summary>
+    Partition,
+
+    /// <summary>A paused virtual machine: SIGSTOP, and its packets are dropped.</summary>
+    Pause,
+
+    /// <summary>An orderly shutdown and a start.</summary>
+    Restart,
+
+    /// <summary>SIGKILL to the managers' shared store.</summary>
+    StoreLoss,
+
+    /// <summary>The first manager's wall clock is set.</summary>
+    ClockStep,
+
+    /// <summary>After a failover and a switchover back, the manager's data directory is restored from a backup taken between them.</summary>
+    ManagerRestore,
+
+    /// <summary>After a failover, an operator makes the old primary the primary again with SQL.</summary>
+    SqlFailback,
 }

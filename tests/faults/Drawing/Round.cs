@@ -27,10 +27,39 @@ internal sealed record Round
     /// <summary>In the order in which they happen.</summary>
     public required IReadOnlyList<Fault> Faults { get; init; }
 
-    /// <summary>Its servers need addresses that can be cut off.</summary>
-    [JsonIgnore]
-    public bool NeedsNetwork =>
-        Faults.Any(fault => fault.Kind is FaultKind.CableCut or FaultKind.ManagerCutOff or FaultKind.ReplicaCutOff);
+    public required Placement Placement { get; init; }
+
+    public IReadOnlyList<Trait> Traits { get; init; } = [];
+
+    /// <summary>How long <see cref="Trait.ApplyBacklog"/> lasts.</summary>
+    public int BacklogSeconds { get; init; } = 6;
+
+    /// <summary>How long the round goes on after the last fault, at least, to catch what arrives late.</summary>
+    public int WatchSeconds { get; init; }
+
+    public bool Has(Trait trait) => Traits.Contains(trait);
+
+    public bool Has(FaultKind kind) => Faults.Any(fault => fault.Kind == kind);
+
+    /// <summary>The round as one of the neighbor clusters experiences it.</summary>
+    public Round OfNeighbor() =>
+        this with
+        {
+            Engine = LabEngine.MariaDb,
+            SourceOf = [-1, 0],
+            Strangers = [],
+            Traits = [],
+            Faults = [],
+            Settings = Settings with
+            {
+                Positioning = Positioning.Gtid,
+                Waiting = Waiting.Nobody,
+                FirstPrimaryStartsWritable = false,
+                HasJob = false,
+                HasOpenSession = false,
+                HasAgents = false,
+            },
+        };
 
     public static Round Read(string file) => JsonSerializer.Deserialize<Round>(File.ReadAllText(file), Json)!;
 

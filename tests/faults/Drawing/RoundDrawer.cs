@@ -12,22 +12,59 @@ internal static class RoundDrawer
         var engine = only ?? drawn;
         var sourceOf = DrawLayout(draws);
         var settings = engine == LabEngine.PostgreSql ? DrawPostgreSql(draws) : DrawMySql(draws, engine);
-        var faults = DrawFaults(draws, engine, sourceOf.Count);
-        return new Round
+        if (draws.Chance(50))
+        {
+            settings = settings.WithDefaults();
+        }
+        // No manager can keep "require" for a server that starts writable and without semi-synchronous replication.
+        if (settings.LossPolicy == "require" && engine != LabEngine.PostgreSql)
+        {
+            settings = settings with { FirstPrimaryStartsWritable = false };
+        }
+        var round = new Round
         {
             Seed = seed,
             Engine = engine,
             SourceOf = sourceOf,
             Settings = settings,
+            Placement = DrawPlacement(draws, sourceOf.Count),
             Strangers = DrawStrangers(draws, engine, sourceOf),
-            Faults = faults,
+            Traits = DrawTraits(draws, engine),
+            BacklogSeconds = draws.Of((3, 6), (1, 25)),
+            Faults = [],
         };
+        return round with { Faults = FaultDrawer.Draw(draws, round) };
     }
+
+    private static Placement DrawPlacement(Draws draws, int servers)
+    {
+        var sides = draws.Of((3, 2), (4, 3), (1, 4));
+        int[] serverSides = [0, .. Enumerable.Range(1, servers - 1).Select(_ => draws.Below(sides))];
+        if (draws.Chance(8))
+        {
+            // The first primary and its neighbors are alone behind one switch.
+            int[] apart = [0, .. serverSides.Skip(1).Select(side => Math.Max(1, side))];
+            return new Placement(apart, [1]) { Neighbors = draws.Of((3, 1), (1, 2), (1, 3)) };
+        }
+        var managers = draws.Of((15, 1), (2, 2), (3, 3));
+        // Some host is always away from side 0, so that there is a link to cut.
+        var first = serverSides.Max() == 0 ? 1 : draws.Below(sides);
+        int[] managerSides = [.. Enumerable.Range(0, managers).Select(index => (first + index) % sides)];
+        var hasStore = managers > 1 || draws.Chance(10);
+        return new Placement(serverSides, managerSides) { Store = hasStore ? draws.Below(sides) : null };
+    }
+
+    private static List<Trait> DrawTraits(Draws draws, LabEngine engine) =>
+        [
+            .. Enum.GetValues<Trait>()
+                .Where(trait => trait != Trait.WalArchive || engine == LabEngine.PostgreSql)
+                .Where(_ => draws.Chance(22)),
+        ];
 
     /// <summary>2 to 7 servers; one tier, or a second one below one of the replicas.</summary>
     private static IReadOnlyList<int> DrawLayout(Draws draws)
     {
-        var count = draws.Of((1, 2), (5, 3), (4, 4), (3, 5), (1, 6), (1, 7));
+        var count = draws.Of((2, 2), (12, 3), (8, 4), (4, 5), (1, 6), (1, 7));
         var hasSecondTier = count > 3 && draws.Chance(40);
         return [-1, .. Enumerable.Range(1, count - 1).Select(i => hasSecondTier && i > 2 && draws.Chance(60) ? 2 : 0)];
     }
@@ -65,7 +102,8 @@ internal static class RoundDrawer
             Waiting = draws.Of((4, Waiting.Nobody), (5, Waiting.OneReplica), (1, Waiting.OneReplicaBriefly)),
             FirstPrimaryStartsWritable = draws.Chance(40),
             HasOpenSession = draws.Chance(20),
-            LossPolicy = draws.Of((6, "prefer"), (3, "require"), (1, "none")),
+            LossPolicy = draws.Of((4, "prefer"), (5, "require"), (1, "none")),
+            ToleranceMilliseconds = draws.Of((3, 4000), (1, 10_000), (1, 15_000)),
             BlockSeconds = draws.Of((4, 1), (1, 3600)),
             MakesPrimaryWritable = draws.Chance(70),
             PollSeconds = draws.Of((3, 1), (1, 5)),
@@ -92,69 +130,4 @@ internal static class RoundDrawer
                 );
         return [new Stranger(server, kind, kind == StrangerKind.Delayed ? draws.Of((1, 5), (1, 3600)) : 0)];
     }
-
-    private static List<Fault> DrawFaults(Draws draws, LabEngine engine, int servers)
-    {
-        var faults = new List<Fault> { DrawFirst(draws, engine) };
-        var count = draws.Of((4, 1), (4, 2), (2, 3));
-        while (faults.Count < count)
-        {
-            var target = draws.Of((1, FaultTarget.Primary), (servers > 2 ? 1 : 0, FaultTarget.Replica));
-            faults.Add(
-                draws.Of((2, 0), (2, 1), (1, 2)) switch
-                {
-                    // In the middle of what the manager does about the fault before.
-                    0 => new Fault(FaultKind.ManagerKill, target, draws.Between(0, 900), draws.Between(0, 3000)),
-                    1 => new Fault(
-                        draws.Of((3, FaultKind.Kill), (1, FaultKind.Hang)),
-                        target,
-                        draws.Between(0, 6000),
-                        DrawReturn(draws)
-                    ),
-                    _ => new Fault(FaultKind.Takeover, FaultTarget.Primary, draws.Between(2000, 8000), null),
-                }
-            );
-        }
-
-        return faults;
-    }
-
-    private static Fault DrawFirst(Draws draws, LabEngine engine)
-    {
-        var isMySql = engine != LabEngine.PostgreSql;
-        var kind = draws.Of(
-            (8, FaultKind.Kill),
-            (4, FaultKind.Hang),
-            (4, FaultKind.PowerCut),
-            (3, FaultKind.OldCopy),
-            (1, FaultKind.Slow),
-            (2, FaultKind.NoConnections),
-            (isMySql ? 1 : 0, FaultKind.FullDisk),
-            (isMySql ? 2 : 0, FaultKind.CableCut),
-            (isMySql ? 1 : 0, FaultKind.ManagerCutOff),
-            (isMySql ? 1 : 0, FaultKind.ReplicaCutOff),
-            (1, FaultKind.ManagerKill),
-            (1, FaultKind.Takeover)
-        );
-        return kind switch
-        {
-            FaultKind.Takeover => new Fault(kind, FaultTarget.Primary, 0, null),
-            FaultKind.Kill or FaultKind.Hang => new Fault(kind, FaultTarget.Primary, 0, DrawReturn(draws)),
-            FaultKind.PowerCut or FaultKind.OldCopy => new Fault(kind, FaultTarget.Primary, 0, draws.Between(200, 8000))
-            {
-                StateAgeMilliseconds = draws.Between(100, 3000),
-            },
-            _ => new Fault(kind, FaultTarget.Primary, 0, draws.Between(1000, 8000)),
-        };
-    }
-
-    /// <summary>At any moment: while nobody has noticed, in the middle of the failover, long after it, or never.</summary>
-    private static int? DrawReturn(Draws draws) =>
-        draws.Of((3, 0), (3, 1), (3, 2), (1, 3)) switch
-        {
-            0 => draws.Between(50, 600),
-            1 => draws.Between(600, 2500),
-            2 => draws.Between(2500, 10_000),
-            _ => null,
-        };
 }

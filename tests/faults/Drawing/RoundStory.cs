@@ -44,7 +44,12 @@ internal static class RoundStory
         {
             yield return $"Server {stranger.Server + 1} is {Text(stranger.Kind)}{(stranger.Seconds > 0 ? $" by {stranger.Seconds} s" : "")}.";
         }
-        yield return $"The manager: DataLossPolicy {settings.LossPolicy}, RecoveryPeriodBlockSeconds {settings.BlockSeconds}, RecoverNonWriteableMaster {(settings.MakesPrimaryWritable ? "true" : "false")}, InstancePollSeconds {settings.PollSeconds}.";
+        yield return Text(round.Placement);
+        if (round.Traits.Count > 0)
+        {
+            yield return $"Traits: {string.Join(", ", round.Traits)}.";
+        }
+        yield return $"The manager{(settings.UsesDefaults ? " uses its defaults" : "")}: HangToleranceMilliseconds {settings.ToleranceMilliseconds}, DataLossPolicy {settings.LossPolicy}, RecoveryPeriodBlockSeconds {settings.BlockSeconds}, RecoverNonWriteableMaster {(settings.MakesPrimaryWritable ? "true" : "false")}, InstancePollSeconds {settings.PollSeconds}.";
         yield return $"Then: {string.Join("; ", round.Faults.Select(Text))}.";
     }
 
@@ -64,16 +69,35 @@ internal static class RoundStory
             FaultKind.ManagerCutOff => $"{whom} is cut off from the manager and its clients",
             FaultKind.ReplicaCutOff => $"{whom} is cut off from one replica",
             FaultKind.ManagerKill => "the manager is killed",
+            FaultKind.Partition => $"side {string.Join(" and ", fault.Sides!)} is cut off ({fault.Mode})",
+            FaultKind.Pause => $"{whom} is paused",
+            FaultKind.Restart => $"{whom} is shut down",
+            FaultKind.StoreLoss => "the store is killed",
+            FaultKind.ClockStep => $"the manager's clock is set by {fault.StepSeconds} s",
+            FaultKind.ManagerRestore => "failover, switchover back, and the manager's data directory is restored",
+            FaultKind.SqlFailback => "failover, and an operator fails back with SQL",
             _ => "a takeover is asked for",
         };
         var when = fault.AfterMilliseconds > 0 ? $"after {fault.AfterMilliseconds} ms " : "";
         return when
             + what
             + (
-                fault.Kind == FaultKind.Takeover ? ""
+                fault.Kind
+                    is FaultKind.Takeover
+                        or FaultKind.ClockStep
+                        or FaultKind.ManagerRestore
+                        or FaultKind.SqlFailback
+                    ? ""
                 : fault.BackAfterMilliseconds is { } back ? $", back after {back} ms"
                 : ", for good"
             );
+    }
+
+    private static string Text(Placement placement)
+    {
+        var store = placement.Store is { } side ? $"the store on side {side}" : "no shared store";
+        var neighbors = placement.Neighbors > 0 ? $", {placement.Neighbors} more cluster(s)" : "";
+        return $"Servers are on sides {string.Join(' ', placement.Servers)}, managers on {string.Join(' ', placement.Managers)}, {store}{neighbors}.";
     }
 
     private static string Text(Waiting waiting) =>

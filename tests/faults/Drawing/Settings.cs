@@ -21,6 +21,12 @@ internal sealed record Settings
     /// <summary>An administrator's session stays open on the first primary, in a transaction that has read.</summary>
     public bool HasOpenSession { get; init; }
 
+    /// <summary>The manager's configuration leaves out the five keys below, whose values here are the documented defaults.</summary>
+    public bool UsesDefaults { get; init; }
+
+    /// <summary>HangToleranceMilliseconds.</summary>
+    public int ToleranceMilliseconds { get; init; } = 10_000;
+
     /// <summary>DataLossPolicy.</summary>
     public string LossPolicy { get; init; } = "prefer";
 
@@ -35,6 +41,18 @@ internal sealed record Settings
 
     /// <summary>PostgreSQL: an agent is beside each server.</summary>
     public bool HasAgents { get; init; }
+
+    /// <summary>The same servers with a manager that uses its documented defaults.</summary>
+    public Settings WithDefaults() =>
+        this with
+        {
+            UsesDefaults = true,
+            ToleranceMilliseconds = 10_000,
+            LossPolicy = "prefer",
+            BlockSeconds = 3600,
+            MakesPrimaryWritable = false,
+            PollSeconds = 5,
+        };
 }
 
 /// <summary>How replicas of MySQL and MariaDB know where they are.</summary>

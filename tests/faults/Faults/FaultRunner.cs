@@ -1,41 +1,27 @@
 using Ham4Db.Faults.Tests.Drawing;
-using Ham4Db.Faults.Tests.Judging;
 using Ham4Db.Faults.Tests.Manager;
+using Ham4Db.Faults.Tests.Network;
 using Ham4Db.Faults.Tests.Reporting;
 using Ham4Db.Faults.Tests.Servers;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Faults.Tests.Faults;
 
-/// <summary>Does a round's faults, each at its time, and undoes them at theirs.</summary>
-internal sealed class FaultRunner(
-    Round round,
-    LabFleet fleet,
-    ReignWatch reigns,
-    ServiceProcess service,
-    ManagerApi api,
-    ManagerWatch watch,
-    Story story
-)
+/// <summary>Applies a round's faults, each at its time, and undoes them at theirs.</summary>
+internal sealed class FaultRunner(LabCluster cluster, ManagerGroup managers, LabNetwork network, Story story)
 {
     private static readonly TimeSpan PrimaryWithin = TimeSpan.FromSeconds(10);
-    private readonly List<Strike> _strikes = [];
     private readonly List<Task> _returns = [];
 
-    /// <summary>In their order.</summary>
-    public IReadOnlyList<Strike> Strikes => _strikes;
+    public StrikeLog Log { get; } = new(story);
 
     /// <summary>Returns when the last has happened and all are undone that are to be.</summary>
     public async Task RunAsync()
     {
         var last = RunClock.Now;
-        foreach (var fault in round.Faults)
+        foreach (var fault in cluster.Round.Faults)
         {
-            var wait = last + TimeSpan.FromMilliseconds(fault.AfterMilliseconds) - RunClock.Now;
-            if (wait > TimeSpan.Zero)
-            {
-                await Task.Delay(wait);
-            }
+            await Waits.UntilAsync(last + TimeSpan.FromMilliseconds(fault.AfterMilliseconds));
             last = RunClock.Now;
             await StrikeAsync(fault);
         }
@@ -45,122 +31,145 @@ internal sealed class FaultRunner(
 
     private async Task StrikeAsync(Fault fault)
     {
-        if (fault.Kind == FaultKind.ManagerKill)
+        var manager = managers.First;
+        var script = new OperatorScripts(cluster, managers, network, Log, story);
+        switch (fault.Kind)
         {
-            service.Kill();
-            watch.HasEnded();
-            Begin(
-                new Strike(fault, null, WasPrimary: false, RunClock.Now),
-                "the manager is killed",
-                service.StartAsync,
-                "the manager is started"
-            );
-            return;
+            case FaultKind.ManagerKill:
+                manager.Kill();
+                Begin(fault, new Strike(fault.Kind, manager.Host, RunClock.Now), manager.RestartAsync);
+                break;
+            case FaultKind.StoreLoss:
+                var killedAt = RunClock.Now;
+                managers.Store!.Kill();
+                Begin(fault, new Strike(fault.Kind, Addresses.Store, killedAt), () =>
+                    managers.Store.RestartAsync(readOnly: false)
+                );
+                break;
+            case FaultKind.ClockStep:
+                manager.Clock!.Step(fault.StepSeconds);
+                Log.Add(
+                    new Strike(fault.Kind, manager.Host, RunClock.Now) { BackAt = RunClock.Now },
+                    RoundStory.Text(fault)
+                );
+                break;
+            case FaultKind.Partition:
+                await CutAsync(fault, "", network.Around(fault.Sides!, fault.Mode));
+                break;
+            case FaultKind.Takeover:
+                _returns.Add(script.TakeOverAsync(fault.IsToFirstPrimary));
+                break;
+            case FaultKind.SqlFailback:
+                await script.FailBackAsync();
+                break;
+            case FaultKind.ManagerRestore:
+                await script.RestoreManagerAsync();
+                break;
+            default:
+                await StrikeServerAsync(fault);
+                break;
         }
+    }
 
+    private async Task StrikeServerAsync(Fault fault)
+    {
         if (await FindAsync(fault.Target) is not { } server)
         {
             story.Tell($"there is nobody to strike: {RoundStory.Text(fault)}");
             return;
         }
-
-        var loss = await ForecastAsync(server);
-        var wasPrimary = reigns.Primaries.Contains(server);
-        if (fault.Kind == FaultKind.Takeover)
+        var cut = CutOf(fault.Kind, server);
+        if (cut is not null && fault.Kind != FaultKind.Pause)
         {
-            _strikes.Add(new Strike(fault, server, wasPrimary, RunClock.Now) { BackAt = RunClock.Now });
-            story.Tell("a takeover is asked for");
-            _returns.Add(TakeOverAsync(server));
+            await CutAsync(fault, server.Host, cut);
             return;
         }
-
-        var harm = new ServerHarm(round, fleet, server);
-        var what = await harm.DoAsync(fault);
+        var promisedNoLoss = await PromisesNoLossAsync(server);
+        var harm = new ServerHarm(cluster.Round, cluster.Fleet, server);
+        story.Tell(await harm.DoAsync(fault));
+        var heal = cut is null ? null : await network.ApplyAsync(cut);
         Begin(
-            new Strike(fault, server, wasPrimary, harm.DoneAt)
-            {
-                Forecast = loss.Text,
-                PromisedNoLoss = loss.IsPromise,
-            },
-            what,
-            () => harm.UndoAsync(fault, story),
-            $"{server.Name} is back"
+            fault,
+            new Strike(fault.Kind, server.Host, harm.DoneAt) { Cut = cut, PromisedNoLoss = promisedNoLoss },
+            UndoAsync
         );
-    }
 
-    private void Begin(Strike strike, string what, Func<Task> undo, string back)
-    {
-        _strikes.Add(strike);
-        story.Tell(strike.At, what);
-        if (strike.Fault.BackAfterMilliseconds is { } milliseconds)
+        async Task UndoAsync()
         {
-            _returns.Add(ReturnAsync(strike, milliseconds, undo, back));
+            if (heal is not null)
+            {
+                await heal();
+            }
+            await harm.UndoAsync(fault, story);
         }
     }
 
-    private async Task ReturnAsync(Strike strike, int milliseconds, Func<Task> undo, string back)
-    {
-        var wait = strike.At + TimeSpan.FromMilliseconds(milliseconds) - RunClock.Now;
-        if (wait > TimeSpan.Zero)
+    private Cut? CutOf(FaultKind kind, LabServer server) =>
+        kind switch
         {
-            await Task.Delay(wait);
+            FaultKind.CableCut or FaultKind.Pause => network.Around([server.Host]),
+            FaultKind.ManagerCutOff => new Cut(
+                [server.Host],
+                [.. managers.All.Select(manager => manager.Host), .. network.Clients]
+            ),
+            FaultKind.ReplicaCutOff => new Cut(
+                [server.Host],
+                [cluster.Fleet.Servers.First(other => other != server).Host]
+            ),
+            _ => null,
+        };
+
+    private async Task CutAsync(Fault fault, string host, Cut cut)
+    {
+        var at = RunClock.Now;
+        var heal = await network.ApplyAsync(cut);
+        Begin(fault, new Strike(fault.Kind, host, at) { Cut = cut }, heal);
+    }
+
+    private void Begin(Fault fault, Strike strike, Func<Task> undo)
+    {
+        Log.Add(strike, RoundStory.Text(fault));
+        if (fault.BackAfterMilliseconds is { } milliseconds)
+        {
+            _returns.Add(ReturnAsync(strike, milliseconds, undo));
         }
+    }
+
+    private async Task ReturnAsync(Strike strike, int milliseconds, Func<Task> undo)
+    {
+        await Waits.UntilAsync(strike.At + TimeSpan.FromMilliseconds(milliseconds));
         await undo();
-        strike.BackAt = RunClock.Now;
-        story.Tell(back);
+        Log.End(strike);
     }
 
-    private async Task TakeOverAsync(LabServer primary)
-    {
-        try
-        {
-            story.Tell(
-                $"the takeover was answered: {await api.PostAsync($"clusters/{primary.Address}/takeover?wait=60", new { auto = true })}"
-            );
-        }
-        catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
-        {
-            story.Tell($"the takeover was not answered: {exception.Message}");
-        }
-    }
-
-    /// <summary>Whom a fault is for; for the primary, one is waited for.</summary>
+    /// <summary>The server that a fault is for; for the primary, one that is up is waited for.</summary>
     private async Task<LabServer?> FindAsync(FaultTarget target)
     {
         if (target == FaultTarget.Replica)
         {
-            return fleet.Servers.FirstOrDefault(server =>
-                server.IsWell
-                && !reigns.Primaries.Contains(server)
-                && round.Strangers.All(stranger => stranger.Server != server.Index)
+            return cluster.Fleet.Servers.FirstOrDefault(server =>
+                IsSpared(server)
+                && server != cluster.Primary
+                && cluster.Round.Strangers.All(stranger => stranger.Server != server.Index)
             );
         }
-        for (var end = RunClock.Now + PrimaryWithin; RunClock.Now < end; await Task.Delay(20))
-        {
-            if (reigns.Primaries.FirstOrDefault(server => server.IsWell) is { } primary)
-            {
-                return primary;
-            }
-        }
-
-        return null;
+        var isThere = await Waits.ForAsync(() => IsSpared(cluster.Primary), PrimaryWithin);
+        return isThere ? cluster.Primary : null;
     }
 
-    private async Task<(string Text, bool IsPromise)> ForecastAsync(LabServer server)
+    // Two faults at once on one process would undo each other.
+    private bool IsSpared(LabServer server) =>
+        server.IsWell
+        && !Log.All.Any(strike => strike.Host == server.Host && strike.ImpairsHost && strike.BackAt is null);
+
+    private async Task<bool> PromisesNoLossAsync(LabServer server)
     {
-        try
+        // During another fault the plan rests on what the manager cannot see, and asking would delay this fault.
+        if (server != cluster.Primary || Log.All.Any(strike => strike.BackAt is null))
         {
-            var loss = (await api.GetAsync($"clusters/{server.Address}/plan?failed={server.Address}")).GetProperty(
-                "loss"
-            );
-            var text = loss.Text("description");
-            // The only verdict with which it takes on an obligation.
-            return (text, loss.Text("verdict") == "none");
+            return false;
         }
-        // It was killed, or there is nobody below that server: nothing is promised.
-        catch (Exception exception) when (exception is HttpRequestException or TimeoutException)
-        {
-            return ("", false);
-        }
+        var plan = await managers.First.Api.GetAsync($"clusters/{server.Address}/plan?failed={server.Address}");
+        return plan?.Child("loss").Text("verdict") == "none";
     }
 }

@@ -14,6 +14,7 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
     private readonly List<DbConnection> _clients = [];
     private DataCopy? _copy;
     private Task _slowness = Task.CompletedTask;
+    private Task _shutdown = Task.CompletedTask;
     private volatile bool _isOver;
 
     /// <summary>When it struck.</summary>
@@ -48,9 +49,9 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
             case FaultKind.PowerCut or FaultKind.OldCopy:
                 server.Kill();
                 return $"{server.Name} is killed{(end is null ? "" : $", and {end.CutOff(server)} bytes of its binary log were not on the disk")}{(_copy is null ? "" : $", and will be as it was {fault.StateAgeMilliseconds} ms ago")}";
-            case FaultKind.Hang:
+            case FaultKind.Hang or FaultKind.Pause:
                 server.Hang();
-                return $"{server.Name} hangs";
+                return $"{server.Name} stands still";
             case FaultKind.Slow:
                 _slowness = Task.Run(SlowDownAsync);
                 return $"{server.Name} gets slow";
@@ -60,18 +61,9 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
             case FaultKind.FullDisk:
                 fleet.LogDisk!.Fill();
                 return "the disk of the first primary's binary log is full";
-            case FaultKind.CableCut:
-                server.IsWell = false;
-                await fleet.Network!.IsolateAsync(server.Index);
-                return $"the cable of {server.Name} is cut";
-            case FaultKind.ManagerCutOff:
-                server.IsWell = false;
-                await fleet.Network!.CutFromManagerAsync(server.Index);
-                return $"{server.Name} is cut off from the manager and all clients";
-            case FaultKind.ReplicaCutOff:
-                var other = fleet.Servers.First(one => one != server);
-                await fleet.Network!.CutAsync(server.Index, other.Index);
-                return $"{server.Name} and {other.Name} are cut off from each other";
+            case FaultKind.Restart:
+                _shutdown = server.StopAsync();
+                return $"{server.Name} is shut down";
             default:
                 throw new ArgumentOutOfRangeException(nameof(fault), fault.Kind, "It strikes no server.");
         }
@@ -85,7 +77,11 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
                 _copy?.Restore();
                 await StartAsync(story);
                 break;
-            case FaultKind.Hang:
+            case FaultKind.Restart:
+                await _shutdown;
+                await StartAsync(story);
+                break;
+            case FaultKind.Hang or FaultKind.Pause:
                 server.Resume();
                 break;
             case FaultKind.Slow:
@@ -105,10 +101,6 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
             case FaultKind.FullDisk:
                 fleet.LogDisk!.Free();
                 break;
-            default:
-                await fleet.Network!.HealAsync();
-                server.IsWell = true;
-                break;
         }
     }
 
@@ -116,7 +108,9 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
     {
         try
         {
-            await server.StartAsync(isWritable: server.Index == 0 && round.Settings.FirstPrimaryStartsWritable);
+            await server.StartAsync(
+                isWritable: server is MySqlLabServer && server.Index == 0 && round.Settings.FirstPrimaryStartsWritable
+            );
         }
         catch (TopologyException exception)
         {
@@ -146,7 +140,7 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
         {
             while (_clients.Count < 200)
             {
-                var client = server.NewClient();
+                var client = server.NewClient(server.Host);
                 _clients.Add(client);
                 await client.OpenAsync();
             }

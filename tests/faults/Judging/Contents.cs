@@ -9,9 +9,6 @@ internal sealed class Contents
 {
     private readonly Dictionary<string, Dictionary<long, string>> _tables = [];
 
-    /// <summary>Of a server without a single row.</summary>
-    public static Contents Empty { get; } = new() { _tables = { ["ledger"] = [], ["aside"] = [] } };
-
     /// <param name="server">It runs.</param>
     /// <param name="fleet">Its fleet.</param>
     /// <param name="cancellationToken">Gives up.</param>

@@ -1,184 +1,261 @@
 using System.Data.Common;
-using System.Text.Json;
 using Ham4Db.Faults.Tests.Drawing;
+using Ham4Db.Faults.Tests.Faults;
 using Ham4Db.Faults.Tests.Manager;
 using Ham4Db.Faults.Tests.Reporting;
 using Ham4Db.Faults.Tests.Servers;
-using Ham4Db.Faults.Tests.Workload;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Faults.Tests.Judging;
 
-/// <summary>Waits until a fleet is at rest, and then compares all servers row by row, and with what the product says of them.</summary>
-internal sealed class EndJudge(
-    Round round,
-    LabFleet fleet,
-    ReignWatch reigns,
-    ManagerApi api,
-    ManagerWatch watch,
-    Story story
-)
+/// <summary>Waits until a cluster is at rest, reads all its servers row by row, and applies the rules.</summary>
+internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadOnlyList<Strike> strikes, Story story)
 {
-    /// <summary>The product sees everybody once a poll, and may need a second look.</summary>
-    private readonly TimeSpan _said = TimeSpan.FromSeconds(5 + (2 * round.Settings.PollSeconds));
+    private readonly TimeSpan _report = Rules.Report(cluster.Round.Settings);
 
-    /// <summary>Returns when for a while one server has taken writes and the product has had nothing to do, or when that took too long.</summary>
-    /// <returns>The primary that clients write to; null for none, or several.</returns>
-    public async Task<LabServer?> RestAsync(Clients clients)
+    private LabFleet Fleet => cluster.Fleet;
+
+    /// <summary>Everything that can be judged while the managers are running.</summary>
+    public async Task<(RoundFacts Facts, List<Wrong> Wrongs)> JudgeAsync()
     {
-        var since = RunClock.Now;
-        for (var end = since + Rules.Rest; RunClock.Now < end; await Task.Delay(50))
+        await RestAsync();
+        var primary = cluster.Primary;
+        var commits = cluster.Commits(primary);
+        var end = RunClock.Now;
+        await cluster.Clients.StopAsync();
+        story.Tell($"the clients have stopped; {cluster.Clients.Acknowledged.Count} rows were acknowledged");
+        List<Wrong> wrongs = [];
+        if (commits)
         {
-            if (!IsAtRest(clients))
-            {
-                since = RunClock.Now;
-            }
-            else if (RunClock.Now - since > Rules.Calm)
-            {
-                break;
-            }
+            wrongs.AddRange(FindWrongPrimary(primary));
+            wrongs.AddRange(await CompareAsync(primary));
         }
-
-        // One whose commits hang is none.
-        return reigns.Primaries is [var only] && Writes(clients, only) ? only : null;
+        wrongs.AddRange(await FindAbsentAsync());
+        var facts = await ReadFactsAsync(end);
+        if (primary.IsWell)
+        {
+            // A verdict is corrected some time after the old primary has returned.
+            var contents = await ReadAllAsync();
+            await Waits.ForAsync(
+                async () =>
+                    !FindLosses(await ReadFactsAsync(end), contents)
+                        .Any(wrong => wrong.Kind is WrongKind.SilentLoss or WrongKind.UncorrectedLoss),
+                _report
+            );
+            facts = await ReadFactsAsync(end);
+            wrongs.AddRange(FindLosses(facts, contents));
+        }
+        wrongs.AddRange([.. WriterRules.Judge(facts), .. PromotionRules.Judge(facts), .. OutageRules.Judge(facts)]);
+        return (facts, wrongs);
     }
 
-    /// <summary>Compares everybody with the primary, once they have had the time to catch up.</summary>
-    public async Task<(Contents Primary, IReadOnlyList<Wrong> Wrongs)> CompareAsync(LabServer primary, long marker)
+    /// <summary>If the primary is down for good, brings it back to see what it has. The managers must be stopped.</summary>
+    public async Task<IReadOnlyList<Wrong>> JudgeDeadPrimaryAsync(RoundFacts facts)
     {
-        // Who does not get these does not replicate, whatever else it has.
-        foreach (var table in LabFleet.Tables)
+        var primary = Fleet.Servers.Single(server => server.Host == facts.PrimaryAt(Span.Never));
+        if (primary.IsWell)
         {
-            await primary.ExecuteAsync(
-                $"INSERT INTO {fleet.Schema}{table} (id, writer, note) VALUES ({marker}, 0, 'the end')"
-            );
+            return [];
         }
-        var (first, differing) = (RunClock.Now, new Dictionary<LabServer, string>());
-        var contents = await Contents.ReadAsync(primary, fleet, CancellationToken.None);
-        for (var end = first + Rules.Rest; RunClock.Now < end; await Task.Delay(300))
+        var contents = await ReadAllAsync();
+        if (primary.IsRunning)
         {
-            // A job of the database may still write.
-            contents = await Contents.ReadAsync(primary, fleet, CancellationToken.None);
-            differing = await DifferingAsync(primary, contents);
-            // Nobody waits for those who are said to be apart.
-            if (differing.Count == 0 || (RunClock.Now - first > _said && await SilentAsync(differing.Keys) is []))
-            {
-                break;
-            }
+            primary.Resume();
         }
+        else
+        {
+            await primary.StartAsync(isWritable: false);
+        }
+        contents[primary.Host] = await Contents.ReadAsync(primary, Fleet, CancellationToken.None);
+        return [.. FindLosses(facts, contents)];
+    }
 
-        foreach (var (server, how) in differing)
-        {
-            story.Tell($"{server.Name} differs from {primary.Name}: {how}");
-        }
-        var silent = await SilentAsync(differing.Keys);
-        return (
-            contents,
-            [
-                .. silent.Select(server => new Wrong(
-                    WrongKind.SilentDifference,
-                    $"{server.Name} is not like {primary.Name}, and nothing says so: {differing[server]}."
-                )),
-            ]
+    private async Task RestAsync()
+    {
+        var settings = cluster.Round.Settings;
+        // An old decision strikes at the first poll after the link or the manager is back.
+        var mayStrikeLate = strikes.Any(strike =>
+            strike.Cut is not null
+            || strike.Kind is FaultKind.ClockStep or FaultKind.ManagerRestore or FaultKind.SqlFailback
+        );
+        var calm = mayStrikeLate ? Rules.Notice(settings) : TimeSpan.FromSeconds(1.5);
+        var limit = Rules.Rest + TimeSpan.FromMilliseconds(settings.ToleranceMilliseconds);
+        var restless = RunClock.Now;
+        await Waits.ForAsync(
+            () =>
+            {
+                restless = IsAtRest() ? restless : RunClock.Now;
+                return RunClock.Now - restless > calm || IsHeldForGood();
+            },
+            limit
         );
     }
 
-    /// <summary>Servers that are gone without a word.</summary>
-    public async Task<IReadOnlyList<Wrong>> FindAbsentAsync()
+    private bool IsAtRest()
     {
-        var absent = fleet.Servers.Where(server => !server.IsWell).ToList();
-        for (var end = RunClock.Now + _said; absent.Count > 0 && RunClock.Now < end; await Task.Delay(300))
-        {
-            absent = [.. await SilentAsync(absent)];
-        }
-        return
-        [
-            .. absent.Select(server => new Wrong(
-                WrongKind.SilentAbsence,
-                $"{server.Name} is gone, and nothing says so."
-            )),
-        ];
+        var primary = cluster.Primary;
+        var statements = cluster.Watch.Now;
+        return cluster.Roles.Writers.SequenceEqual([primary.Host])
+            && cluster.Commits(primary)
+            && statements.Count == managers.All.Count
+            && statements.All(said =>
+                !said.IsRecovering && said.Primary == primary.Host && !said.Diverged.Contains(primary.Host)
+            );
     }
 
-    private bool IsAtRest(Clients clients) =>
-        reigns.Primaries is [var primary]
-        && watch.Now is { IsRecovering: false } said
-        && said.Primary == primary.Address
-        // Another is about to get the role.
-        && !said.Findings.Any(finding => finding.StartsWith("outdatedPrimary", StringComparison.Ordinal))
-        && Writes(clients, primary);
-
-    private static bool Writes(Clients clients, LabServer primary) =>
-        clients.Acknowledged is [.., var last]
-        && last.Server == primary.Index
-        && last.At > RunClock.Now - TimeSpan.FromSeconds(1);
-
-    /// <summary>Those of whom the product says nothing that is out of order.</summary>
-    private async Task<IReadOnlyList<LabServer>> SilentAsync(IEnumerable<LabServer> servers)
+    // All faults are over, so a true reason for leaving a dead primary alone stays true.
+    private bool IsHeldForGood()
     {
-        List<LabServer> silent = [];
-        foreach (var server in servers)
+        if (cluster.Primary.IsWell)
         {
-            if (await api.FindClusterAsync(server.Address) is not { } detail || !Told(detail, server))
+            return false;
+        }
+        var now = RunClock.Now;
+        var excused = Span.Join(HoldReasons.Excused(cluster.FactsAt(now, strikes)));
+        var lastChange = strikes.Select(strike => strike.BackAt ?? strike.At).Max();
+        return now - lastChange > Rules.Outage
+            && excused.Any(span => span.Contains(now - Rules.InFlight) && span.To >= now);
+    }
+
+    private async Task<RoundFacts> ReadFactsAsync(TimeSpan end) =>
+        cluster.FactsAt(end, strikes) with
+        {
+            Recoveries = await managers.ReadRecoveriesAsync(),
+        };
+
+    private IEnumerable<Wrong> FindWrongPrimary(LabServer primary) =>
+        cluster
+            .Watch.Now.Where(said => said.Primary != primary.Host)
+            .Take(1)
+            .Select(said => new Wrong(
+                WrongKind.WrongPrimary,
+                $"{primary.Host} accepts writes, and a manager names '{said.Primary}' as the primary."
+            ));
+
+    private static IEnumerable<Wrong> FindLosses(RoundFacts facts, Dictionary<string, Contents> contents)
+    {
+        var primary = facts.PrimaryAt(Span.Never);
+        if (!contents.TryGetValue(primary, out var own))
+        {
+            return [new Wrong(WrongKind.Lab, $"The primary {primary} could not be read.")];
+        }
+        // While a primary that came back with an older state is kept from writing, its replicas still hold the cluster's data.
+        var isWaiting = !facts.Acknowledged.Any(row => row.Server == primary && row.At > facts.End - Rules.InFlight);
+        var missing = facts
+            .Acknowledged.Where(row => !own.Has(row.Table, row.Id))
+            .Where(row =>
+                !(isWaiting && row.Server == primary && contents.Values.Any(other => other.Has(row.Table, row.Id)))
+            )
+            .ToList();
+        var returned = missing.Where(row => contents.GetValueOrDefault(row.Server)?.Has(row.Table, row.Id) == true);
+        return LossRules.Judge(facts, missing, returned.Select(row => row.Id).ToHashSet());
+    }
+
+    private async Task<Dictionary<string, Contents>> ReadAllAsync()
+    {
+        var contents = new Dictionary<string, Contents>();
+        foreach (var server in Fleet.Servers.Where(server => server.IsWell))
+        {
+            try
             {
-                silent.Add(server);
+                contents[server.Host] = await Contents.ReadAsync(server, Fleet, CancellationToken.None);
+            }
+            catch (DbException)
+            {
+                // An agent has stopped it, or is rebuilding it.
             }
         }
-
-        return silent;
+        return contents;
     }
 
-    private static bool Told(JsonElement detail, LabServer server)
+    /// <summary>Compares every server with the primary, once it has had time to catch up.</summary>
+    private async Task<IEnumerable<Wrong>> CompareAsync(LabServer primary)
     {
-        var member = detail
-            .Items("members")
-            .FirstOrDefault(m => ManagerJson.Address(m.GetProperty("key")) == server.Address);
-        return member.Items("problems").Any()
-            || member.Text("errantGtidSet").Length > 0
-            || member.Text("lastCheckError").Length > 0
-            || member.Text("downtime").Length > 0
-            || detail
-                .GetProperty("state")
-                .Items("demoted")
-                .Any(demoted => ManagerJson.Address(demoted.GetProperty("key")) == server.Address)
-            || detail
-                .GetProperty("cluster")
-                .Items("findings")
-                .Any(finding =>
-                    ManagerJson.Address(finding.GetProperty("instance")) == server.Address
-                    && (finding.Text("code") != "noProblem" || finding.Items("warnings").Any())
-                );
-    }
-
-    private async Task<Dictionary<LabServer, string>> DifferingAsync(LabServer primary, Contents contents)
-    {
-        var differing = new Dictionary<LabServer, string>();
-        foreach (var server in fleet.Servers.Where(server => server != primary && server.IsWell))
+        await WriteMarkerAsync(primary);
+        var start = RunClock.Now;
+        Dictionary<string, string> differing = [];
+        await Waits.ForAsync(
+            async () =>
+            {
+                differing = Differences(primary, await ReadAllAsync());
+                // A problem that is shown only for a moment is no report.
+                return differing.Count == 0
+                    || (RunClock.Now - start > Rules.InFlight && differing.Keys.All(IsReported));
+            },
+            Rules.Rest
+        );
+        foreach (var (server, how) in differing)
         {
-            var stranger = round.Strangers.FirstOrDefault(one => one.Server == server.Index);
+            story.Tell($"{server} differs from {primary.Host}: {how}");
+        }
+        return differing
+            .Where(server => !IsReported(server.Key))
+            .Select(server => new Wrong(
+                WrongKind.SilentDifference,
+                $"{server.Key} differs from {primary.Host}, and no problem is shown for it: {server.Value}."
+            ));
+    }
+
+    // A server that does not get these rows does not replicate, whatever else it has.
+    private async Task WriteMarkerAsync(LabServer primary)
+    {
+        var id = cluster.Clients.NextId();
+        try
+        {
+            foreach (var table in LabFleet.Tables)
+            {
+                await primary.ExecuteAsync(
+                    $"INSERT INTO {Fleet.Schema}{table} (id, writer, note) VALUES ({id}, 0, 'the end')"
+                );
+            }
+        }
+        catch (DbException exception)
+        {
+            story.Tell($"{primary.Host} refuses the last row: {exception.Message}");
+        }
+    }
+
+    private Dictionary<string, string> Differences(LabServer primary, Dictionary<string, Contents> contents)
+    {
+        var differing = new Dictionary<string, string>();
+        foreach (var server in Fleet.Servers.Where(server => server != primary && server.IsWell))
+        {
+            var stranger = cluster.Round.Strangers.FirstOrDefault(one => one.Server == server.Index);
             // What it is to have in an hour cannot be waited for.
             if (stranger is { Kind: StrangerKind.Delayed, Seconds: > 60 })
             {
                 continue;
             }
-            try
+            if (
+                !contents.TryGetValue(server.Host, out var own) || !contents.TryGetValue(primary.Host, out var expected)
+            )
             {
-                var own = await Contents.ReadAsync(server, fleet, CancellationToken.None);
-                var how = own.DifferencesFrom(
-                    contents,
-                    stranger?.Kind == StrangerKind.Filtered ? [LabFleet.Tables[1]] : []
-                );
-                if (how.Count > 0)
-                {
-                    differing[server] = string.Join("; ", how);
-                }
+                differing[server.Host] = "it cannot be read";
+                continue;
             }
-            catch (DbException exception)
+            var how = own.DifferencesFrom(
+                expected,
+                stranger?.Kind == StrangerKind.Filtered ? [LabFleet.Tables[1]] : []
+            );
+            if (how.Count > 0)
             {
-                differing[server] = $"it cannot be read: {exception.Message}";
+                differing[server.Host] = string.Join("; ", how);
             }
         }
-
         return differing;
     }
+
+    private async Task<IEnumerable<Wrong>> FindAbsentAsync()
+    {
+        var absent = Fleet.Servers.Where(server => !server.IsWell).Select(server => server.Host).ToList();
+        await Waits.ForAsync(() => absent.All(IsReported), _report);
+        return
+        [
+            .. absent
+                .Where(server => !IsReported(server))
+                .Select(server => new Wrong(WrongKind.SilentAbsence, $"{server} is gone, and nothing says so.")),
+        ];
+    }
+
+    private bool IsReported(string server) => cluster.Watch.Now.Any(said => said.Troubled.Contains(server));
 }

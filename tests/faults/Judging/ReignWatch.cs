@@ -1,51 +1,22 @@
 using System.Data.Common;
-using Ham4Db.Faults.Tests.Reporting;
 using Ham4Db.Faults.Tests.Servers;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Faults.Tests.Judging;
 
-/// <summary>Asks every server ten times a second, each on a connection of its own that needs no network, whether it takes writes as a primary.</summary>
+/// <summary>Asks every server for its role five times a second, on a connection that no cut affects.</summary>
 internal sealed class ReignWatch : IAsyncDisposable
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(300);
-    private readonly Lock _lock = new();
-    private readonly Story _story;
-    private readonly List<Reign> _ended = [];
-    private readonly Dictionary<LabServer, Reign> _open = [];
-    private readonly Dictionary<LabServer, ServerStatus> _sights = [];
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(500);
     private readonly CancellationTokenSource _stop = new();
+    private readonly RoleHistory _history;
     private readonly Task _loops;
 
-    public ReignWatch(LabFleet fleet, Story story)
+    public ReignWatch(LabFleet fleet, RoleHistory history)
     {
-        _story = story;
+        _history = history;
         _loops = Task.WhenAll(fleet.Servers.Select(server => Task.Run(() => WatchAsync(server))));
-    }
-
-    /// <summary>In the order of their beginnings; the last ones may go on.</summary>
-    public IReadOnlyList<Reign> Reigns
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return [.. _ended.Concat(_open.Values).OrderBy(reign => reign.Sure.From)];
-            }
-        }
-    }
-
-    /// <summary>Who takes writes as a primary now.</summary>
-    public IReadOnlyList<LabServer> Primaries
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return [.. _open.Keys];
-            }
-        }
     }
 
     public async ValueTask DisposeAsync()
@@ -74,7 +45,7 @@ internal sealed class ReignWatch : IAsyncDisposable
             // Clients throw more than their own exceptions when a server vanishes, and a judge that ends early sees nothing.
             catch (Exception)
             {
-                See(server, null, default);
+                _history.Miss(server.Host);
                 if (connection is not null)
                 {
                     await CloseAsync(connection);
@@ -109,7 +80,7 @@ internal sealed class ReignWatch : IAsyncDisposable
     {
         var asked = RunClock.Now;
         var sight = await WhileSilentAsync(server, server.LookAsync(connection));
-        See(server, sight, new Span(asked, RunClock.Now));
+        _history.See(server.Host, sight, new Span(asked, RunClock.Now), server.WritableStarts);
     }
 
     // Never cancels: a hung server's answer is wanted the moment it wakes.
@@ -121,46 +92,8 @@ internal sealed class ReignWatch : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            See(server, null, default);
+            _history.Miss(server.Host);
             return await question.WaitAsync(_stop.Token);
         }
     }
-
-    /// <param name="server">The server.</param>
-    /// <param name="sight">What it said; null for no answer.</param>
-    /// <param name="question">From the question to the answer.</param>
-    private void See(LabServer server, ServerStatus? sight, Span question)
-    {
-        lock (_lock)
-        {
-            if (sight is { } said && _sights.GetValueOrDefault(server, ServerStatus.ReadOnly) != said)
-            {
-                _sights[server] = said;
-                _story.Tell($"{server.Name} says that it is {Text(said)}");
-            }
-
-            if (sight == ServerStatus.Primary)
-            {
-                _open[server] = _open.TryGetValue(server, out var reign)
-                    ? reign with
-                    {
-                        Sure = reign.Sure with { To = question.From },
-                    }
-                    : new Reign(server, new Span(question.To, question.To));
-            }
-            else if (_open.Remove(server, out var ended))
-            {
-                _ended.Add(ended);
-            }
-        }
-    }
-
-    private static string Text(ServerStatus sight) =>
-        sight switch
-        {
-            ServerStatus.Primary => "a writable primary",
-            ServerStatus.Waiting => "a primary whose commits wait",
-            ServerStatus.WritableReplica => "a writable replica",
-            _ => "read-only",
-        };
 }

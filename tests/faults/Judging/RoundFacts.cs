@@ -1,87 +1,94 @@
 using Ham4Db.Faults.Tests.Drawing;
 using Ham4Db.Faults.Tests.Faults;
 using Ham4Db.Faults.Tests.Manager;
-using Ham4Db.Faults.Tests.Servers;
+using Ham4Db.Faults.Tests.Network;
 using Ham4Db.Faults.Tests.Workload;
 
 namespace Ham4Db.Faults.Tests.Judging;
 
-/// <summary>All that was seen in a round, when it is over.</summary>
+/// <summary>Everything that was done to one cluster and observed of it. All rules are pure functions of this.</summary>
 /// <param name="Round">The round.</param>
-/// <param name="Reigns">Who took writes when.</param>
-/// <param name="Strikes">What was done.</param>
-/// <param name="Acknowledged">What clients were told is stored.</param>
-/// <param name="Outages">When nobody was told anything.</param>
-/// <param name="Silences">When the product did not answer.</param>
-/// <param name="Said">What it said in a time.</param>
-internal sealed record RoundFacts(
-    Round Round,
-    IReadOnlyList<Reign> Reigns,
-    IReadOnlyList<Strike> Strikes,
-    IReadOnlyList<Acknowledged> Acknowledged,
-    IReadOnlyList<Span> Outages,
-    IReadOnlyList<Span> Silences,
-    Func<Span, IReadOnlyList<Statement>> Said
-)
+/// <param name="Servers">The hosts of the cluster's servers; the first one began as the primary.</param>
+/// <param name="End">When the clients stopped.</param>
+internal sealed record RoundFacts(Round Round, IReadOnlyList<string> Servers, TimeSpan End)
 {
-    /// <summary>Times in which the manager was not there, or had just come.</summary>
-    public IEnumerable<Span> ManagerAway =>
-        Silences.Select(silence => silence with { To = silence.To + Rules.ManagerStart });
+    public IReadOnlyList<Strike> Strikes { get; init; } = [];
 
-    /// <summary>Times in which a server was cut off from everybody: no client could write there, and nobody could make it read-only.</summary>
-    public IEnumerable<Span> OutOfReach(LabServer server) =>
-        Strikes
-            .Where(strike => strike.Fault.Kind == FaultKind.CableCut && strike.Server == server)
-            .Select(strike => new Span(strike.At, strike.BackAt ?? TimeSpan.MaxValue));
+    public IReadOnlyList<Reign> Reigns { get; init; } = [];
 
-    /// <summary>What is to be known of an acknowledged row that the primary lacks.</summary>
-    public Loss Explain(Acknowledged row, LabServer primary)
+    public IReadOnlyList<Promotion> Promotions { get; init; } = [];
+
+    public IReadOnlyList<Fence> Fences { get; init; } = [];
+
+    public IReadOnlyList<Following> Followings { get; init; } = [];
+
+    public IReadOnlyList<Acknowledged> Acknowledged { get; init; } = [];
+
+    /// <summary>Times in which clients tried to commit and none could.</summary>
+    public IReadOnlyList<Span> Outages { get; init; } = [];
+
+    public IReadOnlyList<Testimony> Testimonies { get; init; } = [];
+
+    public IReadOnlyList<RecoveryReport> Recoveries { get; init; } = [];
+
+    public Settings Settings => Round.Settings;
+
+    public IEnumerable<string> Managers => Round.Placement.Managers.Select((_, index) => Addresses.Manager(index));
+
+    /// <summary>The server that has the primary role at a moment.</summary>
+    public string PrimaryAt(TimeSpan moment) => Promotions.LastOrDefault(one => one.At <= moment)?.To ?? Servers[0];
+
+    /// <summary>When the server that has the role just before a moment got it.</summary>
+    public TimeSpan TermStart(TimeSpan moment) => Promotions.LastOrDefault(one => one.At < moment)?.At ?? TimeSpan.Zero;
+
+    public bool IsUp(string host, TimeSpan moment) =>
+        !Strikes.Any(strike => strike.Host == host && strike.StopsHost && strike.Span.Contains(moment));
+
+    /// <summary>Both hosts are up, and no cut is between them.</summary>
+    public bool Reaches(string one, string other, TimeSpan moment) =>
+        IsUp(one, moment)
+        && IsUp(other, moment)
+        && !Strikes.Any(strike => strike.Span.Contains(moment) && strike.Cut?.Separates(one, other) == true);
+
+    /// <summary>The manager is running and has had time to look around since its start.</summary>
+    public bool IsReady(string manager, TimeSpan moment) =>
+        !Strikes.Any(strike => strike.Host == manager && strike.StopsHost && WithStartup(strike).Contains(moment));
+
+    /// <summary>The parts of a span in which a condition holds that changes only when a fault begins or ends.</summary>
+    public IReadOnlyList<Span> While(Span span, Func<TimeSpan, bool> condition)
     {
-        var strike = Strikes.FirstOrDefault(s =>
-            s.TouchesServer && s.Server!.Index == row.Server && (s.BackAt ?? TimeSpan.MaxValue) >= row.SentAt
-        );
-        var successor = Reigns.FirstOrDefault(reign => reign.Server.Index != row.Server && reign.Sure.To >= row.SentAt);
-        var until = successor?.Sure.From ?? TimeSpan.MaxValue;
-        return new Loss(row, Round.Settings)
-        {
-            WasReplaced = (successor is not null && successor.Sure.From <= row.At) || RoseByItself(row),
-            IsSetBack =
-                successor is null
-                && primary.Index == row.Server
-                && strike?.Fault.Kind is FaultKind.PowerCut or FaultKind.OldCopy,
-            OthersFailed = Strikes.Any(s =>
-                s.TouchesServer && s.Server!.Index != row.Server && s.IsWithin(new Span(row.SentAt, until))
-            ),
-            HasStranger = Round.Strangers.Count > 0,
-            BeforeFault = strike is null ? null : strike.At - row.At,
-            WasRuledOut = strike is { PromisedNoLoss: true },
-        };
+        var changes = Strikes.SelectMany(strike => new[] { strike.At, strike.Span.To, WithStartup(strike).To });
+        TimeSpan[] moments = [.. changes.Where(span.Contains).Append(span.From).Append(span.To).Distinct().Order()];
+        var pieces = moments.Zip(moments.Skip(1), (from, to) => new Span(from, to));
+        return span.Length > TimeSpan.Zero ? Span.Join(pieces.Where(piece => condition(piece.From))) : [];
     }
 
-    /// <summary>The server took writes because it had come back, and not because somebody gave it the role again: another one had had that meanwhile, or got it then.</summary>
-    private bool RoseByItself(Acknowledged row)
-    {
-        // A server may confirm a row before it is first asked whether it takes writes.
-        var reign = Reigns.LastOrDefault(r =>
-            r.Server.Index == row.Server && r.Sure.From <= row.At + TimeSpan.FromSeconds(0.5)
+    /// <summary>The faults that stopped or impaired a server, or separated it from a manager or another server.</summary>
+    public IEnumerable<Strike> TroublesOf(string server, Span span) =>
+        Strikes.Where(strike =>
+            strike.Span.Overlaps(span)
+            && strike.Affects(server)
+            && (
+                strike.Host == server
+                || Servers.Concat(Managers).Any(other => strike.Cut?.Separates(server, other) == true)
+            )
         );
-        return reign is not null
-            && Strikes.Any(strike =>
-                strike.TouchesServer
-                && strike.Server == reign.Server
-                && strike.BackAt <= row.At + Rules.TwoPrimaries
-                && (reign.Sure.From - strike.BackAt.Value).Duration() <= Rules.TwoPrimaries
-                && Reigns.Any(other =>
-                    other.Server != reign.Server
-                    && other.Sure.From > strike.At
-                    && other.Sure.From
-                        <= row.At
-                            + (
-                                strike.Fault.Kind is FaultKind.PowerCut or FaultKind.OldCopy
-                                    ? Rules.OlderState
-                                    : Rules.TwoPrimaries
-                            )
-                )
-            );
+
+    /// <summary>How many clusters' primaries a fault takes away from a manager.</summary>
+    public int SilencedBy(Strike strike)
+    {
+        var firstPrimaries = Enumerable
+            .Range(0, Round.Placement.Neighbors + 1)
+            .Select(cluster => Addresses.Server(cluster, 0));
+        return Math.Max(
+            1,
+            firstPrimaries.Count(primary => strike.Cut?.Separates(primary, Addresses.Manager(0)) == true)
+        );
     }
+
+    /// <summary>How long a primary that a fault has silenced must be waited for.</summary>
+    public TimeSpan ToleranceFor(Strike strike) =>
+        TimeSpan.FromMilliseconds(Settings.ToleranceMilliseconds) * (SilencedBy(strike) > 1 ? Rules.FleetPatience : 1);
+
+    private static Span WithStartup(Strike strike) => strike.Span with { To = strike.Span.To + Rules.ManagerStart };
 }

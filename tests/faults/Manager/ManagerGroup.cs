@@ -1,56 +1,78 @@
 using Ham4Db.Faults.Tests.Drawing;
+using Ham4Db.Faults.Tests.Network;
+using Ham4Db.Faults.Tests.Servers;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Faults.Tests.Manager;
 
-/// <summary>The managers of a round. The first is the one that faults are done to; the others, if there are any, share its store or know nothing of it.</summary>
+/// <summary>The managers of a round and their shared store, if they have one. Faults strike the first manager.</summary>
 internal sealed class ManagerGroup : IAsyncDisposable
 {
     private readonly Topology? _store;
-    private readonly IReadOnlyList<ServiceProcess> _all;
+    private IReadOnlyList<RecoveryReport> _remembered = [];
 
-    private ManagerGroup(Topology? store, IReadOnlyList<ServiceProcess> all) => (_store, _all) = (store, all);
-
-    /// <summary>How many there are in each round.</summary>
-    public static int Count { get; set; } = 1;
-
-    /// <summary>Whether each has a store of its own.</summary>
-    public static bool AreSeparate { get; set; }
-
-    public ServiceProcess First => _all[0];
-
-    /// <summary>Who can be asked: with separate stores only the first knows what it did.</summary>
-    public IReadOnlyList<Uri> Addresses =>
-        [.. _all.Take(AreSeparate ? 1 : _all.Count).Select(service => service.Address)];
-
-    public static async Task<ManagerGroup> CreateAsync(Round round, IReadOnlyDictionary<string, object> options)
+    private ManagerGroup(Topology? store, IReadOnlyList<ServiceProcess> all)
     {
-        var store =
-            Count > 1 && !AreSeparate
-                ? await Topology.StartAsync(new TopologyOptions { Layout = new([-1]), SemiSync = false })
-                : null;
-        if (store is not null)
+        _store = store;
+        All = all;
+    }
+
+    public IReadOnlyList<ServiceProcess> All { get; }
+
+    public ServiceProcess First => All[0];
+
+    public DatabaseServer? Store => _store?.Primary;
+
+    public static async Task<ManagerGroup> CreateAsync(Round round, LabNetwork network, IReadOnlyList<LabFleet> fleets)
+    {
+        var options = fleets.SelectMany(fleet => fleet.ManagerOptions).DistinctBy(option => option.Key).ToDictionary();
+        options["DiscoverySeeds"] = fleets.SelectMany(fleet => fleet.Seeds).ToArray();
+        Topology? store = null;
+        if (round.Placement.Store is not null)
         {
+            store = await Topology.StartAsync(
+                new TopologyOptions
+                {
+                    Layout = new([-1]),
+                    SemiSync = false,
+                    Hosts = [network[Addresses.Store]],
+                }
+            );
             await store.Primary.ExecuteAsync(
                 "CREATE DATABASE ham4db; CREATE USER store@'%' IDENTIFIED BY 'secret'; GRANT ALL ON ham4db.* TO store@'%'"
             );
-            options = new Dictionary<string, object>(options)
-            {
-                ["Storage"] = $"mysql://store:secret@{store.Primary.Host}:{store.Primary.Port}/ham4db",
-            };
+            options["Storage"] = $"mysql://store:secret@{store.Primary.Host}:{store.Primary.Port}/ham4db";
         }
-
-        return new ManagerGroup(store, [.. Enumerable.Range(0, Count).Select(_ => new ServiceProcess(round, options))]);
+        var hosts = round.Placement.Managers.Select((_, index) => network[Addresses.Manager(index)]);
+        return new ManagerGroup(store, [.. hosts.Select(host => new ServiceProcess(round, host, options))]);
     }
 
-    public Task StartAsync() => Task.WhenAll(_all.Select(service => service.StartAsync()));
+    public Task StartAsync() => Task.WhenAll(All.Select(service => service.StartAsync()));
+
+    /// <summary>The recoveries that any manager reports.</summary>
+    public async Task<IReadOnlyList<RecoveryReport>> ReadRecoveriesAsync()
+    {
+        List<RecoveryReport> reports = [.. _remembered];
+        foreach (var manager in All)
+        {
+            if (await manager.Api.GetAsync("recoveries") is { } recoveries)
+            {
+                reports.AddRange(recoveries.EnumerateArray().Reverse().Select(RecoveryReport.Of));
+            }
+        }
+        return [.. reports.Distinct()];
+    }
+
+    /// <summary>Keeps what is reported now, before a restore erases it.</summary>
+    public async Task RememberRecoveriesAsync() => _remembered = await ReadRecoveriesAsync();
 
     /// <summary>What they logged.</summary>
-    public string ReadLog() => string.Join("\n=== another manager ===\n", _all.Select(service => service.ReadLog()));
+    public string ReadLog() =>
+        string.Join('\n', All.Select(service => $"=== manager {service.Host} ===\n{service.ReadLog()}"));
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var service in _all)
+        foreach (var service in All)
         {
             await service.DisposeAsync();
         }

@@ -2,27 +2,17 @@ using System.Text.Json;
 
 namespace Ham4Db.Faults.Tests.Manager;
 
-/// <summary>Words out of the API's answers.</summary>
+/// <summary>Reads the API's answers. A missing property reads as empty.</summary>
 internal static class ManagerJson
 {
-    /// <summary>An address as host:port; empty for null.</summary>
-    public static string Address(JsonElement key) =>
-        key.ValueKind == JsonValueKind.Object
-            ? $"{key.GetProperty("host").GetString()}:{key.GetProperty("port").GetInt32()}"
-            : "";
+    public static JsonElement Child(this JsonElement json, string property) =>
+        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(property, out var value) ? value : default;
 
-    public static string Text(this JsonElement json, string property) =>
-        json.ValueKind == JsonValueKind.Object
-        && json.TryGetProperty(property, out var value)
-        && value.ValueKind != JsonValueKind.Null
-            ? value.ToString()
-            : "";
+    public static string Text(this JsonElement json, string property) => json.Child(property).ToString();
 
-    /// <summary>Items of a list; none where it is missing.</summary>
+    /// <summary>The host of an instance key, which identifies a server in the lab.</summary>
+    public static string Host(this JsonElement json, string property) => json.Child(property).Text("host");
+
     public static IEnumerable<JsonElement> Items(this JsonElement json, string property) =>
-        json.ValueKind == JsonValueKind.Object
-        && json.TryGetProperty(property, out var value)
-        && value.ValueKind == JsonValueKind.Array
-            ? value.EnumerateArray()
-            : [];
+        json.Child(property) is { ValueKind: JsonValueKind.Array } list ? list.EnumerateArray() : [];
 }

@@ -1,78 +1,49 @@
-using System.Text.Json;
 using Ham4Db.Faults.Tests.Judging;
 using Ham4Db.Faults.Tests.Reporting;
+using Ham4Db.Faults.Tests.Servers;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Faults.Tests.Manager;
 
-/// <summary>Asks the product five times a second what it says, and remembers it: a reason counts only if it was given at the time.</summary>
+/// <summary>Polls every manager about one cluster and records the answers: a reason counts only while it is given.</summary>
 internal sealed class ManagerWatch : IAsyncDisposable
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(400);
     private readonly Lock _lock = new();
-    private readonly ManagerApi _api;
+    private readonly LabFleet _fleet;
     private readonly Story _story;
-    private readonly List<(TimeSpan At, Statement Said)> _statements = [];
-    private readonly List<Span> _silences = [];
+    private readonly List<Testimony> _ended = [];
+    private readonly Dictionary<string, Testimony> _open = [];
     private readonly CancellationTokenSource _stop = new();
-    private readonly Task _loop;
-    private TimeSpan _silentSince = RunClock.Now;
-    private bool _isSilent = true;
+    private readonly Task _loops;
 
-    public ManagerWatch(ManagerApi api, Story story)
+    public ManagerWatch(ManagerGroup managers, LabFleet fleet, Story story)
     {
-        (_api, _story) = (api, story);
-        _loop = Task.Run(WatchAsync);
+        _fleet = fleet;
+        _story = story;
+        _loops = Task.WhenAll(managers.All.Select(manager => Task.Run(() => WatchAsync(manager))));
     }
 
-    /// <summary>Times in which nobody answered, so that nothing can have been done.</summary>
-    public IReadOnlyList<Span> Silences
+    /// <summary>Everything that was said so far.</summary>
+    public IReadOnlyList<Testimony> Testimonies
     {
         get
         {
             lock (_lock)
             {
-                return _isSilent ? [.. _silences, new Span(_silentSince, RunClock.Now)] : [.. _silences];
+                return [.. _ended, .. _open.Values.Select(UntilNow)];
             }
         }
     }
 
-    /// <summary>What it says now; null while it says nothing.</summary>
-    public Statement? Now
+    /// <summary>What the managers that answer are saying now.</summary>
+    public IReadOnlyList<Statement> Now
     {
         get
         {
             lock (_lock)
             {
-                return _isSilent || _statements.Count == 0 ? null : _statements[^1].Said;
-            }
-        }
-    }
-
-    /// <summary>What it said at any time of a span.</summary>
-    public IReadOnlyList<Statement> During(Span span)
-    {
-        lock (_lock)
-        {
-            var first = _statements.FindLastIndex(statement => statement.At <= span.From);
-            return
-            [
-                .. _statements
-                    .Skip(Math.Max(0, first))
-                    .TakeWhile(statement => statement.At <= span.To)
-                    .Select(statement => statement.Said),
-            ];
-        }
-    }
-
-    /// <summary>It was killed.</summary>
-    public void HasEnded()
-    {
-        lock (_lock)
-        {
-            if (!_isSilent)
-            {
-                (_isSilent, _silentSince) = (true, RunClock.Now);
+                return [.. _open.Values.Select(testimony => testimony.Said)];
             }
         }
     }
@@ -80,46 +51,49 @@ internal sealed class ManagerWatch : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await _loop;
+        await _loops;
         _stop.Dispose();
     }
 
-    private async Task WatchAsync()
+    private static Testimony UntilNow(Testimony testimony) =>
+        testimony with
+        {
+            Span = testimony.Span with { To = RunClock.Now },
+        };
+
+    private async Task WatchAsync(ServiceProcess manager)
     {
+        var server = 0;
         while (!_stop.IsCancellationRequested)
         {
-            try
-            {
-                Hear(await _api.GetAsync("clusters"));
-            }
-            catch (Exception exception) when (exception is HttpRequestException or TimeoutException or JsonException)
-            {
-                HasEnded();
-            }
-
+            // Ask by way of the primary that it names, because a former member may have been forgotten.
+            var detail = await manager.Api.FindClusterAsync(_fleet.Servers[server].Address);
+            var said = detail is { } answer ? Statement.Of(answer) : null;
+            Hear(manager.Host, said);
+            server = _fleet.Servers.FirstOrDefault(one => one.Host == said?.Primary)?.Index
+                ?? (server + 1) % _fleet.Servers.Count;
             await Task.Delay(Interval, CancellationToken.None);
         }
     }
 
-    private void Hear(JsonElement clusters)
+    private void Hear(string manager, Statement? said)
     {
         lock (_lock)
         {
-            if (_isSilent)
+            // Records compare lists by reference, so compare the texts.
+            if (_open.GetValueOrDefault(manager)?.Said.ToString() == said?.ToString())
             {
-                _silences.Add(new Span(_silentSince, RunClock.Now));
+                return;
             }
-            _isSilent = false;
-            foreach (var said in clusters.EnumerateArray().Select(Statement.Of).Take(1))
+            if (_open.Remove(manager, out var previous))
             {
-                // Lists in records are the same only if they are one list.
-                if (_statements.Count > 0 && _statements[^1].Said.ToString() == said.ToString())
-                {
-                    return;
-                }
-                _statements.Add((RunClock.Now, said));
-                _story.Tell($"  ham4db: {said}");
+                _ended.Add(UntilNow(previous));
             }
+            if (said is not null)
+            {
+                _open[manager] = new Testimony(manager, new Span(RunClock.Now, RunClock.Now), said);
+            }
+            _story.Tell($"  manager {manager}: {said?.ToString() ?? "no answer"}");
         }
     }
 }

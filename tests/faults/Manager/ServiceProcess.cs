@@ -20,36 +20,54 @@ internal sealed class ServiceProcess : IAsyncDisposable
     private readonly ScratchFolder _scratch;
     private readonly string _configuration;
     private readonly List<string> _logs = [];
+    private readonly NetworkHost _host;
     private Process? _process;
 
     /// <param name="round">The keys that it draws.</param>
+    /// <param name="host">Where it runs.</param>
     /// <param name="options">The keys that its servers need.</param>
-    public ServiceProcess(Round round, IReadOnlyDictionary<string, object> options)
+    public ServiceProcess(Round round, NetworkHost host, IReadOnlyDictionary<string, object> options)
     {
         _scratch = new ScratchFolder(_folder);
-        Address = new Uri($"http://127.0.0.1:{FreePorts.Choose()}/");
+        _host = host;
         _configuration = Path.Combine(_folder, "ham4db.conf.json");
+        Address = new Uri($"http://{host.Address}:3000/");
+        Api = new ManagerApi(Address);
+        Clock = round.Has(FaultKind.ClockStep) ? new FakeClock(_folder) : null;
+        var keys = new Dictionary<string, object>(options)
+        {
+            ["ListenAddress"] = Address.Authority,
+            ["HTTPAdvertise"] = $"http://{Address.Authority}",
+            ["DataFolder"] = DataFolder,
+            // The lab's network has no name service, and all hosts have the same name.
+            ["HostnameResolveMethod"] = "none",
+            ["MySQLHostnameResolveMethod"] = "none",
+            ["RecoverMasterClusterFilters"] = new[] { "*" },
+            ["RecoverIntermediateMasterClusterFilters"] = new[] { "*" },
+        };
         var settings = round.Settings;
-        File.WriteAllText(
-            _configuration,
-            JsonSerializer.Serialize(
-                new Dictionary<string, object>(options)
-                {
-                    ["ListenAddress"] = Address.Authority,
-                    ["DataFolder"] = Path.Combine(_folder, "data"),
-                    ["RecoverMasterClusterFilters"] = new[] { "*" },
-                    ["RecoverIntermediateMasterClusterFilters"] = new[] { "*" },
-                    ["DataLossPolicy"] = settings.LossPolicy,
-                    ["RecoveryPeriodBlockSeconds"] = settings.BlockSeconds,
-                    ["RecoverNonWriteableMaster"] = settings.MakesPrimaryWritable,
-                    ["InstancePollSeconds"] = settings.PollSeconds,
-                }
-            )
-        );
+        if (!settings.UsesDefaults)
+        {
+            keys["HangToleranceMilliseconds"] = settings.ToleranceMilliseconds;
+            keys["DataLossPolicy"] = settings.LossPolicy;
+            keys["RecoveryPeriodBlockSeconds"] = settings.BlockSeconds;
+            keys["RecoverNonWriteableMaster"] = settings.MakesPrimaryWritable;
+            keys["InstancePollSeconds"] = settings.PollSeconds;
+        }
+        File.WriteAllText(_configuration, JsonSerializer.Serialize(keys));
     }
+
+    public string Host => _host.Address;
 
     /// <summary>Where it serves; the same after each start.</summary>
     public Uri Address { get; }
+
+    public ManagerApi Api { get; }
+
+    /// <summary>Its wall clock; null in a round without a clock step.</summary>
+    public FakeClock? Clock { get; }
+
+    public string DataFolder => Path.Combine(_folder, "data");
 
     /// <summary>Starts it, unless it runs, and returns at once.</summary>
     public async Task StartAsync()
@@ -59,7 +77,20 @@ internal sealed class ServiceProcess : IAsyncDisposable
             return;
         }
         _logs.Add(Path.Combine(_folder, $"{_logs.Count + 1}.log"));
-        _process = await CompanionProcess.StartAsync(["dotnet", Program, "up", "--config", _configuration], _logs[^1]);
+        _process = await CompanionProcess.StartAsync(
+            [.. _host.Enter, .. Clock?.Prefix ?? [], "dotnet", Program, "up", "--config", _configuration],
+            _logs[^1]
+        );
+    }
+
+    /// <summary>Starts it and returns when it answers.</summary>
+    public async Task RestartAsync()
+    {
+        await StartAsync();
+        if (!await Waits.ForAsync(async () => await Api.GetAsync("me") is not null, TimeSpan.FromSeconds(90)))
+        {
+            throw new InvalidOperationException($"The manager {Host} does not answer after its start.");
+        }
     }
 
     /// <summary>SIGKILL.</summary>
@@ -75,6 +106,13 @@ internal sealed class ServiceProcess : IAsyncDisposable
         _process = null;
     }
 
+    /// <summary>An orderly shutdown.</summary>
+    public async Task StopAsync()
+    {
+        ServerLauncher.Signal(_process!, ServerLauncher.SignalTerminate);
+        await _process!.WaitForExitAsync();
+    }
+
     public void Hang() => ServerLauncher.Signal(_process!, ServerLauncher.SignalStop);
 
     public void Resume() => ServerLauncher.Signal(_process!, ServerLauncher.SignalContinue);
@@ -86,6 +124,7 @@ internal sealed class ServiceProcess : IAsyncDisposable
     public ValueTask DisposeAsync()
     {
         Kill();
+        Api.Dispose();
         return _scratch.DisposeAsync();
     }
 }

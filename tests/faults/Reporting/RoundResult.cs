@@ -4,24 +4,27 @@ using Ham4Db.Faults.Tests.Judging;
 namespace Ham4Db.Faults.Tests.Reporting;
 
 /// <summary>How a round went.</summary>
-/// <param name="Round">The round.</param>
-/// <param name="Wrongs">What was wrong; empty for a round that is well.</param>
-/// <param name="Refusals">Where the product gave a reason for having no primary: to be read, for nothing here knows whether it is a good one.</param>
-/// <param name="Outage">The longest time in which nobody could write; null where the round did not come so far.</param>
-/// <param name="Took">The whole round.</param>
-/// <param name="Story">What happened.</param>
-/// <param name="Log">What the product logged.</param>
-internal sealed record RoundResult(
-    Round Round,
-    IReadOnlyList<Wrong> Wrongs,
-    IReadOnlyList<string> Refusals,
-    TimeSpan? Outage,
-    TimeSpan Took,
-    string Story,
-    string Log
-)
+internal sealed record RoundResult(Round Round)
 {
-    /// <summary>The round, what was wrong and what happened, for people.</summary>
-    public override string ToString() =>
-        $"{string.Join('\n', Wrongs.Select(wrong => $"WRONG ({wrong.Kind}): {wrong.Text}"))}\n{Story}\nAgain: ./bench.sh faults --seed {Round.Seed} --engine {RoundStory.Name(Round.Engine)}";
+    /// <summary>The violations; empty for a round that passed.</summary>
+    public IReadOnlyList<Wrong> Wrongs { get; init; } = [];
+
+    /// <summary>The longest time in which nobody could commit; null if the round did not get that far.</summary>
+    public TimeSpan? Outage { get; init; }
+
+    /// <summary>How often a primary role moved.</summary>
+    public int Promotions { get; init; }
+
+    public TimeSpan Took { get; init; }
+
+    /// <summary>What happened.</summary>
+    public string Story { get; init; } = "";
+
+    /// <summary>What the product logged.</summary>
+    public string Log { get; init; } = "";
+
+    public bool Breaks(Guarantee guarantee) => Wrongs.Any(wrong => wrong.Guarantee == guarantee);
+
+    /// <summary>The violations and the story, for people.</summary>
+    public override string ToString() => $"{string.Join('\n', Wrongs.Select(wrong => $"WRONG {wrong}"))}\n{Story}";
 }

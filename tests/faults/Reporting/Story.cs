@@ -2,15 +2,11 @@ using Ham4Db.Topologies;
 
 namespace Ham4Db.Faults.Tests.Reporting;
 
-/// <summary>What happened in a round, as it happened; for whoever reads why it failed.</summary>
+/// <summary>What happened in a round, in seconds since it began; for whoever reads why it failed.</summary>
 internal sealed class Story
 {
     private readonly Lock _lock = new();
     private readonly List<(TimeSpan At, string Text)> _lines = [];
-    private readonly TimeSpan _start = RunClock.Now;
-
-    /// <summary>Seconds since the round began, as in the lines.</summary>
-    public string Time(TimeSpan at) => $"{(at - _start).TotalSeconds:0.000}";
 
     public void Tell(string text) => Tell(RunClock.Now, text);
 
@@ -26,10 +22,11 @@ internal sealed class Story
     {
         lock (_lock)
         {
-            return string.Join(
-                '\n',
-                _lines.OrderBy(line => line.At).Select(line => $"{Time(line.At), 9}  {line.Text}")
-            );
+            // The time of day leads to the same moment in the product's log.
+            var lines = _lines
+                .OrderBy(line => line.At)
+                .Select(line => $"{line.At.TotalSeconds, 8:0.000} {RunClock.ToUtc(line.At):HH:mm:ss.f}  {line.Text}");
+            return string.Join('\n', lines);
         }
     }
 }

@@ -9,10 +9,10 @@ internal abstract class LabFleet : IAsyncDisposable
     /// <summary>Tables that clients write to. The second one is left out by a filtered replica.</summary>
     public static readonly IReadOnlyList<string> Tables = ["ledger", "aside"];
 
-    public abstract IReadOnlyList<LabServer> Servers { get; }
+    /// <summary>The table that large and long transactions write to.</summary>
+    public const string BulkTable = "bulk";
 
-    /// <summary>Faults of the network; null where there is none to cut.</summary>
-    public virtual TopologyNetwork? Network => null;
+    public abstract IReadOnlyList<LabServer> Servers { get; }
 
     /// <summary>Where the first primary's binary log lies when its disk is to be full; null for everywhere else.</summary>
     public virtual SmallDisk? LogDisk => null;
@@ -23,15 +23,18 @@ internal abstract class LabFleet : IAsyncDisposable
     /// <summary>What stands before a table's name.</summary>
     public abstract string Schema { get; }
 
-    /// <summary>Keys of the manager's configuration: accounts and where to begin.</summary>
+    /// <summary>Keys of the manager's configuration: the accounts.</summary>
     public abstract IReadOnlyDictionary<string, object> ManagerOptions { get; }
 
-    public static async Task<LabFleet> StartAsync(Round round)
+    /// <summary>Entries of <c>DiscoverySeeds</c>.</summary>
+    public abstract IEnumerable<string> Seeds { get; }
+
+    public static async Task<LabFleet> StartAsync(Round round, IReadOnlyList<NetworkHost> hosts)
     {
         LabFleet fleet =
             round.Engine == LabEngine.PostgreSql
-                ? await PostgreSqlLabFleet.StartAsync(round)
-                : await MySqlLabFleet.StartAsync(round);
+                ? await PostgreSqlLabFleet.StartAsync(round, hosts)
+                : await MySqlLabFleet.StartAsync(round, hosts);
         try
         {
             await fleet.PrepareAsync(round);
@@ -48,7 +51,7 @@ internal abstract class LabFleet : IAsyncDisposable
     protected abstract Task PrepareAsync(Round round);
 
     /// <summary>What has to run beside the servers once the manager is there.</summary>
-    public virtual Task StartAgentsAsync(Uri manager) => Task.CompletedTask;
+    public virtual Task StartAgentsAsync(IReadOnlyList<Uri> managers) => Task.CompletedTask;
 
     public abstract ValueTask DisposeAsync();
 }

@@ -22,12 +22,23 @@ internal abstract class LabServer(int index, IDatabaseServer server)
     /// <summary>The process is there.</summary>
     public bool IsRunning { get; private set; } = true;
 
+    /// <summary>How often the lab has started it writable, which is no promotion.</summary>
+    public int WritableStarts { get; private set; }
+
     public abstract string DataFolder { get; }
 
     public void Kill()
     {
         (IsWell, IsRunning) = (false, false);
         server.Kill();
+    }
+
+    /// <summary>An orderly shutdown.</summary>
+    public async Task StopAsync()
+    {
+        IsWell = false;
+        await ShutDownAsync();
+        IsRunning = false;
     }
 
     public void Hang()
@@ -46,6 +57,10 @@ internal abstract class LabServer(int index, IDatabaseServer server)
     /// <param name="isWritable">Whatever its configuration says.</param>
     public async Task StartAsync(bool isWritable)
     {
+        if (isWritable)
+        {
+            WritableStarts++;
+        }
         await LaunchAsync(isWritable);
         (IsWell, IsRunning) = (true, true);
     }
@@ -55,10 +70,11 @@ internal abstract class LabServer(int index, IDatabaseServer server)
         server.ConnectAsync(cancellationToken);
 
     /// <summary>A connection of an ordinary client, over the network; not opened yet.</summary>
-    public abstract DbConnection NewClient();
+    /// <param name="host">The address under which the client's side reaches this server.</param>
+    public abstract DbConnection NewClient(string host);
 
     /// <summary>What it says of itself.</summary>
-    public abstract Task<ServerStatus> LookAsync(DbConnection connection);
+    public abstract Task<Sight> LookAsync(DbConnection connection);
 
     public async Task ExecuteAsync(string sql)
     {
@@ -69,6 +85,8 @@ internal abstract class LabServer(int index, IDatabaseServer server)
     }
 
     protected abstract Task LaunchAsync(bool isWritable);
+
+    protected abstract Task ShutDownAsync();
 
     /// <summary>The first column of a query's first row, as text.</summary>
     protected static async Task<string> ScalarAsync(DbConnection connection, string sql)

@@ -22,7 +22,7 @@ internal sealed class MySqlLabFleet : LabFleet
 
     public override IReadOnlyList<LabServer> Servers { get; }
 
-    public override TopologyNetwork? Network => _topology.Network;
+    public override IEnumerable<string> Seeds => [Servers[^1].Address];
 
     public override SmallDisk? LogDisk => _disk;
 
@@ -38,10 +38,9 @@ internal sealed class MySqlLabFleet : LabFleet
             ["MySQLReplicationUser"] = _topology.ReplicationUser,
             ["MySQLReplicationPassword"] = _topology.ReplicationPassword,
             ["AutoPseudoGTID"] = !_topology.Options.UseGtid,
-            ["DiscoverySeeds"] = new[] { Servers[^1].Address },
         };
 
-    public static new async Task<MySqlLabFleet> StartAsync(Round round)
+    public static new async Task<MySqlLabFleet> StartAsync(Round round, IReadOnlyList<NetworkHost> hosts)
     {
         var disk = round.Faults.Any(fault => fault.Kind == FaultKind.FullDisk)
             ? await SmallDisk.CreateAsync(DiskMegabytes)
@@ -49,7 +48,7 @@ internal sealed class MySqlLabFleet : LabFleet
         try
         {
             return new MySqlLabFleet(
-                await Topology.StartAsync(MySqlLabSettings.Of(round, disk?.Folder)),
+                await Topology.StartAsync(MySqlLabSettings.Of(round, hosts, disk?.Folder)),
                 disk,
                 round.Settings
             );
@@ -63,6 +62,10 @@ internal sealed class MySqlLabFleet : LabFleet
             throw;
         }
     }
+
+    /// <summary>Points one server at another with SQL.</summary>
+    public Task FollowAsync(LabServer replica, LabServer source) =>
+        ((MySqlLabServer)replica).FollowAsync(source, _topology.ReplicationUser, _topology.ReplicationPassword);
 
     public override async ValueTask DisposeAsync()
     {
@@ -80,6 +83,7 @@ internal sealed class MySqlLabFleet : LabFleet
     protected override async Task PrepareAsync(Round round)
     {
         var primary = _topology.Primary;
+        await primary.ExecuteAsync($"CREATE TABLE {Schema}{BulkTable} (id BIGINT PRIMARY KEY, filler TEXT NOT NULL)");
         // The one that everybody gets comes last, so that who has it has all that he is to have.
         foreach (var table in Tables.Reverse())
         {
@@ -97,6 +101,8 @@ internal sealed class MySqlLabFleet : LabFleet
             );
         }
 
+        // A server in production has more than one binary log.
+        await primary.ExecuteAsync("FLUSH LOCAL BINARY LOGS");
         if (round.Settings.HasOpenSession)
         {
             _sessions.Add(await BeginAsync(primary, $"BEGIN; SELECT * FROM {Schema}ledger"));

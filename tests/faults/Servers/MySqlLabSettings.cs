@@ -10,7 +10,7 @@ internal static class MySqlLabSettings
 
     /// <param name="round">The round.</param>
     /// <param name="logFolder">Where the first primary's binary log lies; null for its data folder.</param>
-    public static TopologyOptions Of(Round round, string? logFolder) =>
+    public static TopologyOptions Of(Round round, IReadOnlyList<NetworkHost> hosts, string? logFolder) =>
         new()
         {
             Flavor = round.Engine == LabEngine.MariaDb ? ServerFlavor.MariaDb : ServerFlavor.MySql,
@@ -18,17 +18,22 @@ internal static class MySqlLabSettings
             UseGtid = round.Settings.Positioning != Positioning.FileAndPosition,
             SemiSync = round.Settings.Waiting != Waiting.Nobody,
             SemiSyncTimeoutMs = round.Settings.Waiting == Waiting.OneReplicaBriefly ? 1000 : ForEver,
-            UseNetworkNamespaces = round.NeedsNetwork,
+            Hosts = hosts,
             ExtraSettings = round
                 .SourceOf.Select((_, index) => index)
-                .ToDictionary(index => index, index => (IReadOnlyList<string>)Lines(round, index, logFolder)),
+                .ToDictionary(
+                    index => index,
+                    index => (IReadOnlyList<string>)Lines(round, index, hosts[index], logFolder)
+                ),
         };
 
-    private static List<string> Lines(Round round, int index, string? logFolder)
+    private static List<string> Lines(Round round, int index, NetworkHost host, string? logFolder)
     {
         var (settings, isMariaDb) = (round.Settings, round.Engine == LabEngine.MariaDb);
         List<string> lines =
         [
+            // Unique across the clusters of a round.
+            $"server-id={host.Address.Split('.')[^1]}",
             $"sync-binlog={(settings.Syncing == Syncing.Everything ? 1 : 0)}",
             $"innodb-flush-log-at-trx-commit={(settings.Syncing == Syncing.Nothing ? 2 : 1)}",
             isMariaDb
@@ -38,6 +43,14 @@ internal static class MySqlLabSettings
         if (settings.Positioning == Positioning.OwnDomains)
         {
             lines.Add($"gtid-domain-id={(index + 1) * 10}");
+        }
+        if (round.Has(Trait.Compression))
+        {
+            lines.AddRange(
+                isMariaDb
+                    ? ["log-bin-compress=ON", "log-bin-compress-min-len=10"]
+                    : ["binlog-transaction-compression=ON"]
+            );
         }
         if (settings.HasJob)
         {

@@ -25,6 +25,8 @@ internal sealed class PostgreSqlLabFleet : LabFleet
 
     public override string Schema => "";
 
+    public override IEnumerable<string> Seeds => Servers.Select(server => $"postgresql:{server.Address}");
+
     public override IReadOnlyDictionary<string, object> ManagerOptions =>
         new Dictionary<string, object>
         {
@@ -32,10 +34,10 @@ internal sealed class PostgreSqlLabFleet : LabFleet
             ["PostgreSQLTopologyPassword"] = PostgreSqlAccounts.ManagerPassword,
             ["PostgreSQLTopologySSLMode"] = "disable",
             ["AgentToken"] = NodeAgent.Token,
-            ["DiscoverySeeds"] = Servers.Select(server => $"postgresql:{server.Address}").ToArray(),
+            ["AgentAllowPlaintext"] = true,
         };
 
-    public static new async Task<PostgreSqlLabFleet> StartAsync(Round round)
+    public static new async Task<PostgreSqlLabFleet> StartAsync(Round round, IReadOnlyList<NetworkHost> hosts)
     {
         var direct = string.Join(
             ", ",
@@ -50,16 +52,15 @@ internal sealed class PostgreSqlLabFleet : LabFleet
                 {
                     Layout = new TopologyLayout(round.SourceOf),
                     SynchronousStandbyNames = round.Settings.Waiting == Waiting.Nobody ? "" : $"ANY 1 ({direct})",
-                    ExtraSettings = round.Strangers.Any(stranger => stranger.Kind == StrangerKind.Subscribed)
-                        ? ["wal_level = logical"]
-                        : [],
+                    Hosts = hosts,
+                    ExtraSettings = [.. SettingsOf(round)],
                 }
             ),
             round.Settings.HasAgents
         );
     }
 
-    public override async Task StartAgentsAsync(Uri manager)
+    public override async Task StartAgentsAsync(IReadOnlyList<Uri> managers)
     {
         if (!_hasAgents)
         {
@@ -69,8 +70,9 @@ internal sealed class PostgreSqlLabFleet : LabFleet
         {
             _agents.Add(
                 await AgentExecutable.StartWithUsAsync(
-                    await NodeAgent.ConfigureAsync(_topology, node, manager),
-                    Path.Combine(node.Folder, "agent.log")
+                    await NodeAgent.ConfigureAsync(_topology, node, managers),
+                    Path.Combine(node.Folder, "agent.log"),
+                    node.NetworkHost
                 )
             );
         }
@@ -94,6 +96,13 @@ internal sealed class PostgreSqlLabFleet : LabFleet
 
     protected override async Task PrepareAsync(Round round)
     {
+        if (round.Has(Trait.WalArchive))
+        {
+            var archive = Directory.CreateDirectory(Path.Combine(_topology.Folder, "archive"));
+            _topology.GiveToServers(archive.FullName);
+            archive.UnixFileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        }
+        await _topology.Primary.ExecuteAsync($"CREATE TABLE {BulkTable} (id bigint PRIMARY KEY, filler text NOT NULL)");
         foreach (var table in Tables)
         {
             await _topology.Primary.ExecuteAsync(
@@ -117,6 +126,27 @@ internal sealed class PostgreSqlLabFleet : LabFleet
             {
                 await DelayAsync(_topology.Nodes[stranger.Server], stranger.Seconds);
             }
+        }
+    }
+
+    private static IEnumerable<string> SettingsOf(Round round)
+    {
+        if (round.Strangers.Any(stranger => stranger.Kind == StrangerKind.Subscribed))
+        {
+            yield return "wal_level = logical";
+        }
+        if (round.Has(Trait.Compression))
+        {
+            yield return "wal_compression = on";
+        }
+        if (round.Has(Trait.WalArchive))
+        {
+            // Relative to each data directory. The rename keeps standbys from reading half a segment.
+            const string Archive = "../../archive";
+            yield return "archive_mode = on";
+            yield return "archive_timeout = 2s";
+            yield return $"archive_command = 'cp %p {Archive}/%f.$$ && mv -n {Archive}/%f.$$ {Archive}/%f'";
+            yield return $"restore_command = 'cp {Archive}/%f %p 2>/dev/null'";
         }
     }
 

@@ -11,16 +11,22 @@ internal sealed class PostgreSqlLabServer(int index, PostgreSqlNode node) : LabS
         SELECT CASE WHEN pg_is_in_recovery() OR current_setting('default_transaction_read_only') = 'on' THEN 'ReadOnly'
           WHEN current_setting('synchronous_standby_names') <> '' AND NOT EXISTS (SELECT 1 FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum')) THEN 'Waiting'
           ELSE 'Primary' END
+          || ' ' || coalesce((SELECT sender_host FROM pg_stat_wal_receiver WHERE status = 'streaming'), '')
         """;
 
     public PostgreSqlNode Node { get; } = node;
 
     public override string DataFolder => Node.DataFolder;
 
-    public override DbConnection NewClient() => WriterOptions.PostgreSql.Connection(Host, Port);
+    public override DbConnection NewClient(string host) => WriterOptions.PostgreSql.Connection(host, Port);
 
-    public override async Task<ServerStatus> LookAsync(DbConnection connection) =>
-        Enum.Parse<ServerStatus>(await ScalarAsync(connection, Question));
+    public override async Task<Sight> LookAsync(DbConnection connection)
+    {
+        var answer = (await ScalarAsync(connection, Question)).Split(' ');
+        return new Sight(Enum.Parse<ServerStatus>(answer[0]), answer[1]);
+    }
+
+    protected override Task ShutDownAsync() => Node.StopAsync();
 
     // An agent may have been quicker.
     protected override Task LaunchAsync(bool isWritable) => Node.IsRunning ? Task.CompletedTask : Node.StartAsync();

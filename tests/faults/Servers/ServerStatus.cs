@@ -15,3 +15,8 @@ internal enum ServerStatus
     /// <summary>It takes writes as a primary.</summary>
     Primary,
 }
+
+/// <summary>One answer of a server to the judge.</summary>
+/// <param name="Status">Whether it accepts writes.</param>
+/// <param name="Source">The host that it is receiving from; empty for none.</param>
+internal sealed record Sight(ServerStatus Status, string Source);

@@ -1,4 +1,5 @@
 using Ham4Db.Faults.Tests.Manager;
+using Ham4Db.Faults.Tests.Network;
 using Ham4Db.Faults.Tests.Servers;
 using Ham4Db.Topologies;
 
@@ -8,12 +9,13 @@ namespace Ham4Db.Faults.Tests.Stalls;
 internal static class StallKinds
 {
     // A primary that stands still for longer than the default tolerance hangs, and is rightly replaced.
-    private static readonly TimeSpan OfPrimary = TimeSpan.FromSeconds(1.3);
+    private static readonly TimeSpan OfPrimary = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan OfOthers = TimeSpan.FromSeconds(5);
 
     public static IEnumerable<(string Name, TimeSpan Longest, Func<TimeSpan, Task> RunAsync)> For(
         LabFleet fleet,
-        ServiceProcess manager
+        ServiceProcess manager,
+        LabNetwork network
     )
     {
         var primary = fleet.Servers[0];
@@ -37,15 +39,10 @@ internal static class StallKinds
                 ReplicasAsync(length)
             )
         );
-        if (fleet.Network is not { } network)
-        {
-            yield break;
-        }
 
         Task CutOffAsync(TimeSpan length) =>
-            WhileAsync(network.CutFromManagerAsync(0), () => network.HealAsync(), length);
-        Task SlowAsync(TimeSpan length) =>
-            WhileAsync(network.ThrottleAsync(0, kilobits: 64), () => network.UnthrottleAsync(0), length);
+            WhileAsync(network.ApplyAsync(new Cut([primary.Host], [manager.Host])), length);
+        Task SlowAsync(TimeSpan length) => WhileAsync(network.ThrottleAsync(primary.Host, kilobits: 64), length);
         yield return ("the manager is cut off from the primary", OfOthers, CutOffAsync);
         yield return ("the primary's network is slow", OfOthers, SlowAsync);
         yield return ("the manager is cut off, and the network slow", OfOthers, length =>
@@ -56,9 +53,9 @@ internal static class StallKinds
         );
     }
 
-    private static async Task WhileAsync(Task beginning, Func<Task> end, TimeSpan length)
+    private static async Task WhileAsync(Task<Func<Task>> beginning, TimeSpan length)
     {
-        await beginning;
+        var end = await beginning;
         await Task.Delay(length);
         await end();
     }

@@ -1,7 +1,9 @@
 using Ham4Db.Faults.Tests.Drawing;
-using Ham4Db.Faults.Tests.Manager;
-using Ham4Db.Faults.Tests.Servers;
+using Ham4Db.Faults.Tests.Judging;
+using Ham4Db.Faults.Tests.Network;
+using Ham4Db.Faults.Tests.Reporting;
 using Ham4Db.Faults.Tests.Workload;
+using Ham4Db.Topologies;
 
 namespace Ham4Db.Faults.Tests.Stalls;
 
@@ -12,63 +14,66 @@ internal static class StallRun
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <returns>What went wrong; null when nothing did.</returns>
-    public static async Task<string?> RunAsync(LabEngine engine, long seed, int count, Action<string> tell)
-    {
-        var round = new Round
+    /// <summary>The servers and settings for the stalls of a drawn round's seed and engine.</summary>
+    public static Round RoundFor(Round drawn) =>
+        new()
         {
-            Seed = seed,
-            Engine = engine,
+            Seed = drawn.Seed,
+            Engine = drawn.Engine,
             SourceOf = [-1, 0, 0],
-            Settings = new Settings { Waiting = seed % 2 == 1 ? Waiting.OneReplica : Waiting.Nobody, PollSeconds = 5 },
-            // It is never dealt: it asks for a network that can be cut.
-            Faults =
-                engine == LabEngine.PostgreSql
-                    ? []
-                    : [new Fault(FaultKind.ManagerCutOff, FaultTarget.Primary, 0, null)],
+            Placement = Placement.Simple(3),
+            Settings = new Settings
+            {
+                Waiting = drawn.Seed % 2 == 1 ? Waiting.OneReplica : Waiting.Nobody,
+            }.WithDefaults(),
+            Faults = [new Fault(FaultKind.Hang, FaultTarget.Primary, 0, null)],
         };
-        await using var fleet = await LabFleet.StartAsync(round);
-        await using var manager = new ServiceProcess(round, fleet.ManagerOptions);
-        await manager.StartAsync();
-        using var api = new ManagerApi([manager.Address]);
-        if (!await LabRun.IsFoundAsync(fleet, api))
-        {
-            return "The servers were not found.";
-        }
 
-        var (random, kinds) = (new Random((int)seed), StallKinds.For(fleet, manager).ToList());
+    public static async Task<RoundResult> RunAsync(Round round, int count)
+    {
+        var story = new Story();
+        await using var site = new LabSite(await LabNetwork.CreateAsync(round.Placement));
+        var wrong = await site.StartAsync(round)
+            ? await StallAsync(round, site, count, story)
+            : new Wrong(WrongKind.NotFound, "The manager did not find all servers.");
+        return new RoundResult(round)
+        {
+            Wrongs = wrong is null ? [] : [wrong],
+            Took = RunClock.Now,
+            Story = story.ToString(),
+            Log = site.Log,
+        };
+    }
+
+    private static async Task<Wrong?> StallAsync(Round round, LabSite site, int count, Story story)
+    {
+        var fleet = site.Fleets[0];
+        var random = new Random((int)round.Seed);
+        var kinds = StallKinds.For(fleet, site.Managers.First, site.Network).ToList();
         for (var number = 0; number < count; number++)
         {
             var kind = kinds[number % kinds.Count];
             var length = Shortest + ((kind.Longest - Shortest) * random.NextDouble());
-            await using var clients = random.Next(2) == 0 ? new Clients(fleet) : null;
+            await using var clients = random.Next(2) == 0 ? new Clients(round, fleet) : null;
             await Task.Delay(random.Next(100, 500));
+            var what = $"{kind.Name} for {length.TotalSeconds:0.0} s, {(clients is null ? "idle" : "under writes")}";
+            story.Tell(what);
             await kind.RunAsync(length);
             await Task.Delay(Rest);
-            var story =
-                $"{number + 1, 4} {kind.Name} for {length.TotalSeconds:0.0} s, {(clients is null ? "idle" : "under writes")}";
             // One that is opened and given up has paged somebody, too.
-            if (await api.GetAsync("recoveries") is var recoveries && recoveries.GetArrayLength() > 0)
+            if (await site.Managers.ReadRecoveriesAsync() is [var recovery, ..])
             {
-                return $"{story}: {recoveries}\n{manager.ReadLog()}";
+                return new Wrong(WrongKind.NeedlessFailover, $"Stall {number + 1}, {what}: {recovery}");
             }
-            tell($"well {story}");
         }
 
         fleet.Servers[0].Hang();
-        for (var waited = TimeSpan.Zero; waited < Patience; waited += Shortest)
-        {
-            await Task.Delay(Shortest);
-            if (
-                (await api.GetAsync("recoveries"))
-                    .EnumerateArray()
-                    .Any(recovery => recovery.Text("status") == "succeeded")
-            )
-            {
-                return null;
-            }
-        }
-
-        return $"The primary that hung at the end was not replaced.\n{manager.ReadLog()}";
+        var isReplaced = await Waits.ForAsync(
+            async () => (await site.Managers.ReadRecoveriesAsync()).Any(recovery => recovery.Successor.Length > 0),
+            Patience
+        );
+        return isReplaced
+            ? null
+            : new Wrong(WrongKind.LongOutage, "The primary that hung at the end was not replaced.");
     }
 }

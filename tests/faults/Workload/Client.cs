@@ -1,14 +1,15 @@
 using System.Data.Common;
+using Ham4Db.Faults.Tests.Network;
 using Ham4Db.Faults.Tests.Servers;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Faults.Tests.Workload;
 
 /// <summary>One connection. After any error it looks for somebody who takes writes and tries again with a new number, so that "acknowledged" is exact.</summary>
-internal sealed class Client(Clients all, LabFleet fleet, int number)
+internal sealed class Client(Clients all, LabFleet fleet, ClientProfile profile)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(15);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(60);
     private DbConnection? _connection;
     private int _server;
 
@@ -16,28 +17,60 @@ internal sealed class Client(Clients all, LabFleet fleet, int number)
     {
         while (!stop.IsCancellationRequested)
         {
-            try
-            {
-                _connection ??= await ConnectAsync();
-                await InsertAsync(_connection);
-            }
-            // Whatever it was, a client can only try again, and the next server may be the right one.
-            catch (Exception)
-            {
-                Drop(_connection);
-                _connection = null;
-                _server = (_server + 1) % fleet.Servers.Count;
-            }
-
-            await Task.Delay(Pause, CancellationToken.None);
+            var hasWritten = !all.IsHeld && await TryWriteAsync();
+            var pause = hasWritten || profile.Roams ? profile.Pause : RetryPause;
+            await Task.Delay(pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         Drop(_connection);
     }
 
+    private async Task<bool> TryWriteAsync()
+    {
+        try
+        {
+            _connection ??= await ConnectAsync();
+            await InsertAsync(_connection);
+        }
+        // Whatever it was, a client can only try again, and the next server may be the right one.
+        catch (Exception)
+        {
+            MoveOn();
+            return false;
+        }
+        if (profile.Roams)
+        {
+            MoveOn();
+        }
+        return true;
+    }
+
+    private void MoveOn()
+    {
+        Drop(_connection);
+        _connection = null;
+        _server = (_server + 1) % fleet.Servers.Count;
+    }
+
+    private string Transaction(string table, long id)
+    {
+        var insert =
+            $"INSERT INTO {fleet.Schema}{table} (id, writer, note) VALUES ({id}, {profile.Side}, 'by server {_server + 1}')";
+        if (profile.IsLarge)
+        {
+            var rows = Enumerable.Range(0, 500).Select(row => $"({(id * 500) + row}, REPEAT(MD5('{row}'), 56))");
+            insert = $"INSERT INTO {fleet.Schema}{LabFleet.BulkTable} VALUES {string.Join(',', rows)}; {insert}";
+        }
+        if (profile.AsksForReadWrite)
+        {
+            return $"START TRANSACTION READ WRITE; {insert}; COMMIT";
+        }
+        return profile.IsLarge ? $"BEGIN; {insert}; COMMIT" : insert;
+    }
+
     private async Task<DbConnection> ConnectAsync()
     {
-        var connection = fleet.Servers[_server].NewClient();
+        var connection = fleet.Servers[_server].NewClient(Addresses.From(profile.Side, fleet.Servers[_server].Host));
         try
         {
             // A hung server accepts connections and never greets.
@@ -53,12 +86,9 @@ internal sealed class Client(Clients all, LabFleet fleet, int number)
 
     private async Task InsertAsync(DbConnection connection)
     {
-        var (id, server, sentAt) = (all.NextId(), _server, RunClock.Now);
+        var (id, server, sentAt) = (all.NextId(), fleet.Servers[_server].Host, RunClock.Now);
         var table = LabFleet.Tables[id % 4 == 0 ? 1 : 0];
-        var insert = ExecuteAsync(
-            connection,
-            $"INSERT INTO {fleet.Schema}{table} (id, writer, note) VALUES ({id}, {number}, 'by server {server + 1}')"
-        );
+        var insert = ExecuteAsync(connection, Transaction(table, id));
         try
         {
             await insert.WaitAsync(Patience);

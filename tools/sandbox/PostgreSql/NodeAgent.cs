@@ -11,7 +11,16 @@ public static class NodeAgent
 
     /// <summary>Writes the configuration of one that looks after a PostgreSQL, and registers with a service.</summary>
     /// <returns>The file.</returns>
-    public static async Task<string> ConfigureAsync(PostgreSqlTopology topology, PostgreSqlNode node, Uri service)
+    public static Task<string> ConfigureAsync(PostgreSqlTopology topology, PostgreSqlNode node, Uri service) =>
+        ConfigureAsync(topology, node, [service]);
+
+    /// <summary>The same for an agent that registers with several managers.</summary>
+    /// <returns>The file.</returns>
+    public static async Task<string> ConfigureAsync(
+        PostgreSqlTopology topology,
+        PostgreSqlNode node,
+        IReadOnlyList<Uri> services
+    )
     {
         var passwords = Path.Combine(node.Folder, "passwords");
         await File.WriteAllTextAsync(
@@ -22,7 +31,7 @@ public static class NodeAgent
         return await WriteAsync(
             node,
             FreePorts.Choose(inARow: 2),
-            service,
+            services,
             new JsonObject
             {
                 ["Engine"] = "postgresql",
@@ -45,7 +54,7 @@ public static class NodeAgent
         WriteAsync(
             node,
             port,
-            service: null,
+            services: [],
             new JsonObject
             {
                 ["DataFolder"] = node.DataFolder,
@@ -56,7 +65,12 @@ public static class NodeAgent
             }
         );
 
-    private static async Task<string> WriteAsync(PostgreSqlNode node, int port, Uri? service, JsonObject database)
+    private static async Task<string> WriteAsync(
+        PostgreSqlNode node,
+        int port,
+        IReadOnlyList<Uri> services,
+        JsonObject database
+    )
     {
         var configuration = new JsonObject
         {
@@ -68,11 +82,15 @@ public static class NodeAgent
             ["Database"] = database,
             ["Access"] = new JsonObject { ["Token"] = Token },
         };
-        if (service is not null)
+        if (node.NetworkHost is not null)
+        {
+            configuration["Access"]!["AllowPlaintext"] = true;
+        }
+        if (services.Count > 0)
         {
             configuration["Server"] = new JsonObject
             {
-                ["Addresses"] = new JsonArray(service.ToString()),
+                ["Addresses"] = new JsonArray([.. services.Select(service => JsonValue.Create(service.ToString()))]),
                 ["IntervalSeconds"] = 0.5,
             };
         }

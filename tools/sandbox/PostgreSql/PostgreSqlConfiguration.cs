@@ -44,6 +44,14 @@ internal static class PostgreSqlConfiguration
     public static string ConnInfo(string host, int port, string applicationName) =>
         $"host={host} port={port} user={PostgreSqlAccounts.ReplicationUser} password={PostgreSqlAccounts.ReplicationPassword} application_name={applicationName} connect_timeout=2";
 
+    /// <summary>Additional pg_hba.conf lines for a node in a network namespace.</summary>
+    public static string SameNetwork =>
+        """
+            host all all samenet scram-sha-256
+            host replication all samenet scram-sha-256
+
+            """;
+
     public static string HostBasedAuthentication =>
         """
             local all all trust

@@ -27,6 +27,9 @@ public class PostgreSqlNode : IDatabaseServer
 
     public int Port { get; internal set; }
 
+    /// <summary>The host that it runs on; null for loopback.</summary>
+    public NetworkHost? NetworkHost { get; internal init; }
+
     /// <summary>Of the server: 15 for 15.8.</summary>
     public int MajorVersion => _installation.Major;
 
@@ -208,6 +211,7 @@ public class PostgreSqlNode : IDatabaseServer
     {
         using var launched = await ServerLauncher.StartAsync(
             [
+                .. NetworkHost?.Enter ?? [],
                 .. Environment.IsPrivilegedProcess
                     ?
                     [

@@ -76,9 +76,13 @@ public sealed class PostgreSqlTopology : IAsyncDisposable
                         installation,
                         index,
                         Path.Combine(folder, $"{index + 1}"),
-                        options.SeparateAddresses ? $"127.0.0.{11 + index}" : "127.0.0.1",
+                        options.Hosts?[index].Address
+                            ?? (options.SeparateAddresses ? $"127.0.0.{11 + index}" : "127.0.0.1"),
                         FreePorts.Choose()
                     )
+                    {
+                        NetworkHost = options.Hosts?[index],
+                    }
             )
             .ToList();
         var topology = new PostgreSqlTopology(installation, options, folder, nodes);
@@ -161,7 +165,8 @@ public sealed class PostgreSqlTopology : IAsyncDisposable
         );
         await File.WriteAllTextAsync(
             Path.Combine(node.DataFolder, "pg_hba.conf"),
-            PostgreSqlConfiguration.HostBasedAuthentication,
+            PostgreSqlConfiguration.HostBasedAuthentication
+                + (node.NetworkHost is null ? "" : PostgreSqlConfiguration.SameNetwork),
             cancellationToken
         );
         if (source is not null)

@@ -22,6 +22,9 @@ public sealed record PostgreSqlTopologyOptions
     /// <summary>Each node listens on an address of its own, 127.0.0.11 and up; else all on 127.0.0.1.</summary>
     public bool SeparateAddresses { get; init; }
 
+    /// <summary>One host per node, on a network of the caller's; null for loopback.</summary>
+    public IReadOnlyList<NetworkHost>? Hosts { get; init; }
+
     /// <summary>Further lines of each node's postgresql.conf.</summary>
     public IReadOnlyList<string> ExtraSettings { get; init; } = [];
 

@@ -1,0 +1,60 @@
+using Ham4Db.Faults.Tests.Drawing;
+using Ham4Db.Faults.Tests.Judging;
+using static Ham4Db.Faults.Tests.JudgeTests.Made;
+
+namespace Ham4Db.Faults.Tests.JudgeTests;
+
+public sealed class OutageRulesTests
+{
+    private static readonly RoundFacts Killed = Facts(null, Hit(FaultKind.Kill, Old, 10)) with
+    {
+        Outages = [Between(10, 100)],
+    };
+
+    [Fact]
+    public void A_short_outage_needs_no_reason() =>
+        Assert.Equal("", Judge(Killed with { Outages = [Between(10, 15)] }));
+
+    [Theory]
+    [InlineData("The moon is full.")]
+    [InlineData("It is downtimed.")]
+    [InlineData("Too few witnesses.")]
+    [InlineData("Another manager still reaches it.")]
+    [InlineData("4 primaries are silent.")]
+    public void An_unknown_or_untrue_reason_excuses_nothing(string reason) =>
+        Assert.Equal("SlowFailover", Judge(Killed.Saying(Said(reason))));
+
+    [Fact]
+    public void A_reason_counts_only_while_it_is_given_and_true()
+    {
+        var said = Said("Too few witnesses.");
+        var alone = Killed with
+        {
+            Strikes = [.. Killed.Strikes, Hit(FaultKind.Kill, New, 10), Hit(FaultKind.Kill, Third, 10)],
+        };
+        Assert.Equal("", Judge(alone.Saying(said, 12)));
+        Assert.Equal("SlowFailover", Judge(alone.Saying(said, 12, 30)));
+        Assert.Equal(
+            "SlowFailover",
+            Judge((Killed with { Strikes = [.. Killed.Strikes, CutOff(10, 20, New, Third)] }).Saying(said, 12))
+        );
+    }
+
+    [Fact]
+    public void An_outage_after_a_promotion_breaks_G5() =>
+        Assert.Equal(
+            Guarantee.G5,
+            Assert.Single(OutageRules.Judge(Killed with { Promotions = [new Promotion(Old, New, At(11))] })).Guarantee
+        );
+
+    [Theory]
+    [InlineData(12, "")]
+    [InlineData(18, "FalseHealth")]
+    public void Healthy_is_wrong_while_no_client_can_commit(double until, string expected)
+    {
+        var facts = Facts(null) with { Outages = [Between(10, until)] };
+        Assert.Equal(expected, Judge(facts.Saying(Said() with { IsHealthy = true })));
+    }
+
+    private static string Judge(RoundFacts facts) => OutageRules.Judge(facts).Kinds();
+}

@@ -1,0 +1,79 @@
+using Ham4Db.Faults.Tests.Drawing;
+using Ham4Db.Faults.Tests.Network;
+
+namespace Ham4Db.Faults.Tests.Judging;
+
+/// <summary>The product's reasons for not acting, each with the test of its truth. Any other reason excuses nothing.</summary>
+internal static class HoldReasons
+{
+    private static readonly IReadOnlyList<(string Words, Func<RoundFacts, TimeSpan, bool> IsTrue)> Known =
+    [
+        ("witnesses", (facts, at) =>
+            LacksMember(facts, at) || LacksStore(facts, at) || facts.Round.Strangers.Count > 0
+        ),
+        ("still reaches", (facts, at) =>
+            IsCut(facts, at) && facts.Managers.Any(manager => facts.Reaches(manager, facts.PrimaryAt(at), at))
+        ),
+        ("primaries are silent", (facts, at) =>
+            facts.Strikes.Any(strike =>
+                strike.Span.Contains(at) && facts.SilencedBy(strike) > Rules.MostSimultaneousFailovers
+            )
+        ),
+        ("is not acknowledged", (facts, at) =>
+            facts.Settings.BlockSeconds > 60 && facts.Promotions.Any(promotion => promotion.At <= at)
+        ),
+        ("require", MayLoseRows),
+        ("unreachablePrimary", (facts, at) =>
+            IsCut(facts, at) || facts.Strikes.Any(strike => strike.ImpairsHost && strike.Span.Contains(at))
+        ),
+        ("deadPrimaryAndReplicas", LacksAllReplicas),
+        ("lockedSemiSyncPrimary", WaitsForLostReplica),
+        ("noSynchronousStandby", WaitsForLostReplica),
+    ];
+
+    /// <summary>The times in which a manager gave a reason that was true.</summary>
+    public static IEnumerable<Span> Excused(RoundFacts facts) =>
+        facts.Testimonies.SelectMany(testimony =>
+        {
+            var texts = testimony.Said.Reasons.Concat(testimony.Said.Findings).ToList();
+            var given = Known
+                .Where(reason => texts.Any(text => text.Contains(reason.Words, StringComparison.Ordinal)))
+                .ToList();
+            return facts.While(testimony.Span, moment => given.Any(reason => reason.IsTrue(facts, moment)));
+        });
+
+    private static bool IsCut(RoundFacts facts, TimeSpan at) =>
+        facts.Strikes.Any(strike =>
+            strike.Cut is not null && strike.Kind != FaultKind.Pause && strike.Span.Contains(at)
+        );
+
+    private static IEnumerable<string> Replicas(RoundFacts facts, TimeSpan at) =>
+        facts.Servers.Where(server => server != facts.PrimaryAt(at));
+
+    private static bool LacksMember(RoundFacts facts, TimeSpan at) =>
+        IsCut(facts, at) || Replicas(facts, at).Any(replica => !facts.IsUp(replica, at));
+
+    private static bool LacksStore(RoundFacts facts, TimeSpan at) => !facts.IsUp(Addresses.Store, at);
+
+    private static bool LacksAllReplicas(RoundFacts facts, TimeSpan at) =>
+        facts.Managers.Any(manager =>
+            !facts.Followings.Any(one =>
+                one.Source == facts.PrimaryAt(at)
+                && one.Replica != facts.PrimaryAt(at)
+                && facts.Reaches(manager, one.Replica, at)
+            )
+        );
+
+    private static bool WaitsForLostReplica(RoundFacts facts, TimeSpan at) =>
+        facts.Settings.Waiting != Waiting.Nobody && LacksMember(facts, at);
+
+    // With commits that wait without limit and all replicas at hand, nothing can be lost and nothing may be refused.
+    private static bool MayLoseRows(RoundFacts facts, TimeSpan at) =>
+        facts.Settings.LossPolicy == "require"
+        && (
+            facts.Settings.Waiting != Waiting.OneReplica
+            || LacksMember(facts, at)
+            || facts.Round.Strangers.Count > 0
+            || facts.Strikes.Any(strike => strike.IsSetback && strike.At <= at)
+        );
+}

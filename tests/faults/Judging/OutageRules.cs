@@ -1,0 +1,64 @@
+using Ham4Db.Faults.Tests.Drawing;
+
+namespace Ham4Db.Faults.Tests.Judging;
+
+/// <summary>G3, G5, G7 and G8: an outage ends in time or has a true reason, and is never shown as healthy.</summary>
+internal static class OutageRules
+{
+    public static IEnumerable<Wrong> Judge(RoundFacts facts)
+    {
+        var excused = HoldReasons.Excused(facts).ToList();
+        foreach (var outage in facts.Outages)
+        {
+            var watched = facts.While(outage, moment => facts.Managers.Any(manager => facts.IsReady(manager, moment)));
+            var unexplained = Span.Longest(watched.SelectMany(span => span.Without(excused)));
+            var limit = LimitOf(facts, outage);
+            if (unexplained.Length > limit)
+            {
+                var reasons = facts
+                    .Testimonies.Where(one => one.Span.Overlaps(unexplained))
+                    .SelectMany(one => one.Said.Reasons.Concat(one.Said.Findings));
+                yield return new Wrong(
+                    KindOf(facts, unexplained),
+                    $"Nobody could commit for {outage}, and for {unexplained} no true reason was given; the limit is {limit.TotalSeconds:0} s. It said: {string.Join("; ", reasons.Distinct())}"
+                );
+            }
+            var healthy = Span.Longest(
+                facts.Testimonies.Where(one => one.Said.IsHealthy).Select(one => one.Span.Common(outage))
+            );
+            if (healthy.Length > Rules.Notice(facts.Settings))
+            {
+                yield return new Wrong(
+                    WrongKind.FalseHealth,
+                    $"The cluster was shown as healthy for {healthy} while no client could commit."
+                );
+            }
+        }
+    }
+
+    private static TimeSpan LimitOf(RoundFacts facts, Span outage)
+    {
+        // Each fault that the product has to wait out adds its tolerance.
+        var waits = facts
+            .Strikes.Where(strike =>
+                strike.Span.Overlaps(outage) && !strike.IsCrash && facts.Servers.Any(strike.Affects)
+            )
+            .Select(facts.ToleranceFor);
+        var backlog = TimeSpan.FromSeconds(facts.Round.Has(Trait.ApplyBacklog) ? facts.Round.BacklogSeconds : 0);
+        return waits.Aggregate(Rules.Outage + backlog, (sum, wait) => sum + wait);
+    }
+
+    private static WrongKind KindOf(RoundFacts facts, Span outage)
+    {
+        var lastMoment = outage.To - Rules.InFlight;
+        var primary = facts.PrimaryAt(lastMoment);
+        if (facts.TroublesOf(primary, new Span(lastMoment, lastMoment)).Any(strike => strike.IsCrash))
+        {
+            return WrongKind.SlowFailover;
+        }
+        var wasPromoted = facts.Promotions.Any(promotion =>
+            !promotion.IsByOperator && new Span(outage.From, lastMoment).Contains(promotion.At)
+        );
+        return wasPromoted ? WrongKind.NoCommitAfterPromotion : WrongKind.LongOutage;
+    }
+}

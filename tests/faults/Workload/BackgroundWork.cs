@@ -1,0 +1,104 @@
+using System.Data.Common;
+using Ham4Db.Faults.Tests.Drawing;
+using Ham4Db.Faults.Tests.Reporting;
+using Ham4Db.Faults.Tests.Servers;
+
+namespace Ham4Db.Faults.Tests.Workload;
+
+/// <summary>The traits that are under way when the first fault strikes: an apply backlog, a backup, a long write.</summary>
+internal sealed class BackgroundWork(Round round, LabFleet fleet, Story story)
+{
+    private const int BackupSeconds = 8;
+    private const int LongWriteSeconds = 12;
+    private readonly List<Task> _running = [];
+
+    private string Bulk => fleet.Schema + LabFleet.BulkTable;
+
+    /// <summary>Completes when all of it has ended.</summary>
+    public Task Completion => Task.WhenAll(_running);
+
+    public async Task StartAsync()
+    {
+        var isPostgreSql = round.Engine == LabEngine.PostgreSql;
+        var primary = fleet.Servers[0];
+        if (round.Has(Trait.BackupLock))
+        {
+            var backup = isPostgreSql
+                ? $"SELECT pg_backup_start('lab', true); SELECT pg_sleep({BackupSeconds})"
+                : $"FLUSH TABLES WITH READ LOCK; DO SLEEP({BackupSeconds})";
+            Start("a backup", fleet.Servers[1], backup);
+            await Task.Delay(200);
+        }
+        if (round.Has(Trait.ApplyBacklog))
+        {
+            await StartBacklogAsync(isPostgreSql);
+        }
+        if (round.Has(Trait.LongWrite))
+        {
+            var sleep = isPostgreSql ? $"pg_sleep({LongWriteSeconds})::text" : $"SLEEP({LongWriteSeconds})";
+            Start("a long write", primary, $"INSERT INTO {Bulk} VALUES (-2, {sleep})", asClient: true);
+        }
+        if (round.Traits.Any(trait => trait is Trait.ApplyBacklog or Trait.LongWrite))
+        {
+            await Task.Delay(500);
+        }
+    }
+
+    private async Task StartBacklogAsync(bool isPostgreSql)
+    {
+        story.Tell($"the replicas stop applying for {round.BacklogSeconds} s");
+        if (!isPostgreSql)
+        {
+            // Logged as a statement, it takes its time on the replicas only.
+            var sleep = $"SLEEP(IF(@@global.report_host = '{fleet.Servers[0].Host}', 0, {round.BacklogSeconds}))";
+            await fleet
+                .Servers[0]
+                .ExecuteAsync($"SET SESSION binlog_format=STATEMENT; INSERT INTO {Bulk} VALUES (-1, {sleep})");
+            _running.Add(Task.Delay(TimeSpan.FromSeconds(round.BacklogSeconds)));
+            return;
+        }
+        foreach (var standby in fleet.Servers.Skip(1))
+        {
+            await standby.ExecuteAsync("SELECT pg_wal_replay_pause()");
+            _running.Add(ResumeReplayAsync(standby));
+        }
+    }
+
+    private async Task ResumeReplayAsync(LabServer standby)
+    {
+        await Task.Delay(TimeSpan.FromSeconds(round.BacklogSeconds));
+        await RunAsync(
+            "resuming the replay",
+            standby,
+            "SELECT pg_wal_replay_resume() WHERE pg_is_in_recovery()",
+            asClient: false
+        );
+    }
+
+    private void Start(string what, LabServer server, string sql, bool asClient = false)
+    {
+        story.Tell($"{what} begins on {server.Name}");
+        _running.Add(RunAsync(what, server, sql, asClient));
+    }
+
+    private async Task RunAsync(string what, LabServer server, string sql, bool asClient)
+    {
+        try
+        {
+            await using var connection = asClient ? server.NewClient(server.Host) : await server.ConnectAsync();
+            if (asClient)
+            {
+                await connection.OpenAsync();
+            }
+            await using var command = connection.CreateCommand();
+            command.CommandText = sql;
+            command.CommandTimeout = 20;
+            await command.ExecuteNonQueryAsync();
+        }
+        catch (Exception exception) when (exception is DbException or IOException or InvalidOperationException)
+        {
+            // Faults and the manager end sessions.
+            story.Tell($"{what} on {server.Name} failed: {exception.Message}");
+        }
+    }
+}
