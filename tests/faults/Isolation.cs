@@ -74,7 +74,12 @@ internal static class Isolation
         ServiceProcess.Program = service;
         var round = Round.Read(Path.Combine(folder, "round.json"));
         var result = stalls > 0 ? await StallRun.RunAsync(round, stalls) : await LabRun.RunAsync(round);
-        await File.WriteAllTextAsync(Path.Combine(folder, "result.json"), JsonSerializer.Serialize(result));
+        var load =
+            double.Parse((await File.ReadAllTextAsync("/proc/loadavg")).Split(' ')[0]) / Environment.ProcessorCount;
+        await File.WriteAllTextAsync(
+            Path.Combine(folder, "result.json"),
+            JsonSerializer.Serialize(result with { Load = load })
+        );
         return 0;
     }
 

@@ -59,7 +59,7 @@ internal static class LabCommand
         var hasPassed = result.Wrongs.Count == 0;
         string[] lines =
         [
-            $"{(hasPassed ? "pass " : "WRONG")} {round.Seed, 6} {result.Took.TotalSeconds, 4:0} s  outage {result.Outage?.TotalSeconds, 6:0.00} s  {RoundStory.Summary(round)}",
+            $"{(hasPassed ? "pass " : "WRONG")} {round.Seed, 6} {result.Took.TotalSeconds, 4:0} s  load {result.Load, 4:0.0}  outage {result.Outage?.TotalSeconds, 6:0.00} s  {RoundStory.Summary(round)}",
             .. result.Wrongs.Select(wrong => $"      {wrong}"),
             .. hasPassed ? Array.Empty<string>() : [$"      story and log: {file}.txt"],
         ];

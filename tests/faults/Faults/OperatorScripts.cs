@@ -84,7 +84,8 @@ internal sealed class OperatorScripts(
                 ),
             StepWithin
         );
-        if (hasRejoined && cluster.Primary != First)
+        // A replica that has just rejoined may be refused for the lag that it last reported.
+        for (var attempt = 0; attempt < 4 && hasRejoined && cluster.Primary != First; attempt++)
         {
             await TakeOverAsync(isToFirstPrimary: true);
             await Waits.ForAsync(() => cluster.Primary == First, TimeSpan.FromSeconds(2));

@@ -41,6 +41,17 @@ public sealed class OutageRulesTests
     }
 
     [Fact]
+    public void A_fence_that_outlasts_its_cause_breaks_G4()
+    {
+        var facts = Facts(null, CutOff(10, 20, Boss)) with
+        {
+            Fences = [new Fence(Old, At(22))],
+            Outages = [Between(21.9, 100)],
+        };
+        Assert.Equal("StaleDecision", Judge(facts));
+    }
+
+    [Fact]
     public void An_outage_after_a_promotion_breaks_G5() =>
         Assert.Equal(
             Guarantee.G5,

@@ -8,7 +8,7 @@ namespace Ham4Db.Faults.Tests.Judging;
 /// <param name="Settings">Of the round.</param>
 internal sealed record Loss(Acknowledged Row, Settings Settings)
 {
-    /// <summary>Another server had the primary role when the row was acknowledged.</summary>
+    /// <summary>Another server had the primary role when the row was sent.</summary>
     public bool IsByFormerPrimary { get; init; }
 
     /// <summary>The server that acknowledged it came back with an older state and kept its role.</summary>
@@ -35,7 +35,7 @@ internal sealed record Loss(Acknowledged Row, Settings Settings)
         var untilReplaced = new Span(row.SentAt, later.FirstOrDefault()?.At ?? Span.Never);
         var untilLastPromotion = new Span(row.SentAt, later.LastOrDefault()?.At ?? Span.Never);
         var troubles = facts.TroublesOf(row.Server, untilReplaced).ToList();
-        var isByFormerPrimary = facts.PrimaryAt(row.At) != row.Server && later.FirstOrDefault()?.To != row.Server;
+        var isByFormerPrimary = facts.PrimaryAt(row.SentAt) != row.Server && later.FirstOrDefault()?.To != row.Server;
         var isSetBack = later.Count == 0 && !isByFormerPrimary && troubles.Any(strike => strike.IsSetback);
         var inTerm = facts.TroublesOf(row.Server, new Span(facts.TermStart(row.At), row.At));
         var restart = inTerm.LastOrDefault(strike => strike.IsCrash || strike.Kind == FaultKind.Restart);

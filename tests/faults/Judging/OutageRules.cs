@@ -2,7 +2,7 @@ using Ham4Db.Faults.Tests.Drawing;
 
 namespace Ham4Db.Faults.Tests.Judging;
 
-/// <summary>G3, G5, G7 and G8: an outage ends in time or has a true reason, and is never shown as healthy.</summary>
+/// <summary>G3 to G8: an outage ends in time or has a true reason, and is never shown as healthy.</summary>
 internal static class OutageRules
 {
     public static IEnumerable<Wrong> Judge(RoundFacts facts)
@@ -12,14 +12,15 @@ internal static class OutageRules
         {
             var watched = facts.While(outage, moment => facts.Managers.Any(manager => facts.IsReady(manager, moment)));
             var unexplained = Span.Longest(watched.SelectMany(span => span.Without(excused)));
-            var limit = LimitOf(facts, outage);
+            // The round waited for its end in vain, so what is still unexplained then is stuck.
+            var limit = unexplained.To >= facts.End ? Rules.Outage : LimitOf(facts, outage);
             if (unexplained.Length > limit)
             {
                 var reasons = facts
                     .Testimonies.Where(one => one.Span.Overlaps(unexplained))
                     .SelectMany(one => one.Said.Reasons.Concat(one.Said.Findings));
                 yield return new Wrong(
-                    KindOf(facts, unexplained),
+                    KindOf(facts, outage with { To = unexplained.To }),
                     $"Nobody could commit for {outage}, and for {unexplained} no true reason was given; the limit is {limit.TotalSeconds:0} s. It said: {string.Join("; ", reasons.Distinct())}"
                 );
             }
@@ -55,6 +56,16 @@ internal static class OutageRules
         if (facts.TroublesOf(primary, new Span(lastMoment, lastMoment)).Any(strike => strike.IsCrash))
         {
             return WrongKind.SlowFailover;
+        }
+        var fence = facts.Fences.LastOrDefault(one =>
+            one.Server == primary && outage.Overlaps(new Span(one.At - Rules.SilenceError, one.At))
+        );
+        var isIntact =
+            !facts.TroublesOf(primary, outage).Any(strike => strike.IsCrash) && facts.IsUp(primary, lastMoment);
+        if (fence is not null && fence.At < lastMoment && isIntact && facts.PrimaryAt(facts.End) == primary)
+        {
+            // It was fenced, nobody replaced it, and the fence stayed.
+            return WrongKind.StaleDecision;
         }
         var wasPromoted = facts.Promotions.Any(promotion =>
             !promotion.IsByOperator && new Span(outage.From, lastMoment).Contains(promotion.At)

@@ -103,7 +103,10 @@ internal static class WriterRules
 
     private static IEnumerable<Span> Committing(RoundFacts facts, string server)
     {
-        var commits = facts.Acknowledged.Where(row => row.Server == server).Select(row => new Span(row.At, row.At));
+        // An answer that a cut has delayed does not say when the server committed.
+        var commits = facts
+            .Acknowledged.Where(row => row.Server == server && row.At - row.SentAt < Rules.TwoPrimaries)
+            .Select(row => new Span(row.At, row.At));
         // A run of commits does not extend over a time in which the server was down or another one had the role.
         var down = facts
             .Strikes.Where(strike => strike.Host == server && strike.StopsHost)

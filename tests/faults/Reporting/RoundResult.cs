@@ -17,6 +17,9 @@ internal sealed record RoundResult(Round Round)
 
     public TimeSpan Took { get; init; }
 
+    /// <summary>The machine's load average per processor at the end. Far above 1, the judge's time limits say little.</summary>
+    public double Load { get; init; }
+
     /// <summary>What happened.</summary>
     public string Story { get; init; } = "";
 
