@@ -96,7 +96,7 @@ public sealed class HangTests
         await fleet.WaitUntilWellAsync(0);
 
         fleet.Topology.Primary.Hang();
-        await fleet.AssertSucceededAsync(await fleet.WaitForRecoveryAsync());
+        await fleet.AssertSucceededUnfencedAsync(await fleet.WaitForRecoveryAsync());
         Assert.Equal(["heartbeats-overdue"], await EvidenceAsync(fleet));
     }
 
@@ -143,7 +143,7 @@ public sealed class HangTests
         var hungAt = RunClock.Now;
         old.Hang();
         var recovery = await fleet.WaitForRecoveryAsync();
-        await fleet.AssertSucceededAsync(recovery);
+        await fleet.AssertSucceededUnfencedAsync(recovery);
         var successor = fleet.Server(recovery.Successor!.Value);
         await writer.WaitForAsync(w => w.AcknowledgedAt > hungAt && w.Port == successor.Port, Cancelled);
         return (old, successor);

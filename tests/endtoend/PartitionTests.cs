@@ -30,7 +30,7 @@ public sealed class PartitionTests
 
         await network.IsolateAsync(0, Cancelled);
         var recovery = await fleet.WaitForRecoveryAsync();
-        await fleet.AssertSucceededAsync(recovery);
+        await fleet.AssertSucceededUnfencedAsync(recovery);
         // Cut off, it cannot be asked to be read-only; but it waits for replicas, so that it acknowledges nothing.
         var alone = fleet.Topology.Primary.ExecuteAsync(
             "INSERT INTO ham4db_demo.writes (id, token) VALUES (1, 'alone')",

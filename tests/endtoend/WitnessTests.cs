@@ -48,7 +48,7 @@ public sealed class WitnessTests
             await witness.StartApplierAsync();
         }
         var recovery = await fleet.WaitForRecoveryAsync();
-        await fleet.AssertSucceededAsync(recovery);
+        await fleet.AssertSucceededUnfencedAsync(recovery);
         Assert.NotEqual(fleet.Key(0), recovery.Successor);
     }
 }

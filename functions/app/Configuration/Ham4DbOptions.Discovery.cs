@@ -15,6 +15,7 @@ public sealed partial record Ham4DbOptions
     public int HangToleranceMilliseconds { get; init; } = 10_000;
 
     /// <summary>The tolerance of single clusters: maps a filter as in <see cref="RecoverMasterClusterFilters"/> to milliseconds. The first matching filter applies. Default none.</summary>
+    [OptionRule(Numbers = true)]
     public IReadOnlyDictionary<string, string> HangToleranceMillisecondsByCluster { get; init; } =
         new Dictionary<string, string>(StringComparer.Ordinal);
 

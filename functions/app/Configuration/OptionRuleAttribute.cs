@@ -30,4 +30,7 @@ internal sealed class OptionRuleAttribute : Attribute
 
     /// <summary>The text is a path of a file that must be readable.</summary>
     public bool File { get; init; }
+
+    /// <summary>The values of the map may be written as JSON numbers.</summary>
+    public bool Numbers { get; init; }
 }

@@ -70,6 +70,8 @@ public sealed class InstanceRepairTests
     {
         await using var host = await ApiHost.StartAsync();
         var (keys, input) = await PrepareAsync(host, demotedBy);
+        host.Fleet[keys[1]].Source = null;
+        host.Fleet[keys[1]].IsReadOnly = false;
         using var scope = host.Services.CreateClusterScope(input.Ticket.ClusterId);
         scope.ServiceProvider.GetRequiredService<MonitoredCluster>().State = await host.Store.States.GetAsync(
             input.Ticket.ClusterId,
@@ -79,7 +81,12 @@ public sealed class InstanceRepairTests
         var answer = new LivenessOutcome(IsAlive: true, IsWritable: true, null);
         Assert.Equal(
             isFenced,
-            await fencer.FenceIfDemotedAsync(host.Fleet[keys[0]].Snapshot(host.Fleet), answer, ApiHost.Cancellation)
+            await fencer.FenceIfDemotedAsync(
+                host.Fleet[keys[0]].Snapshot(host.Fleet),
+                answer,
+                client: null!,
+                ApiHost.Cancellation
+            )
         );
         Assert.Equal(isFenced, host.Fleet[keys[0]].IsReadOnly);
     }

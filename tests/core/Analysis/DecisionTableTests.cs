@@ -41,7 +41,7 @@ public class DecisionTableTests
             promoted 4; invalid 4                         | 3 | NoProblem                                               | None
             source 4 3                                    | 3 | NoProblem                                               | None
             read-only 3                                   | 3 | NoWriteablePrimary                                      | MakeWritable
-            read-only 3; demoted 3                        | 3 | NoProblem                                               | None
+            read-only 3; demoted 3                        | 3 | NoWriteablePrimary | Detect
             read-only 3; invalid 3                        | 3 | UnreachablePrimary                                      | Detect
             sql-off 4; source 4 67                        | 3 | PrimarySingleReplicaNotReplicating                      | None
             invalid 4; source 4 67                        | 3 | PrimarySingleReplicaDead                                | None

@@ -67,6 +67,7 @@ public sealed class ManagerSite : IAsyncDisposable
                 MySQLReplicationUser = _topologies[0].ReplicationUser,
                 MySQLReplicationPassword = _topologies[0].ReplicationPassword,
                 RecoverMasterClusterFilters = ["*"],
+                HangToleranceMilliseconds = 1700,
                 RecoverIntermediateMasterClusterFilters = ["*"],
                 // A second recovery of the same fault must not be hidden by the block that follows the first.
                 RecoveryPeriodBlockSeconds = 0,

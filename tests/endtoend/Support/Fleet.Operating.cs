@@ -112,6 +112,13 @@ public sealed partial class Fleet
             $"{string.Join('\n', recovery.Errors)}\n{await DescribeAsync()}"
         );
 
+    /// <summary>The recovery succeeded, and its only error is that the old primary could not be fenced.</summary>
+    public async Task AssertSucceededUnfencedAsync(RecoveryRecord recovery)
+    {
+        Assert.Contains($"{recovery.Failed} is not fenced", Assert.Single(recovery.Errors), StringComparison.Ordinal);
+        await AssertSucceededAsync(recovery with { Errors = [] });
+    }
+
     /// <summary>Waits until every given server has every row that the writer was told is stored.</summary>
     public async Task AssertNoneLostAsync(WriterProbe writer, IEnumerable<int> servers)
     {

@@ -32,6 +32,8 @@ public abstract class WatchedApp : IAsyncDisposable
                 DataFolder = _folder,
                 ListenAddress = $"127.0.0.1:{FreePorts.Choose()}",
                 RecoverMasterClusterFilters = ["*"],
+                // Most tests are not about the tolerance, and need not wait for the default.
+                HangToleranceMilliseconds = 1700,
             }
         );
 

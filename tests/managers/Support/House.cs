@@ -151,6 +151,7 @@ internal sealed class House : IAsyncDisposable
             ["RecoverMasterClusterFilters"] = new[] { "*" },
             ["RecoveryPeriodBlockSeconds"] = 1,
             ["InstancePollSeconds"] = 1,
+            ["HangToleranceMilliseconds"] = 1700,
             ["Webhooks"] = new[] { new { Name = "inbox", Url = Inbox.Address } },
         };
 

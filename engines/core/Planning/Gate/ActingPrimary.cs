@@ -8,38 +8,55 @@ namespace Ham4Db.Core.Planning;
 /// </summary>
 public static class ActingPrimary
 {
-    /// <summary>Whether a demoted server is in fact the primary: the others replicate from it, and no other writes.</summary>
+    /// <summary>What the facts say about a demoted server.</summary>
     /// <param name="topology">The cluster, freshly probed.</param>
     /// <param name="key">The demoted server.</param>
     /// <param name="successor">The server that was to replace it; null if unknown.</param>
     /// <param name="wasPromoted">The promotion of the successor is known to have completed.</param>
-    public static bool Is(ClusterTopology topology, InstanceKey key, InstanceKey? successor, bool wasPromoted)
+    public static DemotionVerdict Judge(
+        ClusterTopology topology,
+        InstanceKey key,
+        InstanceKey? successor,
+        bool wasPromoted
+    )
     {
-        if (topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true, Snapshot.IsReplica: false })
+        if (
+            topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true, Snapshot.IsReplica: false } demoted
+        )
         {
-            return false;
+            return DemotionVerdict.Stands;
         }
 
         var others = topology.Members.Values.Where(m => m.Key != key && topology.CanonicalKey(m.Key) == m.Key).ToList();
+        var rivals = others.FindAll(m => MayBePrimary(m, successor));
+        if (rivals.Exists(m => m is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }))
+        {
+            return DemotionVerdict.Stands;
+        }
+
         var followers = topology
             .DescendantsOf(key)
             .Where(m => m is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true })
             .ToList();
-        if (followers.Count == 0 || followers.Count * 2 < others.Count)
+        var isFollowedByHalf = followers.Count > 0 && followers.Count * 2 >= others.Count;
+        if (isFollowedByHalf && rivals.Count == 0)
         {
-            return false;
+            return DemotionVerdict.IsPrimary;
         }
 
-        var rivals = others.Where(m => MayBePrimary(m, successor)).ToList();
-        if (rivals.Count == 0)
-        {
-            return true;
-        }
-
-        // A replica that missed the failover follows the old primary out of ignorance. Only a replica that had moved to
+        // A replica that missed the failover follows the old primary out of ignorance. Only a member that had moved to
         // the successor and was moved back shows that somebody decided on a failback.
-        var wasMovedBack = followers.Exists(m => m.Downtime?.Reason != Downtime.LostInRecovery);
-        return wasPromoted && wasMovedBack && rivals.TrueForAll(CannotWrite);
+        var clients = demoted.Snapshot.ReplicationClients ?? [];
+        var reported = others.Where(m => !m.IsLastCheckValid && clients.Any(client => client.Is(m)));
+        var wasFailedBack =
+            wasPromoted && followers.Concat(reported).Any(m => m.Downtime?.Reason != Downtime.LostInRecovery);
+        if (!wasFailedBack)
+        {
+            return DemotionVerdict.Stands;
+        }
+
+        var areRivalsRuledOut = rivals.TrueForAll(m => m.IsLastCheckValid || m.RefusesConnections);
+        return isFollowedByHalf && areRivalsRuledOut ? DemotionVerdict.IsPrimary : DemotionVerdict.InDoubt;
     }
 
     private static bool MayBePrimary(ClusterMember member, InstanceKey? successor)
@@ -52,7 +69,4 @@ public static class ActingPrimary
         var isWritable = member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false };
         return !member.Snapshot.IsReplica && (isWritable || !member.IsDemoted);
     }
-
-    private static bool CannotWrite(ClusterMember member) =>
-        member.IsLastCheckValid ? member.Snapshot.IsReadOnly : member.RefusesConnections;
 }

@@ -39,11 +39,14 @@ public static class PromotionGate
     public static PlanBlocker? CheckLivingPrimary(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
     {
         var witnesses = Witnesses.OfRole(topology, primary);
-        if (policy.RequiresMajority && witnesses.Missing.Count >= witnesses.Majority)
+
+        // A manager without the store does not know which replicas the others count: any one may have been promoted.
+        var tooMany = policy.IsWithoutStore ? 1 : witnesses.Majority;
+        if (policy.RequiresMajority && witnesses.Missing.Count >= tooMany)
         {
             return new(
                 BlockerCode.NoQuorum,
-                $"Most replicas of {primary.Key} cannot be reached and may have another primary. "
+                $"Too many replicas of {primary.Key} cannot be reached and may have another primary. "
                     + $"Missing witnesses: {string.Join(", ", witnesses.Missing)}. {Override(primary)}"
             );
         }

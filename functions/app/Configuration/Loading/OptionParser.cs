@@ -93,7 +93,9 @@ internal sealed class OptionParser(VariableExpansion variables)
             var type when type == typeof(IReadOnlyList<TopologyCredentials>) => text is null
                 ? ToCredentials(given, Expand)
                 : ToCredentials(ParseJson(text), item => item),
-            _ => text is null ? ToMap(given, Expand) : ToMap(ParseJson(text), item => item),
+            _ => text is null
+                ? ToMap(given, Expand, key.Rule.Numbers)
+                : ToMap(ParseJson(text), item => item, key.Rule.Numbers),
         };
     }
 
@@ -155,13 +157,18 @@ internal sealed class OptionParser(VariableExpansion variables)
             ? [.. given.EnumerateArray().Select(item => expand(item.GetString()!))]
             : null;
 
-    private static Dictionary<string, string>? ToMap(JsonElement given, Func<string, string> expand)
+    private static Dictionary<string, string>? ToMap(
+        JsonElement given,
+        Func<string, string> expand,
+        bool allowsNumbers = false
+    )
     {
+        bool IsAllowed(JsonValueKind kind) =>
+            kind == JsonValueKind.String || (allowsNumbers && kind == JsonValueKind.Number);
+
         if (
             given.ValueKind != JsonValueKind.Object
-            || given
-                .EnumerateObject()
-                .Any(pair => pair.Value.ValueKind is not (JsonValueKind.String or JsonValueKind.Number))
+            || given.EnumerateObject().Any(pair => !IsAllowed(pair.Value.ValueKind))
         )
         {
             return null;

@@ -46,8 +46,8 @@ public sealed class DemotedPrimaryFencer(
             return false;
         }
 
-        var isPrimary = await review.TryAcceptAsync(demoted, client, cancellationToken);
-        if (isPrimary)
+        var verdict = await review.ValidateAsync(demoted, client, cancellationToken);
+        if (verdict != DemotionVerdict.Stands)
         {
             return false;
         }

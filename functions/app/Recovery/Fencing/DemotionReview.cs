@@ -31,15 +31,14 @@ public sealed class DemotionReview(
             return;
         }
 
-        foreach (var demoted in state.Demoted.Where(d => IsActing(topology, state, d)))
+        foreach (var demoted in state.Demoted.Where(d => Judge(topology, state, d) == DemotionVerdict.IsPrimary))
         {
-            await TryAcceptAsync(demoted, client, cancellationToken);
+            await ValidateAsync(demoted, client, cancellationToken);
         }
     }
 
     /// <summary>Ends the demotion of a server if fresh probes show that it is the primary.</summary>
-    /// <returns>Whether it is the primary, and so must not be fenced.</returns>
-    public async Task<bool> TryAcceptAsync(
+    public async Task<DemotionVerdict> ValidateAsync(
         DemotedInstance demoted,
         DurableTaskClient client,
         CancellationToken cancellationToken
@@ -51,13 +50,14 @@ public sealed class DemotionReview(
         var hasWriter = await HasOtherWriterAsync(demoted.Key, cancellationToken);
         if (hasWriter)
         {
-            return false;
+            return DemotionVerdict.Stands;
         }
 
         var topology = await reader.ProbeAsync(cluster.Id, FailoverTimeouts.Probe, dead: null, cancellationToken);
-        if (!IsActing(topology, state, demoted))
+        var verdict = Judge(topology, state, demoted);
+        if (verdict != DemotionVerdict.IsPrimary)
         {
-            return false;
+            return verdict;
         }
 
         if (
@@ -76,7 +76,7 @@ public sealed class DemotionReview(
             );
         }
 
-        return true;
+        return verdict;
     }
 
     /// <summary>Reports that a demoted server accepts no writes, if its fence is still unconfirmed.</summary>
@@ -93,11 +93,11 @@ public sealed class DemotionReview(
         }
     }
 
-    private static bool IsActing(ClusterTopology topology, ClusterState state, DemotedInstance demoted)
+    private static DemotionVerdict Judge(ClusterTopology topology, ClusterState state, DemotedInstance demoted)
     {
         var promoted = state.LatestPromotion?.Key;
         var successor = demoted.Successor ?? promoted;
-        return ActingPrimary.Is(topology, demoted.Key, successor, wasPromoted: successor == promoted);
+        return ActingPrimary.Judge(topology, demoted.Key, successor, wasPromoted: successor == promoted);
     }
 
     private async Task<bool> HasOtherWriterAsync(InstanceKey demoted, CancellationToken cancellationToken)

@@ -7,6 +7,17 @@ export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        /** @description A demoted server that is accepted as the primary. */
+        AcceptedPrimaryView: {
+            /** @description The server. */
+            instance: components["schemas"]["InstanceKey"];
+            /** @description The servers that are demoted in its place. They rejoin it unless they have diverged. */
+            demoted: unknown[];
+            /** @description The server is read-only; accepting it does not change that. */
+            isReadOnly: boolean;
+            /** @description False after a dry run. */
+            isAccepted: boolean;
+        };
         /**
          * @description What a caller may do; each role but Agent may do what those before it may.
          * @enum {string}
@@ -277,6 +288,13 @@ export interface components {
              */
             expiresAt: string;
         };
+        /** @description How a process's wall clock was set at one moment. Two marks of one process reveal a clock step. */
+        ClockMark: {
+            /** @description Identifies the process, because monotonic clocks cannot be compared across processes. */
+            process: string;
+            /** @description The wall clock minus the monotonic clock. */
+            offset: string;
+        };
         /** @description A cluster with everything that is known of it. */
         ClusterDetail: {
             /** @description The cluster as a whole. */
@@ -330,6 +348,14 @@ export interface components {
             lastReplicationTls?: components["schemas"]["ReplicationTls"] | null;
             /** @description A failover took its role away; it must not be writable until it has rejoined. */
             isDemoted?: boolean;
+            /** @description It was demoted while it could not be reached, and nobody has seen it read-only since. */
+            isUnfenced?: boolean;
+            /** @description Its host refused the connection of the latest probe. */
+            refusesConnections?: boolean;
+            /** @description The epoch of the latest promotion that the manager knew of when it began the probe of Snapshot; null if that was not recorded. */
+            probedAfterEpoch?: number | null;
+            /** @description The clock that this member's times were read from; null if that was not recorded. */
+            clock?: components["schemas"]["ClockMark"] | null;
             /** @description Address. */
             key?: components["schemas"]["InstanceKey"];
         };
@@ -468,10 +494,12 @@ export interface components {
             missingLog?: components["schemas"]["LogPart"] | null;
             /** @description How many events MissingLog holds; null where nobody can count them. */
             missingEvents?: number | null;
-            /** @description Whether something known would be lost. */
-            isKnown?: boolean;
             /** @description The description as one word; null where no primary is replaced, and in plans stored by earlier releases. */
             verdict?: components["schemas"]["LossVerdict"] | null;
+            /** @description Whether something known would be lost. */
+            isKnown?: boolean;
+            /** @description What the old primary turned out to have when it returned, such as "3 transactions"; null until then. */
+            correction?: string | null;
         };
         /**
          * @description What a failover may lose of the transactions that other instances are known to have.
@@ -538,6 +566,12 @@ export interface components {
             approvalUid?: string;
             /** @description It has transactions of its own and cannot rejoin without a person's decision. */
             isInvalidated?: boolean;
+            /** @description The server that was to replace it; null in rows of releases that did not record it. */
+            successor?: components["schemas"]["InstanceKey"] | null;
+            /** @description It could not be fenced when it was demoted, and nobody has seen it read-only since. */
+            isUnfenced?: boolean;
+            /** @description The manager's clock at the demotion; null in rows of releases that did not record it. */
+            clock?: components["schemas"]["ClockMark"] | null;
         };
         /** @description A finding that was registered once, however often it is seen. */
         Detection: {
@@ -840,13 +874,19 @@ export interface components {
             /** @description The moments, newest first. */
             changes: components["schemas"]["HistoryChangeView"][];
         };
-        /** @description Why a recovery does not start automatically. */
+        /**
+         * @description Why a recovery does not start automatically.
+         * @enum {string}
+         */
         HoldCause: "busy" | "configuration" | "disabledGlobally" | "disabledForCluster" | "downtime" | "maintenance" | "unacknowledged";
         /** @description What keeps a recovery from starting automatically, as a code and its values. */
         HoldView: {
             /** @description What it is. */
             cause: components["schemas"]["HoldCause"];
-            /** @description When it ends by itself (UTC); null when it does not. */
+            /**
+             * Format: date-time
+             * @description When it ends by itself (UTC); null when it does not.
+             */
             until: string | null;
             /** @description The recovery to acknowledge; empty for other causes. */
             recoveryUid: string;
@@ -915,12 +955,12 @@ export interface components {
             clusterId?: string;
             /** @description Who asked; ham4db when nobody did. */
             actor?: string;
-            /** @description What went wrong, a sentence each. */
-            errors?: string[];
             /** @description The command that prints the finding's section of the runbook; empty without a finding. */
             runbook?: string;
             /** @description That section on the web page; empty without a finding or without HTTPAdvertise. */
             runbookUrl?: string;
+            /** @description What went wrong, a sentence each. */
+            errors?: string[];
         };
         /** @description An alert because of which nothing was probed. */
         IgnoredAlert: {
@@ -1018,6 +1058,8 @@ export interface components {
             otherChannels?: components["schemas"]["ReplicationStatus"][];
             /** @description Addresses of the instances that it says replicate from it. */
             replicas?: unknown[];
+            /** @description Every client that it sends its log to; null when it did not report a complete list. */
+            replicationClients?: components["schemas"]["ReplicationClient"][] | null;
             /** @description Semi-synchronous replication. */
             semiSync?: components["schemas"]["SemiSyncStatus"];
             /** @description Lag in seconds by ReplicationLagQuery, else by the server's own count; null when unknown. */
@@ -1109,7 +1151,10 @@ export interface components {
             /** @description Where it ends. */
             to: components["schemas"]["BinlogCoordinates"];
         };
-        /** @description Whether a change of the primary loses acknowledged transactions. */
+        /**
+         * @description Whether a change of the primary loses acknowledged transactions.
+         * @enum {string}
+         */
         LossVerdict: "none" | "possible" | "known";
         /** @description A maintenance that is asked for. */
         MaintenanceBody: {
@@ -1719,6 +1764,21 @@ export interface components {
             /** @description Those with semi-synchronous replication switched on. */
             semiSyncEnabled?: number;
         };
+        /** @description A connection over which a source sends its log, as the source reports it. The client may be a member of the cluster or something else, such as a backup tool. */
+        ReplicationClient: {
+            /** @description The client's numeric server_id (MySQL, MariaDB); 0 when the source does not report one. */
+            serverNumber?: number;
+            /** @description The address at which the client would serve; null when the source's report gives none. */
+            address?: components["schemas"]["InstanceKey"] | null;
+            /** @description Its application_name (PostgreSQL), which several clients may share; empty elsewhere. */
+            name?: string;
+            /** @description The IP address that it connects from (PostgreSQL); empty for a Unix socket and elsewhere. */
+            host?: string;
+            /** @description It is known not to be a standby: a subscriber or a program such as pg_receivewal. */
+            isTool?: boolean;
+            /** @description Commits wait for it, or would if another client left (PostgreSQL). Other engines report only how many clients acknowledge: ConnectedReplicas. */
+            acknowledges?: boolean;
+        };
         /** @description What an instance says of one replication channel (MySQL: SHOW REPLICA STATUS). */
         ReplicationStatus: {
             /** @description Channel or connection name; empty for the default one. */
@@ -1842,6 +1902,10 @@ export interface components {
             isLossless?: boolean;
             /** @description Priority from DetectSemiSyncEnforcedQuery; 0 is always asynchronous. */
             priority?: number;
+            /** @description The application_name under which a PostgreSQL standby connects to its source; empty elsewhere. */
+            standbyName?: string;
+            /** @description synchronous_standby_names of a PostgreSQL primary; empty elsewhere. */
+            synchronousStandbyNames?: string;
         };
         /** @description What a server's own tools say of it beyond what replication shows (openGauss). */
         ServerCondition: {
@@ -2062,7 +2126,7 @@ export interface components {
         };
     };
     responses: {
-        /** @description urn:ham4db:problem:invalid-request: The request makes no sense as it stands; the detail says what is allowed. */
+        /** @description urn:ham4db:problem:invalid-request: The request is invalid; the detail says what is allowed. */
         Problem400: {
             headers: {
                 [name: string]: unknown;
@@ -2071,7 +2135,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["V2Problem"];
             };
         };
-        /** @description urn:ham4db:problem:unauthenticated: Say who you are; the header WWW-Authenticate says how. */
+        /** @description urn:ham4db:problem:unauthenticated: Authentication is required; see the header WWW-Authenticate. */
         Problem401: {
             headers: {
                 [name: string]: unknown;
@@ -2080,7 +2144,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["V2Problem"];
             };
         };
-        /** @description urn:ham4db:problem:forbidden: You have not the role that this needs, another site's page asks, or the deployment is read-only; the detail says which. */
+        /** @description urn:ham4db:problem:forbidden: Your role is insufficient, the request is cross-site, or the deployment is read-only; the detail says which. */
         Problem403: {
             headers: {
                 [name: string]: unknown;
@@ -2107,7 +2171,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["V2Problem"];
             };
         };
-        /** @description urn:ham4db:problem:conflict: Something else that runs stands in the way, such as another operation of the cluster. Wait until it has ended. urn:ham4db:problem:not-cancellable: What has ended cannot be cancelled, and neither can a recovery that has begun. */
+        /** @description urn:ham4db:problem:conflict: Another operation or recovery is running. Wait until it has ended. urn:ham4db:problem:not-cancellable: What has ended cannot be cancelled, and neither can a recovery that has begun. */
         Problem409: {
             headers: {
                 [name: string]: unknown;
@@ -2152,7 +2216,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["V2Problem"];
             };
         };
-        /** @description urn:ham4db:problem:too-many-requests: You ask too often; the header Retry-After says when to ask again. */
+        /** @description urn:ham4db:problem:too-many-requests: The rate limit is exceeded; the header Retry-After says when to retry. */
         Problem429: {
             headers: {
                 [name: string]: unknown;
@@ -2161,7 +2225,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["V2Problem"];
             };
         };
-        /** @description urn:ham4db:problem:internal-error: Nobody foresaw this. The log tells more under the id in the detail. */
+        /** @description urn:ham4db:problem:internal-error: An unexpected error. Search the log for the id in the detail. */
         Problem500: {
             headers: {
                 [name: string]: unknown;

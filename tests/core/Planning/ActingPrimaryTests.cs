@@ -1,0 +1,56 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Tests.Fixtures;
+
+namespace Ham4Db.Core.Tests.Planning;
+
+/// <summary>Server 1 was demoted in favor of server 2.</summary>
+public sealed class ActingPrimaryTests
+{
+    [Fact]
+    public void A_demoted_server_that_everybody_follows_is_the_primary() =>
+        Assert.Equal(DemotionVerdict.IsPrimary, Judge(Demoted()));
+
+    [Fact]
+    public void It_is_not_while_another_server_accepts_writes() =>
+        Assert.Equal(DemotionVerdict.Stands, Judge(Promoted().Snapshot([2], s => s with { IsReadOnly = false })));
+
+    [Fact]
+    public void It_is_not_while_the_receivers_are_stopped() =>
+        Assert.Equal(DemotionVerdict.Stands, Judge(Demoted().NoReceiver(2, 3)));
+
+    [Fact]
+    public void While_the_successor_is_silent_it_is_neither_accepted_nor_fenced() =>
+        Assert.Equal(DemotionVerdict.InDoubt, Judge(Demoted().Invalid(2)));
+
+    [Fact]
+    public void Its_own_list_of_replicas_speaks_for_it_when_no_other_member_answers()
+    {
+        var fleet = Promoted().Invalid(2, 3);
+        Assert.Equal(DemotionVerdict.Stands, Judge(fleet));
+
+        fleet.Snapshot([1], s => s with { ReplicationClients = [new ReplicationClient { ServerNumber = 2 }] });
+        Assert.Equal(DemotionVerdict.InDoubt, Judge(fleet));
+    }
+
+    [Fact]
+    public void It_is_not_while_the_promotion_of_the_successor_may_still_complete() =>
+        Assert.Equal(DemotionVerdict.Stands, Judge(Promoted(), wasPromoted: false));
+
+    [Fact]
+    public void With_a_dead_successor_only_a_replica_that_was_moved_back_counts()
+    {
+        var fleet = Promoted().Invalid(2).Member([2], m => m with { RefusesConnections = true });
+        Assert.Equal(DemotionVerdict.IsPrimary, Judge(fleet));
+
+        var lost = new Downtime("ham4db", Downtime.LostInRecovery, TestFleet.Now, TestFleet.Now.AddDays(1));
+        Assert.Equal(DemotionVerdict.Stands, Judge(fleet.Member([3], m => m with { Downtime = lost })));
+    }
+
+    private static TestFleet Demoted() => TestFleet.Oracle(2).Member([1], m => m with { IsDemoted = true });
+
+    private static TestFleet Promoted() => Demoted().Snapshot([2], s => s with { Replication = null });
+
+    private static DemotionVerdict Judge(TestFleet fleet, bool wasPromoted = true) =>
+        ActingPrimary.Judge(fleet.Topology, TestFleet.Key(1), TestFleet.Key(2), wasPromoted);
+}

@@ -1,0 +1,152 @@
+using System.Net;
+using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Planning;
+using Ham4Db.EndToEnd.Tests.Support;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Topologies;
+
+namespace Ham4Db.EndToEnd.Tests;
+
+/// <summary>The promises of docs/guarantees.md, on three asynchronous MariaDB servers.</summary>
+public sealed class GuaranteeTests
+{
+    private static readonly TopologyOptions Servers = new() { Layout = TopologyLayout.ThreeNodes, SemiSync = false };
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task One_witness_of_two_promotes_nobody_until_an_operator_says_so()
+    {
+        await using var fleet = await Fleet.StartAsync(Servers, o => o with { InstancePollSeconds = 60 }, Cancelled);
+        using var api = new FleetApi(fleet);
+        fleet.Server(2).Hang();
+        fleet.Topology.Primary.Kill();
+
+        await WaitForRefusalAsync(fleet, $"Missing witnesses: {fleet.Key(2)}.");
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(2));
+
+        await api.OkAsync($"recover/{api.Path(0)}");
+        Assert.Equal(fleet.Key(1), (await fleet.WaitForRecoveryAsync()).Successor);
+    }
+
+    [Fact]
+    public async Task An_orderly_restart_within_the_tolerance_causes_no_failover()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            Servers,
+            o => o with { HangToleranceMilliseconds = 60_000 },
+            Cancelled
+        );
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(2));
+
+        await fleet.Topology.Primary.StopAsync(Cancelled);
+        await WaitForRefusalAsync(fleet, "is restarting");
+        await fleet.Topology.Primary.RestartAsync(readOnly: false, Cancelled);
+
+        await fleet.WaitUntilWellAsync(0);
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(1));
+    }
+
+    [Fact]
+    public async Task A_primary_that_wakes_while_the_candidate_is_applying_keeps_its_role()
+    {
+        await using var fleet = await Fleet.StartAsync(Servers, cancellationToken: Cancelled);
+        var old = fleet.Topology.Primary;
+        await old.ExecuteAsync(
+            "CREATE TABLE ham4db_demo.slow (n INT); SET binlog_format = STATEMENT; "
+                + $"INSERT INTO ham4db_demo.slow VALUES (SLEEP(IF(@@port = {old.Port}, 0, 120)))",
+            Cancelled
+        );
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(1));
+
+        old.Hang();
+        await fleet.WaitForAsync("the primary is demoted", async () => (await fleet.StateAsync()).Demoted.Count > 0);
+        old.Resume();
+
+        var recovery = await fleet.WaitForRecoveryAsync();
+        Assert.Null(recovery.Successor);
+        Assert.Empty((await fleet.StateAsync()).Demoted);
+        Assert.Equal(0, await old.QueryAsync<int>("SELECT @@read_only", Cancelled));
+    }
+
+    [Fact]
+    public async Task An_unconfirmed_fence_is_reported_and_the_loss_is_corrected_when_the_primary_returns()
+    {
+        await using var fleet = await StartInNamespacesAsync(options => options);
+        var network = fleet.Topology.Network!;
+        await network.IsolateAsync(0, Cancelled);
+        var recovery = await fleet.WaitForRecoveryAsync();
+        await fleet.AssertSucceededUnfencedAsync(recovery);
+        var steps = await fleet.Store.Steps.ListAsync(recovery.Uid, Cancelled);
+        Assert.NotEmpty(steps.Single(s => s.Step == RecoveryTimeline.Fence).Error);
+        await fleet.WaitForAsync("the finding is not hidden", async () =>
+            (await fleet.FindingsAsync()).Any(f => f is { Code: AnalysisCode.UnreachablePrimary, IsSkippable: false })
+        );
+
+        for (var id = 1; id <= 3; id++)
+        {
+            await fleet.Topology.Primary.ExecuteAsync(
+                $"INSERT INTO ham4db_demo.writes (id, token) VALUES ({id}, 'alone')",
+                Cancelled
+            );
+        }
+
+        await network.HealAsync(Cancelled);
+        await fleet.WaitForAsync("the loss is known", async () =>
+            (await fleet.StateAsync()).LastRecovery!.Plan!.Loss.Verdict == LossVerdict.Known
+        );
+        var corrected = await fleet.Store.Recoveries.FindAsync(recovery.Uid, Cancelled);
+        Assert.StartsWith("3 transactions lost", corrected!.Plan!.Loss.Description, StringComparison.Ordinal);
+        Assert.Empty(corrected.Errors);
+    }
+
+    [Fact]
+    public async Task Require_does_not_replace_a_primary_that_may_still_acknowledge_writes()
+    {
+        await using var fleet = await StartInNamespacesAsync(o => o with { DataLossPolicy = DataLossPolicy.Require });
+        await fleet.Topology.Network!.IsolateAsync(0, Cancelled);
+
+        await WaitForRefusalAsync(fleet, "may still acknowledge writes");
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(2));
+    }
+
+    [Fact]
+    public async Task An_operator_can_accept_a_diverged_primary_once_its_successor_is_read_only()
+    {
+        await using var fleet = await StartInNamespacesAsync(options => options);
+        var old = fleet.Topology.Primary;
+        await fleet.Topology.Network!.IsolateAsync(0, Cancelled);
+        var successor = fleet.Server((await fleet.WaitForRecoveryAsync()).Successor!.Value);
+        await old.ExecuteAsync("INSERT INTO ham4db_demo.writes (id, token) VALUES (1, 'alone')", Cancelled);
+        await fleet.Topology.Network.HealAsync(Cancelled);
+        await fleet.WaitForAsync("it has diverged", async () =>
+            (await fleet.StateAsync()).Demoted is [{ IsInvalidated: true }]
+        );
+
+        using var http = new HttpClient();
+        var accept = $"http://{fleet.Options.ListenAddress}/api/v2/instances/{fleet.Key(0)}/accept-primary";
+        using var body = new StringContent("{}", System.Text.Encoding.UTF8, "application/json");
+        using var refused = await http.PostAsync(accept, body, Cancelled);
+        Assert.Contains("set-read-only", await refused.Content.ReadAsStringAsync(Cancelled), StringComparison.Ordinal);
+
+        await successor.ExecuteAsync("SET GLOBAL read_only = ON", Cancelled);
+        using var accepted = await http.PostAsync(accept, body, Cancelled);
+        Assert.Equal(HttpStatusCode.OK, accepted.StatusCode);
+        await old.ExecuteAsync("SET GLOBAL read_only = OFF", Cancelled);
+
+        await fleet.WaitUntilWellAsync(0);
+        Assert.Equal(0, await old.QueryAsync<int>("SELECT @@read_only", Cancelled));
+    }
+
+    private static async Task<Fleet> StartInNamespacesAsync(Func<Ham4DbOptions, Ham4DbOptions> configure)
+    {
+        Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));
+        return await Fleet.StartAsync(Servers with { UseNetworkNamespaces = true }, configure, Cancelled);
+    }
+
+    private static Task WaitForRefusalAsync(Fleet fleet, string words) =>
+        fleet.WaitForAsync($"the refusal says '{words}'", async () =>
+            (await fleet.StateAsync()).Block?.Reason.Contains(words, StringComparison.Ordinal) == true
+        );
+}
