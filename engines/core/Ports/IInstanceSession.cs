@@ -26,6 +26,13 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <summary>Tells which replicas the instance is about to have, before acknowledgements are switched on: where commits wait for replicas by name, those are meant.</summary>
     void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) { }
 
+    /// <summary>
+    /// Lets this session delete a relay log that holds unapplied transactions, because an operator asked for it or the
+    /// caller knows of another copy. Otherwise resetting, repointing, detaching and restarting a replica throw
+    /// <see cref="InstanceOperationException"/> unless everything received is applied or the source has it.
+    /// </summary>
+    void AllowDiscardingRelayLog() { }
+
     /// <summary>A full probe over this session's connection.</summary>
     Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken);
 

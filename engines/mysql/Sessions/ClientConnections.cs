@@ -36,6 +36,11 @@ internal static class ClientConnections
             }
         }
 
+        if (clients.Count == 0 && await AreHiddenAsync(connection, timeout, cancellationToken))
+        {
+            return new(0, ["the clients of other accounts: our account cannot see them without the PROCESS privilege"]);
+        }
+
         List<string> left = [];
         foreach (var chunk in clients.Chunk(BatchSize))
         {
@@ -62,6 +67,21 @@ internal static class ClientConnections
         }
 
         return new(clients.Count - left.Count, left);
+    }
+
+    // Without PROCESS the process list is silently incomplete, while this small table is refused.
+    private static async Task<bool> AreHiddenAsync(
+        ServerConnection connection,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        var answer = await connection.QueryAsync(
+            "SELECT COUNT(*) FROM information_schema.INNODB_CMP",
+            timeout,
+            cancellationToken
+        );
+        return answer.Error?.ErrorCode == MySqlErrorCode.SpecifiedAccessDeniedError;
     }
 
     private static string Reason(MySqlException refused) =>

@@ -38,7 +38,11 @@ internal sealed partial class MySqlSession
             $"{Dialect.Source}_PORT = {channel.Source.Port}",
             .. PositionSettings(channel),
         ];
-        await ChangeSourceAsync([.. settings, .. await LastingSettingsAsync(cancellationToken)], cancellationToken);
+        await ChangeSourceAsync(
+            [.. settings, .. await LastingSettingsAsync(cancellationToken)],
+            channel.Source,
+            cancellationToken
+        );
     }
 
     /// <summary>The options that leave a channel where it is: by GTID as it was, else by the coordinates that it has applied up to.</summary>

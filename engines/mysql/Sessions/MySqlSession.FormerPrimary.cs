@@ -73,7 +73,8 @@ internal sealed partial class MySqlSession
         }
         catch (InstanceOperationException exception)
         {
-            // It must not go on without them.
+            // It must not go on without them. What it has received so far is still on the source.
+            AllowDiscardingRelayLog();
             await ResetReplicationAsync(cancellationToken);
             throw new InstanceOperationException(
                 $"{Key} cannot fetch from {source} what it has lost of its own log ({lost}): {exception.Message}",

@@ -1,7 +1,5 @@
-using System.Globalization;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.Core.PseudoGtid;
 using Ham4Db.Engines.MySql.Connections;
 using Ham4Db.Engines.MySql.Probing;
 using MySqlConnector;
@@ -14,11 +12,10 @@ namespace Ham4Db.Engines.MySql.Sessions;
 /// </content>
 internal sealed partial class MySqlSession
 {
-    private const int EventsInOneAnswer = 10_000;
-    private const int LongestTail = 100;
+    /// <summary>In events. An applier with more than this to do is not at the end of the relay log.</summary>
+    private const int LongestBacklog = 200_000;
     private const int KillDenied = 1095;
     private const int StopIncomplete = 1875;
-    private const int NoSuchLog = 1220;
 
     private static readonly string[] StopTimeouts = ["rpl_stop_replica_timeout", "rpl_stop_slave_timeout"];
     private static readonly TimeSpan HalfwayPatience = TimeSpan.FromSeconds(90);
@@ -26,54 +23,7 @@ internal sealed partial class MySqlSession
 
     private bool _isHalfway;
 
-    /// <summary>Reads the relay log from where the applier stands to its end: files are numbered without gaps, and one that a crash ended does not name the next.</summary>
-    private async Task<RelayTail> ReadTailAsync(ReplicationStatus channel, CancellationToken cancellationToken)
-    {
-        var tail = new RelayTail();
-        var from = channel.RelayLog;
-        for (var i = 0; i < LongestTail && await TryReadRelayLogAsync(from, cancellationToken) is { } events; i++)
-        {
-            foreach (var next in events)
-            {
-                tail.Add(next);
-            }
-            from =
-                events.Count == EventsInOneAnswer
-                    ? events[^1].At
-                    : new(
-                        string.Create(
-                            CultureInfo.InvariantCulture,
-                            $"{from.File[..(from.File.LastIndexOf('.') + 1)]}{from.FileNumber + 1:D6}"
-                        ),
-                        0
-                    );
-        }
-
-        return tail;
-    }
-
-    private async Task<IReadOnlyList<LogEvent>?> TryReadRelayLogAsync(
-        BinlogCoordinates from,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            return await ReadLogEventsAsync(LogKind.Relay, from, EventsInOneAnswer, cancellationToken);
-        }
-        catch (InstanceOperationException exception)
-            when (exception.InnerException is MySqlException { Number: NoSuchLog })
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Whether everything that was received whole is applied.</summary>
-    private async Task<bool> HasNothingLeftAsync(ReplicationStatus channel, CancellationToken cancellationToken) =>
-        channel is { Receiver: not ReplicationThreadState.Running, RelayLog.IsEmpty: false }
-        && !(await ReadTailAsync(channel, cancellationToken)).HasWhole;
-
-    /// <summary>Whether the applier would wait for the rest of a transaction, and nobody sends it.</summary>
+    /// <summary>Whether the applier would wait for the rest of a transaction, and nobody sends it. If that is not known, it is stopped the slow way.</summary>
     private async Task<bool> IsHalfwayAsync(ReplicationStatus channel, CancellationToken cancellationToken) =>
         Dialect.ChangesApplierAlone
         && channel
@@ -83,7 +33,8 @@ internal sealed partial class MySqlSession
                 RelayLog.IsEmpty: false
             }
         && channel.Read != channel.Executed
-        && (await ReadTailAsync(channel, cancellationToken)).EndsHalfway;
+        && await RelayLogScan.ReadAsync(this, channel.RelayLog, LongestBacklog, cancellationToken)
+            is { IsComplete: true, EndsHalfway: true };
 
     /// <summary>
     /// Stops both threads. An applier that is halfway has nothing to apply any more, and is told to stop only when it is known what becomes of it:
@@ -213,12 +164,13 @@ internal sealed partial class MySqlSession
     {
         if (!_isHalfway)
         {
-            await RunAsync("resetting replication", Dialect.ResetAll, cancellationToken);
+            await DiscardRelayLogAsync("resetting replication", Dialect.ResetAll, source: null, cancellationToken);
             return;
         }
 
         await ChangeSourceAsync(
             [$"{Dialect.Source}_HOST = {SqlText.Quote(ChannelReader.NoSource)}"],
+            source: null,
             cancellationToken
         );
         EndLater();
@@ -280,6 +232,7 @@ internal sealed partial class MySqlSession
                 { Source.Host: ChannelReader.NoSource, Applier: ReplicationThreadState.Stopped }
             )
             {
+                // The relay log was checked before the source got this name.
                 await later.RunAsync("resetting replication", later.Dialect.ResetAll, CancellationToken.None);
             }
         }

@@ -24,11 +24,16 @@ internal sealed partial class MySqlSession
             !enabled
             && Dialect.IsMariaDb
             && channel is { RelayLog.IsEmpty: false, Read.IsEmpty: false }
-            && (await ReadTailAsync(channel, cancellationToken)).HasWhole;
+            && await CheckRelayLogAsync(channel, cancellationToken) != Proof.Proven;
+        if (isKept)
+        {
+            await RunAsync("changing the source", ChangeSource(WithRelayLog(channel)), cancellationToken);
+            return;
+        }
+
         await ChangeSourceAsync(
-            enabled ? [byGtid]
-                : isKept ? WithRelayLog(channel)
-                : PositionSettings(channel with { UsesMariaDbGtid = false, UsesOracleGtid = false }),
+            enabled ? [byGtid] : PositionSettings(channel with { UsesMariaDbGtid = false, UsesOracleGtid = false }),
+            channel.Source,
             cancellationToken
         );
     }
@@ -46,10 +51,13 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task SetDelayAsync(long seconds, CancellationToken cancellationToken)
     {
-        if ((await RequireChannelAsync(cancellationToken)).DelaySeconds == seconds)
+        var channel = await RequireChannelAsync(cancellationToken);
+        if (channel.DelaySeconds == seconds)
         {
             return;
         }
+
+        string[] settings = [$"{Dialect.Source}_DELAY = {seconds}"];
         if (Dialect.ChangesApplierAlone)
         {
             await RunAsync("stopping the applier", Dialect.StopApplier, cancellationToken);
@@ -58,7 +66,15 @@ internal sealed partial class MySqlSession
         {
             await StopAsync("stopping replication", Dialect.Stop, cancellationToken);
         }
-        await ChangeSourceAsync([$"{Dialect.Source}_DELAY = {seconds}"], cancellationToken);
+
+        // The relay log stays as long as one thread runs.
+        if (Dialect.ChangesApplierAlone && channel.Receiver != ReplicationThreadState.Stopped)
+        {
+            await RunAsync("changing the source", ChangeSource(settings), cancellationToken);
+            return;
+        }
+
+        await ChangeSourceAsync(settings, channel.Source, cancellationToken);
     }
 
     /// <inheritdoc/>

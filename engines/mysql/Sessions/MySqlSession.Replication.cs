@@ -45,7 +45,7 @@ internal sealed partial class MySqlSession
     public async Task StartReplicationAsync(CancellationToken cancellationToken)
     {
         var before = await RequireChannelAsync(cancellationToken);
-        await RunAsync("starting replication", Dialect.Start, cancellationToken);
+        await StartThreadsAsync("starting replication", Dialect.Start, before, cancellationToken);
         var (started, runsSince) = (Stopwatch.GetTimestamp(), 0L);
         for (var looks = 1; ; looks++)
         {
@@ -109,7 +109,8 @@ internal sealed partial class MySqlSession
             );
         }
         await StopAsync("stopping the receiver", Dialect.StopReceiver, cancellationToken);
-        await RunAsync("starting the receiver", Dialect.StartReceiver, cancellationToken);
+        var stopped = await RequireChannelAsync(cancellationToken);
+        await StartThreadsAsync("starting the receiver", Dialect.StartReceiver, stopped, cancellationToken);
     }
 
     /// <inheritdoc/>

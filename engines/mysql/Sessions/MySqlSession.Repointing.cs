@@ -63,7 +63,11 @@ internal sealed partial class MySqlSession
         }
         // Found before anything is changed: once it has a source nobody knows any more that it was a primary.
         var lost = how is { WasPrimary: true, Position: null } ? await FindLostAsync(asked, cancellationToken) : "";
-        await ChangeSourceAsync([.. settings, .. await LastingSettingsAsync(cancellationToken)], cancellationToken);
+        await ChangeSourceAsync(
+            [.. settings, .. await LastingSettingsAsync(cancellationToken)],
+            asked,
+            cancellationToken
+        );
         if (lost.Length > 0)
         {
             await FetchLostAsync(asked, lost, cancellationToken);
@@ -183,10 +187,12 @@ internal sealed partial class MySqlSession
             .. Dialect.IsBinlogServer ? Array.Empty<string>() : [ByCoordinates],
         ];
 
-    private async Task ChangeSourceAsync(IEnumerable<string> settings, CancellationToken cancellationToken) =>
-        await RunAsync(
-            "changing the source",
-            $"{Dialect.ChangeSource} {string.Join(", ", settings)}{Dialect.DefaultChannel}",
-            cancellationToken
-        );
+    private Task ChangeSourceAsync(
+        IEnumerable<string> settings,
+        InstanceKey? source,
+        CancellationToken cancellationToken
+    ) => DiscardRelayLogAsync("changing the source", ChangeSource(settings), source, cancellationToken);
+
+    private string ChangeSource(IEnumerable<string> settings) =>
+        $"{Dialect.ChangeSource} {string.Join(", ", settings)}{Dialect.DefaultChannel}";
 }

@@ -23,19 +23,7 @@ internal sealed partial class MySqlSession
         CancellationToken cancellationToken
     )
     {
-        var wanted = ChannelReader.OneLine(gtidSet);
-        if (Dialect.IsMariaDb && wanted.Length > 0)
-        {
-            var own = (
-                await RunAsync(
-                    "reading positions",
-                    "SELECT @@global.server_id, @@global.gtid_binlog_pos",
-                    cancellationToken
-                )
-            ).Tables[0];
-            wanted = MariaDbGtid.WithoutOwn(wanted, own.At(0, 0), own.At(0, 1));
-        }
-
+        var wanted = await WithoutOwnAsync(gtidSet, cancellationToken);
         return wanted.Length == 0 || await WaitAsync(IsReachedAsync, timeout, cancellationToken);
 
         async Task<bool> IsReachedAsync(int seconds) =>
@@ -49,6 +37,25 @@ internal sealed partial class MySqlSession
             ).Scalar == "1"
             || (await ReadChannelAsync(cancellationToken) is { } now && await isGoodEnough(now, cancellationToken));
     }
+
+    private async Task<string> WithoutOwnAsync(string gtidSet, CancellationToken cancellationToken)
+    {
+        var wanted = ChannelReader.OneLine(gtidSet);
+        if (!Dialect.IsMariaDb || wanted.Length == 0)
+        {
+            return wanted;
+        }
+
+        var answer = await RunAsync(
+            "reading positions",
+            "SELECT @@global.server_id, @@global.gtid_binlog_pos",
+            cancellationToken
+        );
+        return MariaDbGtid.WithoutOwn(wanted, answer.Tables[0].At(0, 0), answer.Tables[0].At(0, 1));
+    }
+
+    private async Task<bool> HasNothingLeftAsync(ReplicationStatus channel, CancellationToken cancellationToken) =>
+        await CheckRelayLogAsync(channel, cancellationToken) == Proof.Proven;
 
     /// <inheritdoc/>
     public async Task<bool> WaitForRelayLogAppliedAsync(TimeSpan timeout, CancellationToken cancellationToken)
@@ -96,9 +103,9 @@ internal sealed partial class MySqlSession
                 );
             }
             isFirst = false;
-            return await ReadChannelAsync(cancellationToken) is not { } now
-                || now.Executed.CompareTo(position) >= 0
-                || await isGoodEnough(now, cancellationToken);
+            // A replica that somebody has reset meanwhile has not reached the position.
+            var now = await RequireChannelAsync(cancellationToken);
+            return now.Executed.CompareTo(position) >= 0 || await isGoodEnough(now, cancellationToken);
         }
     }
 
@@ -111,13 +118,15 @@ internal sealed partial class MySqlSession
     {
         await RequireChannelAsync(cancellationToken);
         await StopAsync("stopping replication", Dialect.Stop, cancellationToken);
-        if ((await RequireChannelAsync(cancellationToken)).Executed.CompareTo(position) >= 0)
+        var stopped = await RequireChannelAsync(cancellationToken);
+        if (stopped.Executed.CompareTo(position) >= 0)
         {
             return true;
         }
-        await RunAsync(
+        await StartThreadsAsync(
             "starting replication up to a position",
             Dialect.StartUntil(SqlText.Quote(position.File), position.Position),
+            stopped,
             cancellationToken
         );
         var isThere = await IsThereInTimeAsync(position, timeout, cancellationToken);

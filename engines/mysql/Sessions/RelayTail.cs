@@ -13,14 +13,29 @@ internal sealed class RelayTail
     /// <summary>The last transaction has only begun.</summary>
     public bool EndsHalfway { get; private set; }
 
+    /// <summary>The log was read to its end, so that what was not seen is not there.</summary>
+    public bool IsComplete { get; set; }
+
+    /// <summary>Whether no complete transaction is left to apply.</summary>
+    public Proof IsApplied =>
+        HasWhole ? Proof.Disproven
+        : IsComplete ? Proof.Proven
+        : Proof.Unknown;
+
     /// <summary>Takes the next event.</summary>
     public void Add(LogEvent next)
     {
+        // A compressed transaction is one event, and a relay log holds only complete events.
+        HasWhole |= next.Type == "Transaction_payload";
         if (!EventComparison.IsShared(next))
         {
             return;
         }
-        var begins = next.Info.StartsWith("BEGIN", StringComparison.Ordinal);
+        // After a reconnect, the source starts over without finishing the transaction that it was sending.
+        _isInside &= !next.Type.Contains("Gtid", StringComparison.Ordinal);
+        var begins =
+            next.Info.StartsWith("BEGIN", StringComparison.Ordinal)
+            || next.Info.StartsWith("XA START", StringComparison.Ordinal);
         var ends =
             EventComparison.MayEndTransaction(next)
             && !begins

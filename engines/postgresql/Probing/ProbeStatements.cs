@@ -28,9 +28,14 @@ internal static class ProbeStatements
         FROM pg_control_checkpoint()
         """;
 
-    /// <summary>The receiver of a standby; no row where none runs, and no status while it connects.</summary>
-    public const string Receiver =
-        "SELECT status, received_tli::text, flushed_lsn::text, pid::text FROM pg_stat_wal_receiver";
+    /// <summary>
+    /// The receiver of a standby; no row where none runs, and no status while it connects. A status that the account may
+    /// not see counts as streaming: a missing privilege must not make the standby a witness of its source's failure.
+    /// </summary>
+    public const string Receiver = """
+        SELECT CASE WHEN pg_has_role('pg_read_all_stats', 'USAGE') THEN status ELSE 'streaming' END, received_tli::text, flushed_lsn::text, pid::text
+        FROM pg_stat_wal_receiver
+        """;
 
     /// <summary>
     /// Who receives from this server. Only a standby tells what it has replayed: subscribers do too and are known by their logical slots, and

@@ -12,13 +12,15 @@ internal static class ClientConnections
     // One that may not be ended raises an error, which would keep all the others: the server's own rule is asked first.
     private const string List = """
         SELECT a.pid::text, coalesce(a.usename, 'an account that is gone') || coalesce(' from ' || host(a.client_addr), '') || ' (' || concat_ws(', ', nullif(a.application_name, ''), 'process ' || a.pid) || ')',
-          CASE WHEN a.backend_type <> 'client backend' THEN 'subscription'
+          CASE WHEN a.backend_type IS NULL THEN 'hidden'
+            WHEN a.backend_type <> 'client backend' THEN 'subscription'
             WHEN me.rolsuper THEN ''
             WHEN r.rolsuper THEN 'superuser'
             WHEN NOT coalesce(pg_has_role(a.usesysid, 'USAGE'), false) AND NOT pg_has_role('pg_signal_backend', 'USAGE') THEN 'right'
             ELSE '' END
         FROM pg_stat_activity a JOIN pg_roles me ON me.rolname = current_user LEFT JOIN pg_roles r ON r.oid = a.usesysid
         WHERE (a.backend_type = 'client backend' AND a.usename IS DISTINCT FROM current_user) OR (a.backend_type LIKE 'logical replication % worker' OR a.backend_type = 'logical replication worker')
+          OR (a.backend_type IS NULL AND a.datid IS NOT NULL AND a.usesysid IS NOT NULL)
         """;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
@@ -66,6 +68,7 @@ internal static class ClientConnections
         obstacle switch
         {
             "superuser" => "a superuser's session, which only a superuser may end",
+            "hidden" => "the manager's account cannot see what it is: it lacks pg_monitor",
             "subscription" => "the worker of a subscription, which writes until the subscription is disabled",
             _ => "the manager's account may not end it: it lacks pg_signal_backend",
         };

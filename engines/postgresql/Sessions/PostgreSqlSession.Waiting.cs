@@ -41,22 +41,22 @@ internal sealed partial class PostgreSqlSession
         {
             return true;
         }
-        ulong? before = null;
+        (ulong Received, ulong Replayed)? waitedAt = null;
         return await UntilAsync(
             async () =>
             {
                 var row = (await AskAsync(Progress, cancellationToken))[0];
                 var (received, replayed) = (WalSet.PositionOf(row[0]), WalSet.PositionOf(row[1]));
                 var asksArchive = facts.HasArchive && row[3] != "streaming";
-                var isAtEnd =
-                    before == replayed
-                    && row[2] is var wait
-                    && (
-                        wait == "RecoveryRetrieveRetryInterval"
-                        || (!asksArchive && wait is "RecoveryWalStream" or "RecoveryWalAll")
-                    );
-                before = replayed;
-                return target is null && asksArchive
+                var isWaiting =
+                    row[2] == "RecoveryRetrieveRetryInterval"
+                    || (!asksArchive && row[2] is "RecoveryWalStream" or "RecoveryWalAll");
+                // One look is not enough: the startup process may not have woken up yet for WAL that just arrived.
+                var isAtEnd = isWaiting && waitedAt == (received, replayed);
+                waitedAt = isWaiting ? (received, replayed) : null;
+                // After a restart, no received position is reported until the WAL on disk has been replayed.
+                var isEndUnknown = asksArchive || received == 0;
+                return target is null && isEndUnknown
                     ? isAtEnd
                     : replayed >= (target ?? received) || (isAtEnd && received >= (target ?? 0));
             },

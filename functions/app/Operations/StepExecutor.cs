@@ -45,11 +45,21 @@ public sealed class StepExecutor(
             session =>
                 WhileInChargeAsync(
                     ticket,
-                    stop => _actions[step.Action].RunAsync(new StepRun(ticket, step, session, engines), stop),
+                    stop => RunActionAsync(new StepRun(ticket, step, session, engines), stop),
                     cancellationToken
                 ),
             cancellationToken
         );
+    }
+
+    private async Task RunActionAsync(StepRun run, CancellationToken cancellationToken)
+    {
+        if (await RelayLogConsent.IsGivenAsync(run, cancellationToken))
+        {
+            run.Session.AllowDiscardingRelayLog();
+        }
+
+        await _actions[run.Step.Action].RunAsync(run, cancellationToken);
     }
 
     private async Task ControlAsync(FencingToken ticket, OperationStep step, CancellationToken cancellationToken)

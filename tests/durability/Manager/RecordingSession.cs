@@ -15,6 +15,8 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
 
     public void ActFor(string uid, long epoch) => session.ActFor(uid, epoch);
 
+    public void AllowDiscardingRelayLog() => session.AllowDiscardingRelayLog();
+
     public Task ReleaseLockAsync(string name, CancellationToken cancellationToken) =>
         session.ReleaseLockAsync(name, cancellationToken);
 

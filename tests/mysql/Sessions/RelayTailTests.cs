@@ -32,6 +32,8 @@ public sealed class RelayTailTests
         "Xid: COMMIT /* xid=5 */"
     )]
     [InlineData(false, true, Gtid)]
+    [InlineData(true, false, Gtid, "Query: BEGIN", Gtid, "Query: CREATE TABLE t (id INT)")]
+    [InlineData(false, true, Gtid, "Query: XA START X'61',X'',1", "Query: XA END X'61',X'',1")]
     [InlineData(false, true, Gtid, "Query: BEGIN", "Table_map: table_id: 1")]
     [InlineData(false, true, Gtid, "Query: BEGIN", "Query: INSERT INTO t VALUES (1)", "Query: ROLLBACK TO `a`")]
     [InlineData(false, true, "Gtid: BEGIN GTID 0-1-6", "Query: INSERT INTO t VALUES (1)")]

@@ -82,7 +82,13 @@ public sealed class BinlogPositionMap(FleetStore store, RecoveryTimeline timelin
         if (status.Source != source)
         {
             var place = await FindAsync(ticket.Uid, source, cancellationToken);
-            if (place is not null)
+            if (place is null)
+            {
+                // Without GTIDs nobody can tell whether the new source has what is in the relay log, so it is applied first.
+                await replica.StopReceiverAsync(untilItStands);
+                await replica.WaitForRelayLogAppliedAsync(ApplyTimeout, untilItStands);
+            }
+            else
             {
                 await ComeToAsync(replica, status, place, untilItStands);
             }

@@ -72,20 +72,22 @@ public sealed class LostReplicaDetacher(TopologyReader reader, FencedSessionFact
         }
     }
 
-    /// <summary>Whether it has received what it has not applied: a server that is given another source throws that away, and the one that sent it is gone.</summary>
+    /// <summary>Whether it may have received what it has not applied: a server that is given another source throws that away, and the one that sent it is gone.</summary>
     private static bool HasOnlyCopy(InstanceSnapshot snapshot)
     {
         if (snapshot.Replication is not { } status)
         {
             return false;
         }
-        if (!status.UsesGtid)
+        if (!status.UsesGtid || status.RetrievedGtidSet.Length == 0)
         {
             return status.Read.CompareTo(status.Executed) > 0;
         }
-        return GtidSet.TryParse(snapshot.GtidKind, status.RetrievedGtidSet, out var received)
+        var isApplied =
+            GtidSet.TryParse(snapshot.GtidKind, status.RetrievedGtidSet, out var received)
             && GtidSet.TryParse(snapshot.GtidKind, snapshot.ExecutedGtidSet, out var executed)
-            && !executed.Contains(received);
+            && executed.Contains(received);
+        return !isApplied;
     }
 
     // Without its receiver it follows nobody either, and its relay log stays; on MariaDB only if it does not position itself by GTID.
