@@ -30,6 +30,9 @@ internal static partial class Log
     )]
     public static partial void Fenced(ILogger logger, InstanceKey key, long milliseconds, int killed);
 
+    [LoggerMessage(4007, LogLevel.Information, "{Key}: the pending read_only request was withdrawn")]
+    public static partial void FenceWithdrawn(ILogger logger, InstanceKey key);
+
     [LoggerMessage(4005, LogLevel.Warning, "{Key}: did not become read-only: {Reason}")]
     public static partial void FenceFailed(ILogger logger, InstanceKey key, string reason);
 }

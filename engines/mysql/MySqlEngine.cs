@@ -57,7 +57,7 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
             ServerConnection connection;
             try
             {
-                connection = await _opener.OpenAsync(key, Left(), cancellationToken);
+                connection = await link.Carriers.OpenAsync(Left(), cancellationToken);
             }
             catch (InstanceUnreachableException exception)
                 when (exception.Failure.Kind == ProbeFailureKind.TooManyConnections
@@ -94,6 +94,20 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
     }
 
     /// <inheritdoc/>
+    public Task WithdrawFenceAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        var link = Link(key);
+        return link.Liveness.WithdrawFenceAsync(
+            async includeOwn =>
+            {
+                using var connection = await OpenOrTakeAsync(link, options.ConnectTimeout, cancellationToken);
+                await link.Carriers.EndAsync(connection, includeOwn, cancellationToken);
+            },
+            cancellationToken
+        );
+    }
+
+    /// <inheritdoc/>
     public async Task<IInstanceSession> OpenSessionAsync(
         InstanceKey key,
         TimeSpan timeout,
@@ -101,7 +115,15 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
     )
     {
         var connection = await OpenOrTakeAsync(Link(key), timeout, cancellationToken);
-        var session = new MySqlSession(key, connection, _opener, options, _probe, Link(key).Memory);
+        var session = new MySqlSession(
+            key,
+            connection,
+            _opener,
+            options,
+            _probe,
+            Link(key).Memory,
+            Link(key).WithdrawFenceAsync
+        );
         await session.PrepareAsync(cancellationToken);
         return session;
     }

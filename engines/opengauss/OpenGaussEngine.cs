@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Ham4Db.Agents;
 using Ham4Db.Core.Model;
@@ -24,6 +25,7 @@ public sealed class OpenGaussEngine : IDatabaseEngine
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly InstanceLook _look;
+    private readonly ConcurrentDictionary<InstanceKey, Task> _fences = new();
 
     /// <param name="client">Speaks to agents.</param>
     /// <param name="directory">Knows which agent stands beside an instance.</param>
@@ -118,8 +120,14 @@ public sealed class OpenGaussEngine : IDatabaseEngine
     public async Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var fence = FenceAsync(key, timeout > FenceAsksFor ? timeout : FenceAsksFor);
+        _ = _fences.AddOrUpdate(key, fence, (_, earlier) => Task.WhenAll(earlier, fence));
         return await Task.WhenAny(fence, Task.Delay(timeout, _time, cancellationToken)) == fence && await fence;
     }
+
+    /// <inheritdoc/>
+    /// <remarks>A request expires within seconds, which is waited for. After that only the agent's epoch check stops it.</remarks>
+    public Task WithdrawFenceAsync(InstanceKey key, CancellationToken cancellationToken) =>
+        _fences.GetValueOrDefault(key, Task.CompletedTask).WaitAsync(cancellationToken);
 
     /// <inheritdoc/>
     public async Task<IInstanceSession> OpenSessionAsync(

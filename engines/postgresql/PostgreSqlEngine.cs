@@ -98,6 +98,10 @@ public sealed class PostgreSqlEngine(
         Link(key).Liveness.TryFenceAsync(timeout, cancellationToken);
 
     /// <inheritdoc/>
+    public Task WithdrawFenceAsync(InstanceKey key, CancellationToken cancellationToken) =>
+        Link(key).WithdrawFenceAsync(options.ConnectTimeout, cancellationToken);
+
+    /// <inheritdoc/>
     public async Task<IInstanceSession> OpenSessionAsync(
         InstanceKey key,
         TimeSpan timeout,
@@ -138,7 +142,8 @@ public sealed class PostgreSqlEngine(
             _probe,
             Link(key).Memory,
             new StandbyLookup(other => Link(other).Memory, _opener),
-            _cleaner
+            _cleaner,
+            Link(key).WithdrawFenceAsync
         );
 
     private async Task AdmitAsync(InstanceKey source, string standby, CancellationToken cancellationToken)

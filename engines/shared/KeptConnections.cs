@@ -22,9 +22,6 @@ internal sealed class KeptConnections<T>(Func<Task<T>> openSpare) : IDisposable
     private volatile bool _isOpeningSpare;
     private volatile bool _isClosed;
 
-    /// <summary>The instance is no longer watched.</summary>
-    public bool IsClosed => _isClosed;
-
     /// <summary>Takes one for a ping. After a time-out the last one is saved for fencing.</summary>
     public T? TakeForPing() => _isSuspect ? null : Take();
 

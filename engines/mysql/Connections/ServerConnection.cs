@@ -25,6 +25,9 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
     /// <summary>What the server called itself when it greeted.</summary>
     public string Version { get; } = connection.ServerVersion;
 
+    /// <summary>Its id in the server's process list.</summary>
+    public uint Id { get; } = unchecked((uint)connection.ServerThread);
+
     /// <summary>What was learned of this server and rarely changes; null until the first probe.</summary>
     public Probing.ServerFacts? Facts { get; set; }
 
@@ -61,6 +64,13 @@ internal sealed class ServerConnection(InstanceKey key, MySqlConnection connecti
     {
         var result = await QueryAsync(sql, timeout, cancellationToken);
         return result.Error is null ? result : throw result.Error;
+    }
+
+    /// <summary>Resets the connection, so that the kernel stops retransmitting what the server has not received.</summary>
+    public void Abort()
+    {
+        Socket?.Close(timeout: 0);
+        Dispose();
     }
 
     /// <summary>Closes the connection; never waits for the server.</summary>

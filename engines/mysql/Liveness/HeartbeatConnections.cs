@@ -3,10 +3,8 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.MySql.Connections;
 using Ham4Db.Engines.MySql.Dialects;
-using Ham4Db.Engines.MySql.Sessions;
 using Ham4Db.Engines.Shared;
 using Microsoft.Extensions.Logging;
-using MySqlConnector;
 
 namespace Ham4Db.Engines.MySql.Liveness;
 
@@ -14,30 +12,23 @@ namespace Ham4Db.Engines.MySql.Liveness;
 internal sealed class HeartbeatConnections(
     InstanceKey key,
     ConnectionOpener opener,
+    FenceCarriers carriers,
     MySqlEngineOptions options,
     ILogger logger
 ) : IDisposable
 {
-    /// <summary>How long a request to become read-only waits for a hung server.</summary>
-    private static readonly TimeSpan FencePatience = TimeSpan.FromHours(1);
-
-    /// <summary>How long one attempt to reach a hung server for help lasts; the first one after it wakes comes through at once.</summary>
-    private static readonly TimeSpan HelperPatience = TimeSpan.FromSeconds(30);
-
     /// <summary>Two of liveness and one of full probes.</summary>
     private const int MostKept = 3;
-
-    private static readonly TimeSpan HelperPause = TimeSpan.FromSeconds(1);
 
     private static readonly RepeatedBatch Time = new("SELECT UNIX_TIMESTAMP()");
     private static readonly RepeatedBatch ReadOnly = new("SELECT @@global.read_only");
     private static readonly RepeatedBatch BothReadOnly = new("SELECT @@global.read_only, @@global.super_read_only");
 
     private readonly KeptConnections<ServerConnection> _kept = new(() =>
-        opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None)
+        carriers.OpenAsync(options.ConnectTimeout, CancellationToken.None)
     );
     private readonly OpeningAttempt<ServerConnection> _opening = new(
-        timeout => opener.OpenAsync(key, timeout, CancellationToken.None),
+        timeout => carriers.OpenAsync(timeout, CancellationToken.None),
         timeout => FailureClassifier.Timeout(key, timeout),
         options.ConnectTimeout
     );
@@ -46,7 +37,10 @@ internal sealed class HeartbeatConnections(
         ShutdownListener.ListenAsync
     );
 
-    private Task<bool>? _fence;
+    private readonly PendingFences _fences = new();
+    private readonly CancellationTokenSource _unwatched = new();
+
+    private FenceRequest? _fence;
 
     /// <summary>Asks once.</summary>
     /// <param name="other">Gives another idle connection to the instance, for when its clients hold all others.</param>
@@ -117,20 +111,28 @@ internal sealed class HeartbeatConnections(
     )
     {
         var started = Stopwatch.GetTimestamp();
+        TimeSpan Left() => timeout - Stopwatch.GetElapsedTime(started);
+
+        var withdrawal = _fences.NextWithdrawal;
         try
         {
-            var pending = Volatile.Read(ref _fence);
-            if (pending is null or { IsCompleted: true })
+            // The server may have ended a kept connection long ago. Only a caller that is still waiting sends the request
+            // again: later, a broken connection may mean that another manager has withdrawn it.
+            for (var attempt = 0; ; attempt++)
             {
-                var connection = TakeAny() ?? other() ?? await _opening.WaitAsync(timeout, cancellationToken);
-                pending = FenceAsync(connection, other);
-                Volatile.Write(ref _fence, pending);
-            }
+                var request = Volatile.Read(ref _fence);
+                if (request is null or { Confirmed.IsCompleted: true })
+                {
+                    var connection = TakeAny() ?? other() ?? await _opening.WaitAsync(Left(), cancellationToken);
+                    request = Send(connection, withdrawal);
+                }
 
-            return await pending.WaitAsync(
-                _opening.Left(timeout - Stopwatch.GetElapsedTime(started)),
-                cancellationToken
-            );
+                var isFenced = await request.Confirmed.WaitAsync(_opening.Left(Left()), cancellationToken);
+                if (isFenced || !request.WasDisconnected || attempt == MostKept)
+                {
+                    return isFenced;
+                }
+            }
         }
         catch (TimeoutException)
         {
@@ -143,6 +145,10 @@ internal sealed class HeartbeatConnections(
             return false;
         }
     }
+
+    /// <inheritdoc cref="PendingFences.WithdrawAsync"/>
+    public Task WithdrawFenceAsync(Func<bool, Task> endOnServer, CancellationToken cancellationToken) =>
+        _fences.WithdrawAsync(endOnServer, cancellationToken);
 
     /// <summary>Takes a kept connection, if one is idle.</summary>
     public ServerConnection? TakeAny() => _kept.Take();
@@ -162,6 +168,7 @@ internal sealed class HeartbeatConnections(
     {
         _kept.Dispose();
         _watch.Dispose();
+        _unwatched.Cancel();
     }
 
     private static RepeatedBatch Question(MySqlDialect dialect) =>
@@ -189,86 +196,11 @@ internal sealed class HeartbeatConnections(
         }
     }
 
-    private async Task<bool> FenceAsync(ServerConnection connection, Func<ServerConnection?> other)
+    private FenceRequest Send(ServerConnection connection, CancellationToken withdrawal)
     {
-        var started = Stopwatch.GetTimestamp();
-        try
-        {
-            BatchResult? answer = null;
-            for (var attempt = 1; answer is null; attempt++)
-            {
-                var switching = connection.QueryAsync(
-                    ReadOnlySwitch.On(connection.Dialect, options.UseSuperReadOnly),
-                    FencePatience,
-                    CancellationToken.None
-                );
-                _ = HelpAsync(switching);
-                try
-                {
-                    answer = await switching;
-                }
-                catch (InstanceUnreachableException exception)
-                    when (exception.Failure.Kind == ProbeFailureKind.Disconnected && attempt <= MostKept)
-                {
-                    // The server may have ended a kept connection long ago. Where a new one cannot be opened either, that says why.
-                    connection = TakeAny()
-                        ?? other()
-                        ?? await opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None);
-                }
-            }
-
-            if (answer.Error is { } error)
-            {
-                Log.FenceFailed(logger, key, FailureClassifier.Classify(key, error, FencePatience).Message);
-                _kept.Give(connection);
-                return false;
-            }
-        }
-        catch (InstanceUnreachableException exception)
-        {
-            Log.FenceFailed(logger, key, exception.Failure.Message);
-            return false;
-        }
-
-        _ = EndClientsAsync(connection, started);
-        return true;
-    }
-
-    /// <summary>A server that wakes takes the request at once, but it may hold commits that wait for acknowledgements.</summary>
-    private async Task HelpAsync(Task switching)
-    {
-        while (!switching.IsCompleted && !_kept.IsClosed)
-        {
-            try
-            {
-                await SemiSyncUnblocker.HelpAsync(
-                    switching,
-                    () => opener.OpenAsync(key, HelperPatience, CancellationToken.None),
-                    options.OperationTimeout,
-                    CancellationToken.None
-                );
-            }
-            catch (Exception exception) when (exception is InstanceUnreachableException or MySqlException)
-            {
-                await Task.Delay(HelperPause);
-            }
-        }
-    }
-
-    /// <summary>Transactions that were open when the server hung must not go on; clients then find the new primary.</summary>
-    private async Task EndClientsAsync(ServerConnection connection, long started)
-    {
-        var elapsed = (long)Stopwatch.GetElapsedTime(started).TotalMilliseconds;
-        try
-        {
-            var killed = await ClientConnections.EndAsync(connection, options.OperationTimeout, CancellationToken.None);
-            Log.Fenced(logger, key, elapsed, killed.Ended);
-            _kept.Give(connection);
-        }
-        catch (Exception exception) when (exception is InstanceUnreachableException or MySqlException)
-        {
-            Log.FenceFailed(logger, key, FailureClassifier.Classify(key, exception, options.OperationTimeout).Message);
-            connection.Dispose();
-        }
+        var request = new FenceRequest(key, opener, options, logger, withdrawal);
+        Volatile.Write(ref _fence, request);
+        _ = _fences.RunAsync(() => request.RunAsync(connection, _kept.Give, _unwatched.Token));
+        return request;
     }
 }

@@ -208,7 +208,8 @@ internal sealed partial class MySqlSession
                 opener,
                 options,
                 probe,
-                memory
+                memory,
+                withdrawFence: (_, _) => Task.CompletedTask
             );
             // Meanwhile somebody may have given it another source.
             if (await later.ReadChannelAsync(CancellationToken.None) is not { } channel)

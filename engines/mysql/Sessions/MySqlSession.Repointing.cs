@@ -23,6 +23,11 @@ internal sealed partial class MySqlSession
             source = await addressOf(source, cancellationToken);
         }
         var channel = await ReadOnlyChannelAsync(cancellationToken);
+        if (channel is null || how.WasPrimary)
+        {
+            await withdrawFence(connection, cancellationToken);
+        }
+
         var useTls = how.UseTls
             ?? (channel is null && how.Tls is null ? await ChooseTlsAsync(asked, cancellationToken) : null);
         var word = Dialect.Source;

@@ -14,7 +14,8 @@ internal sealed partial class MySqlSession(
     ConnectionOpener opener,
     MySqlEngineOptions options,
     InstanceProbe probe,
-    InstanceMemory memory
+    InstanceMemory memory,
+    Func<ServerConnection, CancellationToken, Task> withdrawFence
 ) : IInstanceSession, IBinlogSession
 {
     /// <inheritdoc/>
@@ -58,6 +59,7 @@ internal sealed partial class MySqlSession(
     {
         if (!readOnly)
         {
+            await withdrawFence(connection, cancellationToken);
             await RunAsync("making it writable", ReadOnlySwitch.Off, cancellationToken);
             return;
         }
@@ -71,6 +73,7 @@ internal sealed partial class MySqlSession(
         {
             await SemiSyncUnblocker.HelpAsync(
                 switching,
+                connection.Id,
                 () => opener.OpenAsync(Key, options.ConnectTimeout, cancellationToken),
                 options.OperationTimeout,
                 cancellationToken

@@ -6,19 +6,23 @@ namespace Ham4Db.Engines.MySql.Sessions;
 /// Helps a server to become read-only while commits wait for acknowledgements that will not come. Switching read_only waits for such
 /// commits, and new writes wait behind the switch, so that nothing is acknowledged meanwhile. Ending the clients frees MariaDB. MySQL
 /// closes their connections but lets the commits wait on; they end when semi-synchronous replication is switched off, which is safe
-/// only here: their clients are gone and new writes cannot pass the switch.
+/// only here: their clients are gone and new writes cannot pass the switch. So nothing is done unless the process list
+/// shows the switch waiting: one that is still on its way holds no write back.
 /// </summary>
 internal static class SemiSyncUnblocker
 {
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ArrivalPause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Returns when the switch has ended, or when nothing more can be done for it.</summary>
     /// <param name="switching">The statement under way on another connection.</param>
+    /// <param name="connectionId">The id of that connection.</param>
     /// <param name="openHelper">Opens a connection to help over.</param>
     /// <param name="timeout">Bound for each statement of the help.</param>
     /// <param name="cancellationToken">Stops helping.</param>
     public static async Task HelpAsync(
         Task switching,
+        uint connectionId,
         Func<Task<ServerConnection>> openHelper,
         TimeSpan timeout,
         CancellationToken cancellationToken
@@ -37,23 +41,50 @@ internal static class SemiSyncUnblocker
         }
 
         using var helper = await opening;
-        if (await EndsAsync(switching, Grace, cancellationToken))
+        if (!await IsBlockedAsync())
         {
             return;
         }
+
         await ClientConnections.EndAsync(helper, timeout, cancellationToken);
-        if (await EndsAsync(switching, Grace, cancellationToken))
+        var enabled = await SemiSyncSwitch.EnabledAsync(helper, SemiSyncSwitch.Source, timeout, cancellationToken);
+        foreach (var name in enabled)
         {
-            return;
+            if (await IsBlockedAsync())
+            {
+                await ReleaseCommitsAsync(helper, name, switching, timeout, cancellationToken);
+            }
         }
-        foreach (
-            var name in await SemiSyncSwitch.EnabledAsync(helper, SemiSyncSwitch.Source, timeout, cancellationToken)
-        )
+
+        async Task<bool> IsBlockedAsync()
         {
-            await helper.ExecuteAsync($"SET GLOBAL {name} = OFF", timeout, cancellationToken);
-            await EndsAsync(switching, timeout, cancellationToken);
-            await helper.ExecuteAsync($"SET GLOBAL {name} = ON", timeout, cancellationToken);
+            var question =
+                $"SELECT ID FROM information_schema.PROCESSLIST WHERE ID = {connectionId} AND COMMAND = 'Query' AND INFO LIKE 'SET GLOBAL %read_only = ON%'";
+            for (var pause = Grace; !await EndsAsync(switching, pause, cancellationToken); pause = ArrivalPause)
+            {
+                var running = await helper.ExecuteAsync(question, timeout, cancellationToken);
+                if (running.Scalar is not null)
+                {
+                    return true;
+                }
+            }
+
+            return false;
         }
+    }
+
+    // Semi-synchronous replication is switched on again even if the help is canceled in between.
+    private static async Task ReleaseCommitsAsync(
+        ServerConnection helper,
+        string name,
+        Task switching,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        await helper.ExecuteAsync($"SET GLOBAL {name} = OFF", timeout, CancellationToken.None);
+        await Task.WhenAny(switching, Task.Delay(timeout, cancellationToken));
+        await helper.ExecuteAsync($"SET GLOBAL {name} = ON", timeout, CancellationToken.None);
     }
 
     private static void Discard(Task<ServerConnection> opening) =>

@@ -18,7 +18,7 @@ internal sealed class ServerConnection(InstanceKey key, NpgsqlConnection connect
     public bool IsUsable => !_isBroken && connection.State == System.Data.ConnectionState.Open;
 
     /// <inheritdoc/>
-    public Socket? Socket => field ??= DriverSocket.Find<Socket>(connection, "Connector", "_socket");
+    public Socket? Socket { get; } = DriverSocket.Find<Socket>(connection, "Connector", "_socket");
 
     /// <summary>Asks several questions in one round trip.</summary>
     /// <returns>The rows of each, as text; null for NULL.</returns>
@@ -78,6 +78,13 @@ internal sealed class ServerConnection(InstanceKey key, NpgsqlConnection connect
             _isBroken = true;
             throw FailureClassifier.Unreachable(key, exception, duration);
         }
+    }
+
+    /// <summary>Resets the connection, so that the kernel stops retransmitting what the server has not received.</summary>
+    public void Abort()
+    {
+        Socket?.Close(timeout: 0);
+        Dispose();
     }
 
     /// <summary>Closes it without waiting for a server that hangs.</summary>

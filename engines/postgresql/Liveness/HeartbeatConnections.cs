@@ -13,6 +13,7 @@ namespace Ham4Db.Engines.PostgreSql.Liveness;
 internal sealed class HeartbeatConnections(
     InstanceKey key,
     ConnectionOpener opener,
+    FenceCarriers carriers,
     PostgreSqlEngineOptions options,
     ILogger logger
 ) : IDisposable
@@ -24,10 +25,10 @@ internal sealed class HeartbeatConnections(
     private static readonly TimeSpan FencePatience = TimeSpan.FromHours(1);
 
     private readonly KeptConnections<ServerConnection> _kept = new(() =>
-        opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None)
+        carriers.OpenAsync(options.ConnectTimeout, CancellationToken.None)
     );
     private readonly OpeningAttempt<ServerConnection> _opening = new(
-        timeout => opener.OpenAsync(key, timeout, CancellationToken.None),
+        timeout => carriers.OpenAsync(timeout, CancellationToken.None),
         timeout => FailureClassifier.Timeout(key, timeout),
         options.ConnectTimeout
     );
@@ -35,6 +36,8 @@ internal sealed class HeartbeatConnections(
         () => opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None),
         ShutdownListener.ListenAsync
     );
+
+    private readonly PendingFences _fences = new();
 
     private Task<bool>? _fence;
 
@@ -89,12 +92,14 @@ internal sealed class HeartbeatConnections(
     public async Task<bool> TryFenceAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var started = Stopwatch.GetTimestamp();
+        var withdrawal = _fences.NextWithdrawal;
         try
         {
             var pending = Volatile.Read(ref _fence);
             if (pending is null or { IsCompleted: true })
             {
-                pending = FenceAsync(_kept.Take() ?? await _opening.WaitAsync(timeout, cancellationToken));
+                var connection = _kept.Take() ?? await _opening.WaitAsync(timeout, cancellationToken);
+                pending = SendAsync(connection, withdrawal);
                 Volatile.Write(ref _fence, pending);
             }
 
@@ -115,6 +120,10 @@ internal sealed class HeartbeatConnections(
         }
     }
 
+    /// <inheritdoc cref="PendingFences.WithdrawAsync"/>
+    public Task WithdrawFenceAsync(Func<bool, Task> endOnServer, CancellationToken cancellationToken) =>
+        _fences.WithdrawAsync(endOnServer, cancellationToken);
+
     /// <inheritdoc cref="ShutdownWatch{T}.ExplainAsync"/>
     public Task<ProbeFailure> ExplainAsync(
         ProbeFailure failure,
@@ -132,14 +141,22 @@ internal sealed class HeartbeatConnections(
         _watch.Dispose();
     }
 
-    private async Task<bool> FenceAsync(ServerConnection connection)
+    private async Task<bool> SendAsync(ServerConnection connection, CancellationToken withdrawal)
+    {
+        var isFenced = false;
+        await _fences.RunAsync(async () => isFenced = await FenceAsync(connection, withdrawal));
+        return isFenced;
+    }
+
+    private async Task<bool> FenceAsync(ServerConnection connection, CancellationToken withdrawal)
     {
         var started = Stopwatch.GetTimestamp();
         try
         {
+            withdrawal.ThrowIfCancellationRequested();
             // A standby is read-only by itself, and would be so after its promotion too if this were set on it.
             if (
-                await connection.AskAsync("SELECT pg_is_in_recovery()::text", FencePatience, CancellationToken.None)
+                await connection.AskAsync("SELECT pg_is_in_recovery()::text", FencePatience, withdrawal)
                 is [["true" or "t"], ..]
             )
             {
@@ -150,21 +167,21 @@ internal sealed class HeartbeatConnections(
             await connection.AskAsync(
                 "ALTER SYSTEM SET default_transaction_read_only = 'on'",
                 FencePatience,
-                CancellationToken.None
+                withdrawal
             );
-            await connection.AskAsync("SELECT pg_reload_conf()::text", FencePatience, CancellationToken.None);
+            await connection.AskAsync("SELECT pg_reload_conf()::text", FencePatience, withdrawal);
             while (
                 await connection.AskAsync(
                     "SELECT current_setting('default_transaction_read_only')",
                     FencePatience,
-                    CancellationToken.None
+                    withdrawal
                 )
                     is not [["on"], ..]
             )
             {
-                await Task.Delay(5);
+                await Task.Delay(5, withdrawal);
             }
-            var clients = await ClientConnections.EndAsync(connection, FencePatience, CancellationToken.None);
+            var clients = await ClientConnections.EndAsync(connection, FencePatience, withdrawal);
             Log.Fenced(logger, key, (long)Stopwatch.GetElapsedTime(started).TotalMilliseconds, clients.Ended);
             if (clients.Left.Count > 0)
             {
@@ -173,10 +190,15 @@ internal sealed class HeartbeatConnections(
             _kept.Give(connection);
             return true;
         }
+        catch (OperationCanceledException)
+        {
+            connection.Abort();
+            return false;
+        }
         catch (Exception exception) when (exception is InstanceUnreachableException or PostgresException)
         {
             Log.FenceFailed(logger, key, FailureClassifier.Classify(key, exception, options.OperationTimeout).Message);
-            connection.Dispose();
+            connection.Abort();
             return false;
         }
     }

@@ -14,6 +14,11 @@ internal sealed partial class PostgreSqlSession
     /// </remarks>
     public async Task SetReadOnlyAsync(bool readOnly, CancellationToken cancellationToken)
     {
+        if (!readOnly)
+        {
+            await withdrawFence(Connection, cancellationToken);
+        }
+
         var facts = await ReadFactsAsync(cancellationToken);
         if (facts.IsInRecovery && !readOnly)
         {

@@ -17,7 +17,8 @@ internal sealed partial class PostgreSqlSession(
     InstanceProbe probe,
     InstanceMemory memory,
     StandbyLookup standbys,
-    SlotCleaner cleaner
+    SlotCleaner cleaner,
+    Func<ServerConnection, CancellationToken, Task> withdrawFence
 ) : IInstanceSession
 {
     /// <summary>How often a state is looked at that a server reaches by itself.</summary>

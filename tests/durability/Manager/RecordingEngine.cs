@@ -21,6 +21,9 @@ internal sealed class RecordingEngine(IDatabaseEngine engine, Breakpoints breakp
     public Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
         breakpoints.AroundAsync(key, "server fence", () => engine.TryFenceAsync(key, timeout, cancellationToken));
 
+    public Task WithdrawFenceAsync(InstanceKey key, CancellationToken cancellationToken) =>
+        engine.WithdrawFenceAsync(key, cancellationToken);
+
     public async Task<IInstanceSession> OpenSessionAsync(
         InstanceKey key,
         TimeSpan timeout,
