@@ -85,7 +85,7 @@ internal sealed class OperatorScripts(
             StepWithin
         );
         // A replica that has just rejoined may be refused for the lag that it last reported.
-        for (var attempt = 0; attempt < 4 && hasRejoined && cluster.Primary != First; attempt++)
+        for (var attempt = 0; attempt < 10 && hasRejoined && cluster.Primary != First; attempt++)
         {
             await TakeOverAsync(isToFirstPrimary: true);
             await Waits.ForAsync(() => cluster.Primary == First, TimeSpan.FromSeconds(2));

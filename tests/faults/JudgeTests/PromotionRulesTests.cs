@@ -76,6 +76,13 @@ public sealed class PromotionRulesTests
     }
 
     [Fact]
+    public void A_crash_that_the_primary_has_overcome_excuses_no_later_failover()
+    {
+        var facts = Facts(60, Hit(FaultKind.Kill, Old, 10, 11)) with { Acknowledged = [.. Rows(Old, 12, 59)] };
+        Assert.Equal("NeedlessFailover", Judge(facts));
+    }
+
+    [Fact]
     public void A_working_primary_is_not_fenced()
     {
         Fence[] fences = [new Fence(Old, At(50))];

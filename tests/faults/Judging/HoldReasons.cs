@@ -1,4 +1,5 @@
 using Ham4Db.Faults.Tests.Drawing;
+using Ham4Db.Faults.Tests.Manager;
 using Ham4Db.Faults.Tests.Network;
 
 namespace Ham4Db.Faults.Tests.Judging;
@@ -22,10 +23,9 @@ internal static class HoldReasons
         ("is not acknowledged", (facts, at) =>
             facts.Settings.BlockSeconds > 60 && facts.Promotions.Any(promotion => promotion.At <= at)
         ),
-        ("require", MayLoseRows),
-        ("unreachablePrimary", (facts, at) =>
-            IsCut(facts, at) || facts.Strikes.Any(strike => strike.ImpairsHost && strike.Span.Contains(at))
-        ),
+        ("DataLossPolicy is require", MayLoseRows),
+        ("the policy allows no", MayLoseRows),
+        ("unreachablePrimary", StillServesReplica),
         ("deadPrimaryAndReplicas", LacksAllReplicas),
         ("lockedSemiSyncPrimary", WaitsForLostReplica),
         ("noSynchronousStandby", WaitsForLostReplica),
@@ -34,13 +34,24 @@ internal static class HoldReasons
     /// <summary>The times in which a manager gave a reason that was true.</summary>
     public static IEnumerable<Span> Excused(RoundFacts facts) =>
         facts.Testimonies.SelectMany(testimony =>
-        {
-            var texts = testimony.Said.Reasons.Concat(testimony.Said.Findings).ToList();
-            var given = Known
-                .Where(reason => texts.Any(text => text.Contains(reason.Words, StringComparison.Ordinal)))
-                .ToList();
-            return facts.While(testimony.Span, moment => given.Any(reason => reason.IsTrue(facts, moment)));
-        });
+            facts.While(testimony.Span, moment => IsTrue(facts, testimony.Said, moment))
+        );
+
+    private static bool IsTrue(RoundFacts facts, Statement said, TimeSpan at)
+    {
+        // A finding about a former primary explains nothing about the present one.
+        var findings = said.Findings.Where(finding =>
+            finding.EndsWith($" {facts.PrimaryAt(at)}", StringComparison.Ordinal)
+        );
+        var texts = said.Reasons.Concat(findings).ToList();
+        return Known.Any(reason =>
+            texts.Any(text => text.Contains(reason.Words, StringComparison.Ordinal)) && reason.IsTrue(facts, at)
+        );
+    }
+
+    private static bool StillServesReplica(RoundFacts facts, TimeSpan at) =>
+        (IsCut(facts, at) || facts.Strikes.Any(strike => strike.ImpairsHost && strike.Span.Contains(at)))
+        && Replicas(facts, at).Any(replica => facts.Reaches(replica, facts.PrimaryAt(at), at));
 
     private static bool IsCut(RoundFacts facts, TimeSpan at) =>
         facts.Strikes.Any(strike =>

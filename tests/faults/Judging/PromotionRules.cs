@@ -34,7 +34,10 @@ internal static class PromotionRules
     private static IEnumerable<Wrong> OfPromotion(RoundFacts facts, Promotion promotion)
     {
         var term = new Span(facts.TermStart(promotion.At), promotion.At);
-        var troubles = facts.TroublesOf(promotion.From, term).ToList();
+        var troubles = facts
+            .TroublesOf(promotion.From, term)
+            .Where(trouble => !IsOvercome(facts, trouble, promotion))
+            .ToList();
         var what = $"{promotion.To} replaced {promotion.From} at {promotion.At.TotalSeconds:0.0}";
         if (troubles.Count == 0)
         {
@@ -44,7 +47,7 @@ internal static class PromotionRules
             );
             yield return new Wrong(
                 isStale ? WrongKind.StaleDecision : WrongKind.NeedlessFailover,
-                $"{what}, although nothing had happened to it."
+                $"{what}, although it was working."
             );
             yield break;
         }
@@ -64,6 +67,14 @@ internal static class PromotionRules
         {
             yield return new Wrong(WrongKind.NeedlessFailover, $"{what}, although {why}.");
         }
+    }
+
+    /// <summary>The primary went back to work after a trouble, which therefore is no cause for a later failover.</summary>
+    private static bool IsOvercome(RoundFacts facts, Strike trouble, Promotion promotion)
+    {
+        var later = new Span(trouble.Span.To + (2 * Rules.InFlight), promotion.At);
+        return !trouble.IsSetback
+            && facts.Acknowledged.Any(row => row.Server == promotion.From && later.Contains(row.SentAt));
     }
 
     private static string? WhyImpatient(RoundFacts facts, Promotion promotion, List<Strike> troubles)
