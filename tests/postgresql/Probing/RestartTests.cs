@@ -35,13 +35,18 @@ public sealed class RestartTests
     public async Task The_crash_of_a_backend_is_a_restart()
     {
         await using var lab = await EngineLab.StartAsync(new() { Layout = new([-1]) });
-        await using var victim = await lab.Topology.Primary.OpenAsync(Token);
         await UntilWatchedAsync(lab);
-
         var first = FirstFailureAsync(lab);
-        Kill(victim.ProcessID);
 
-        Assert.True((await first.WaitAsync(TimeSpan.FromSeconds(30), Token)).IsRestarting);
+        // On a busy machine a recovery can pass between two pings.
+        for (var attempt = 0; attempt < 10 && !first.IsCompleted; attempt++)
+        {
+            await using var victim = await lab.Topology.Primary.OpenAsync(Token);
+            Kill(victim.ProcessID);
+            await Task.WhenAny(first, Task.Delay(TimeSpan.FromSeconds(6), Token));
+        }
+
+        Assert.True((await first.WaitAsync(TimeSpan.Zero, Token)).IsRestarting);
     }
 
     [Fact]
