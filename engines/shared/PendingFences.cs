@@ -1,6 +1,9 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Ham4Db.Engines.Shared;
 
 /// <summary>The requests to become read-only that this process has sent to one instance, and the work that follows them.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and requests outlive the owner.")]
 internal sealed class PendingFences
 {
     private readonly Lock _lock = new();
