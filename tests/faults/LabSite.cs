@@ -52,6 +52,8 @@ internal sealed class LabSite(LabNetwork network) : IAsyncDisposable
 
     private async Task<bool> IsFoundAsync()
     {
+        // A manager ends if its store is slow to answer at its start; a service manager would start it again.
+        await Managers.StartAsync();
         var answers = await Task.WhenAll(
             Managers.All.SelectMany(manager => _fleets.Select(fleet => KnowsAsync(manager, fleet)))
         );

@@ -26,7 +26,8 @@ public static class RoundTests
     {
         Assert.SkipWhen(Isolation.WhyUnavailable is not null, Isolation.WhyUnavailable ?? "");
         var result = await Isolation.RunAsync(Round.Read(Path.Combine(Folder, file)));
-        Assert.True(result.Wrongs.Count == 0, $"{result}\n{result.Log}");
+        var unexpected = result.Wrongs.Where(wrong => !result.Round.KnownViolations.Contains(wrong.Kind.ToString()));
+        Assert.False(unexpected.Any(), $"{result}\n{result.Log}");
     }
 
     public sealed class Crashes

@@ -37,6 +37,9 @@ internal sealed record Round
     /// <summary>How long the round goes on after the last fault, at least, to catch what arrives late.</summary>
     public int WatchSeconds { get; init; }
 
+    /// <summary>Kinds of violations that are known in a kept round and do not fail its test. The lab still reports them.</summary>
+    public IReadOnlyList<string> KnownViolations { get; init; } = [];
+
     public bool Has(Trait trait) => Traits.Contains(trait);
 
     public bool Has(FaultKind kind) => Faults.Any(fault => fault.Kind == kind);

@@ -87,7 +87,7 @@ internal sealed class ServiceProcess : IAsyncDisposable
     public async Task RestartAsync()
     {
         await StartAsync();
-        if (!await Waits.ForAsync(async () => await Api.GetAsync("me") is not null, TimeSpan.FromSeconds(90)))
+        if (!await Waits.ForAsync(async () => await Api.GetAsync("clusters") is not null, TimeSpan.FromSeconds(90)))
         {
             throw new InvalidOperationException($"The manager {Host} does not answer after its start.");
         }
