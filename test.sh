@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs what the tests need, builds, and runs every suite or those that are named: ./test.sh [suite ...]
+# Installs what the tests need, builds, and runs every suite or those that are named: ./test.sh [--all] [suite ...]
+# --all adds the long matrices, which the default run leaves out.
 # The last line is "N passed, N failed", with ", N skipped" behind it when something was; the exit code is 0 only if nothing failed.
 set -uo pipefail
 cd "$(dirname "$0")"
@@ -20,6 +21,10 @@ declare -A job_of=()
 passed=0 failed=0 skipped=0
 
 main() {
+  if [ "${1:-}" = --all ]; then
+    export HAM4DB_ALL_TESTS=1
+    shift
+  fi
   local suites=("$@") suite
   [ $# -gt 0 ] || suites=("${all[@]}")
   for suite in "${suites[@]}"; do

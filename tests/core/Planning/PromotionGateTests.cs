@@ -37,7 +37,7 @@ public sealed class PromotionGateTests
     [Theory]
     [InlineData(new long[] { 3 }, 60, true)]
     [InlineData(new long[] { 2, 3 }, 60, false)]
-    [InlineData(new long[] { 3, 99 }, 60, false)]
+    [InlineData(new long[] { 3, 0 }, 60, false)]
     [InlineData(new long[] { 3 }, 0, false)]
     [InlineData(null, 60, false)]
     public void An_unreachable_replica_leaves_the_count_only_if_the_primary_reported_it_gone(

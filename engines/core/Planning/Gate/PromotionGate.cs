@@ -69,8 +69,8 @@ public static class PromotionGate
 
         return new(
             BlockerCode.NoQuorum,
-            $"Only {witnesses.Confirming.Count} of {witnesses.Total} replicas confirm that {primary.Key} has failed, and "
-                + $"{witnesses.Majority} must: this manager may be on the minority side of a partition. "
+            $"Only {witnesses.Confirming.Count} of {witnesses.Total} replicas confirm that {primary.Key} has failed. "
+                + "This manager may be on the minority side of a partition. "
                 + $"Missing witnesses: {string.Join(", ", witnesses.Missing)}. {Override(primary)}"
         );
     }
@@ -79,8 +79,8 @@ public static class PromotionGate
     public static PlanBlocker NoWitness(InstanceKey source) =>
         new(
             BlockerCode.NoQuorum,
-            $"{source} does not answer us, but none of its replicas says that it cannot reach it: their receivers are "
-                + "stopped. Start replication on one of them, or force a failover."
+            $"{source} does not answer us, but none of its replicas says that it cannot reach it: their receivers are stopped. "
+                + "Start replication on one of them, or force a failover."
         );
 
     private static PlanBlocker? CheckStore(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
@@ -114,8 +114,8 @@ public static class PromotionGate
 
         return new(
             BlockerCode.FleetOutage,
-            $"More than {limit} primaries are silent at the same time (MaxSimultaneousFailovers), which suggests a "
-                + $"network failure. {Override(primary)}"
+            $"More than {limit} primaries are silent at the same time (MaxSimultaneousFailovers). "
+                + $"That suggests a network failure. {Override(primary)}"
         );
     }
 
@@ -127,12 +127,11 @@ public static class PromotionGate
             return null;
         }
 
-        var state = outage.IsRestarting ? "is restarting" : "is silent";
-        var fleet = outage.SilentPrimaries > 1 ? ", because several primaries are silent" : "";
-        return new(
-            BlockerCode.WithinTolerance,
-            $"{primary.Key} {state} and has {tolerance.TotalSeconds:0.#} s to return{fleet}. {Override(primary)}"
-        );
+        var state = outage.IsRestarting
+            ? $"{primary.Key} is restarting and has {tolerance.TotalSeconds:0.#} s to return."
+            : $"{primary.Key} is silent and has {tolerance.TotalSeconds:0.#} s to return.";
+        var fleet = outage.SilentPrimaries > 1 ? " Several primaries are silent." : "";
+        return new(BlockerCode.WithinTolerance, $"{state}{fleet} {Override(primary)}");
     }
 
     private static PlanBlocker? CheckManagers(ClusterMember primary, PrimaryOutage outage, GatePolicy policy)
@@ -170,8 +169,8 @@ public static class PromotionGate
 
         return new(
             BlockerCode.MayBeWritable,
-            $"{primary.Key} cannot be fenced and may still acknowledge writes without its replicas, and DataLossPolicy "
-                + $"is require. {Override(primary)}"
+            $"{primary.Key} cannot be fenced and may still acknowledge writes without its replicas. "
+                + $"DataLossPolicy is require. {Override(primary)}"
         );
     }
 

@@ -26,8 +26,9 @@ public sealed record Witnesses(IReadOnlyList<InstanceKey> Confirming, IReadOnlyL
     public static Witnesses OfFailure(ClusterTopology topology, ClusterMember primary)
     {
         var replicas = topology.ReplicasOf(primary.Key);
+        var clients = new ReportedClients(primary.Snapshot, replicas);
         var counted = replicas.Where(r =>
-            CannotConnect(r) || !(IsDowntimedByOperator(r) || IsReportedGone(r, primary, replicas))
+            CannotConnect(r) || !(IsDowntimedByOperator(r) || IsReportedGone(r, primary, clients))
         );
         return Split(counted, r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: false });
     }
@@ -58,24 +59,12 @@ public sealed record Witnesses(IReadOnlyList<InstanceKey> Confirming, IReadOnlyL
     private static bool IsDowntimedByOperator(ClusterMember replica) =>
         replica.Downtime is { Reason: not Downtime.LostInRecovery };
 
-    private static bool IsReportedGone(
-        ClusterMember replica,
-        ClusterMember primary,
-        IReadOnlyList<ClusterMember> replicas
-    )
+    private static bool IsReportedGone(ClusterMember replica, ClusterMember primary, ReportedClients clients)
     {
-        if (primary.Snapshot.ReplicationClients is not { } clients)
-        {
-            return false;
-        }
-
-        // A client that cannot be identified may be this replica.
-        var mayBeListed = clients.Any(client => client.Is(replica) || !replicas.Any(client.Is));
-
         // A replica that was running at the time of the report may only have been about to connect.
         var wasAway =
             replica.Snapshot.Replication is { Receiver: ReplicationThreadState.Stopped }
             || (!replica.IsLastCheckValid && replica.Snapshot.SeenAt + ProbeRound < primary.Snapshot.SeenAt);
-        return !mayBeListed && wasAway;
+        return wasAway && clients.IsGone(replica);
     }
 }

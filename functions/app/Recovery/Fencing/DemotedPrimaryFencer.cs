@@ -75,7 +75,11 @@ public sealed class DemotedPrimaryFencer(
         var isStopped = await engine.TryFenceAsync(snapshot.Key, StopTimeout, cancellationToken);
         if (isStopped)
         {
-            await AuditAsync(snapshot.Key, "stopped.", cancellationToken);
+            await AuditAsync(
+                snapshot.Key,
+                $"{snapshot.Key} came back writable after it was demoted and was stopped.",
+                cancellationToken
+            );
         }
     }
 
@@ -101,7 +105,11 @@ public sealed class DemotedPrimaryFencer(
 
         var left = await fence.CloseAsync(session, cancellationToken);
         var rest = left.Count == 0 ? "" : " " + WriteFence.Describe(snapshot.Key, left);
-        await AuditAsync(snapshot.Key, $"made read-only.{rest}", cancellationToken);
+        await AuditAsync(
+            snapshot.Key,
+            $"{snapshot.Key} came back writable after it was demoted and was made read-only.{rest}",
+            cancellationToken
+        );
     }
 
     /// <summary>The demotion as the store has it now; null if there is none to enforce.</summary>
@@ -127,11 +135,6 @@ public sealed class DemotedPrimaryFencer(
         return isLeftToRecovery ? null : demoted;
     }
 
-    private Task AuditAsync(InstanceKey key, string result, CancellationToken cancellationToken) =>
-        cluster.AuditAsync(
-            "fence-demoted-primary",
-            key,
-            $"{key} came back writable after it was demoted and was {result}",
-            cancellationToken
-        );
+    private Task AuditAsync(InstanceKey key, string message, CancellationToken cancellationToken) =>
+        cluster.AuditAsync("fence-demoted-primary", key, message, cancellationToken);
 }

@@ -1,6 +1,7 @@
 /** Steps of recoveries, by the names that the service gives them. */
 export const steps = {
   'step.fence-old-primary': 'Fence the old primary',
+  'step.confirm-fence': 'Confirm the fence',
   'step.stop-receiver': 'Stop receiving',
   'step.catch-up': 'Catch up',
   'step.demote-old-primary': 'Demote the old primary',

@@ -2,6 +2,7 @@ import type { steps } from './en-steps';
 
 export const stepsZhCN: Record<keyof typeof steps, string> = {
   'step.fence-old-primary': '隔离旧主库',
+  'step.confirm-fence': '确认隔离',
   'step.stop-receiver': '停止接收',
   'step.catch-up': '追赶',
   'step.demote-old-primary': '降级旧主库',
