@@ -18,9 +18,6 @@ internal sealed record Fault(FaultKind Kind, FaultTarget Target, int AfterMillis
 
     /// <summary>For <see cref="FaultKind.ClockStep"/>: the size of the step; negative for backward.</summary>
     public int StepSeconds { get; init; }
-
-    /// <summary>For <see cref="FaultKind.Takeover"/>: the first primary is to get its role back.</summary>
-    public bool IsToFirstPrimary { get; init; }
 }
 
 /// <summary>What a network fault does to packets.</summary>

@@ -57,7 +57,7 @@ internal sealed class FaultRunner(LabCluster cluster, ManagerGroup managers, Lab
                 await CutAsync(fault, "", network.Around(fault.Sides!, fault.Mode));
                 break;
             case FaultKind.Takeover:
-                _returns.Add(script.TakeOverAsync(fault.IsToFirstPrimary));
+                _returns.Add(script.TakeOverAsync(isToFirstPrimary: false));
                 break;
             case FaultKind.SqlFailback:
                 await script.FailBackAsync();
