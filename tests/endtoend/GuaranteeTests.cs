@@ -139,6 +139,19 @@ public sealed class GuaranteeTests
         Assert.Equal(0, await old.QueryAsync<int>("SELECT @@read_only", Cancelled));
     }
 
+    [Fact]
+    public async Task A_takeover_right_after_another_starts_from_the_new_primary()
+    {
+        await using var fleet = await Fleet.StartAsync(Servers, cancellationToken: Cancelled);
+        using var api = new FleetApi(fleet);
+
+        foreach (var successor in new[] { 1, 2, 0, 1 })
+        {
+            await api.OkAsync($"graceful-master-takeover-auto/{api.Path(0)}/{api.Path(successor)}");
+            Assert.Equal(0, await fleet.Server(successor).QueryAsync<int>("SELECT @@read_only", Cancelled));
+        }
+    }
+
     private static async Task<Fleet> StartInNamespacesAsync(Func<Ham4DbOptions, Ham4DbOptions> configure)
     {
         Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));

@@ -159,8 +159,14 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
             Recovery = request,
         };
 
-    private static InstanceKey PrimaryOf(ClusterView view) =>
-        view.Primary?.Key ?? throw OperationException.Refused($"Cluster {view.Record.Name} has no known primary.");
+    private static InstanceKey PrimaryOf(ClusterView view)
+    {
+        var primary = view.Topology.Primary
+            ?? throw OperationException.Refused($"Cluster {view.Record.Name} has no known primary.");
+
+        // Right after a promotion, the stored probes still show the primary that it replaced.
+        return view.State.LatestPromotion is { } latest && !latest.Precedes(primary) ? latest.Key : primary.Key;
+    }
 
     private static void EnsureMember(ClusterView view, InstanceKey? designated)
     {

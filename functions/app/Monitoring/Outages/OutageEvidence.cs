@@ -22,7 +22,9 @@ public sealed class OutageEvidence(
     /// <summary>Tells the other clusters' monitors and the other managers whether an instance is a silent primary.</summary>
     public void Publish(InstanceProbeState instance)
     {
-        if (instance.Outage is { IsProcessDown: false } outage && IsReplaceable(instance.Key))
+        var outage = instance.Outage;
+        outage?.WasPrimary |= IsReplaceable(instance.Key);
+        if (outage is { IsProcessDown: false, WasPrimary: true })
         {
             suspicions.Suspect(instance.Key, outage.Since);
         }
@@ -54,6 +56,8 @@ public sealed class OutageEvidence(
             .Concat(suspicions.Own)
             .Where(suspect => suspect.Key != key && (suspect.SilentFor - duration).Duration() < SameEvent)
             .DistinctBy(suspect => suspect.Key);
+        var silentPrimaries = 1 + silentTogether.Count();
+        outage.NoteSilentPrimaries(silentPrimaries, time.GetSteadyNow());
         var isUnanswered = others.Exists(manager => !manager.Reaches.Contains(key) && !manager.Misses.Contains(key));
         return new PrimaryOutage
         {
@@ -61,7 +65,7 @@ public sealed class OutageEvidence(
             IsProcessDown = outage.IsProcessDown,
             IsRestarting = outage.IsRestarting,
             FencesItself = selfFencing.AppliesTo(key),
-            SilentPrimaries = 1 + silentTogether.Count(),
+            SilentPrimaries = silentPrimaries,
             ReachedBy = [.. others.Where(manager => manager.Reaches.Contains(key)).Select(manager => manager.Name)],
             AwaitsManagers = isUnanswered && duration < FailoverTimeouts.ManagerOpinions,
         };

@@ -11,6 +11,7 @@ public sealed class OutageState(DateTimeOffset since)
 
     private DateTimeOffset? _closedSince;
     private DateTimeOffset? _heardAt;
+    private int _silentPrimaries;
     private Dictionary<InstanceKey, BinlogCoordinates> _received = [];
     private bool _haveReplicasOutlasted;
 
@@ -25,6 +26,9 @@ public sealed class OutageState(DateTimeOffset since)
 
     /// <summary>Its host closes our connections, and nothing suggests that a firewall does so.</summary>
     public bool IsProcessDown => _closedSince is not null && (IsRestarting || !_haveReplicasOutlasted);
+
+    /// <summary>It was its cluster's primary at some time in this outage, so it counts among the silent primaries.</summary>
+    public bool WasPrimary { get; set; }
 
     /// <summary>Records why a ping failed.</summary>
     public void Note(ProbeFailure failure, DateTimeOffset now)
@@ -53,5 +57,19 @@ public sealed class OutageState(DateTimeOffset since)
         }
 
         _received = received;
+    }
+
+    /// <summary>
+    /// Records how many primaries are silent together. When one returns, the network is healing and the others are
+    /// about to follow, so their tolerance starts again.
+    /// </summary>
+    public void NoteSilentPrimaries(int count, DateTimeOffset now)
+    {
+        if (count < _silentPrimaries)
+        {
+            NoteHeard(now);
+        }
+
+        _silentPrimaries = count;
     }
 }

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Inventory;
 
 namespace Ham4Db.Functions.Recovery.Failover;
@@ -25,18 +26,47 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
                 continue;
             }
 
-            var topology = await reader.ProbeAsync(
-                input.Ticket.ClusterId,
-                FailoverTimeouts.Probe,
-                dead: null,
-                cancellationToken
-            );
-            var away = time.GetElapsedTime(started) + input.Request.Outage?.Duration;
-            if (IsIntact(topology, old, away))
+            var isIntact = await IsIntactAsync(input, time.GetElapsedTime(started), cancellationToken);
+            if (isIntact)
             {
                 return;
             }
         }
+    }
+
+    /// <summary>Pings the old primary once.</summary>
+    /// <param name="request">The recovery's request.</param>
+    /// <param name="seenBy">The process that last found it dead, which need not wait long.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task<LivenessOutcome> PingAsync(
+        RecoveryRequest request,
+        string seenBy,
+        CancellationToken cancellationToken
+    )
+    {
+        var old = request.Primary;
+        var timeout = Evidence.Patience(seenBy, FailoverTimeouts.DeadPrimary);
+        var answer = await engines.For(old).PingAsync(old, timeout, cancellationToken);
+
+        // A server that refused connections and no longer does may be back, and a login takes longer than a ping.
+        var mayBeBack = request.Outage is { IsProcessDown: true } && answer.Failure?.Kind == ProbeFailureKind.Timeout;
+        return mayBeBack ? await engines.For(old).PingAsync(old, Evidence.Patient, cancellationToken) : answer;
+    }
+
+    /// <summary>Whether the old primary answers and has everything that its replicas have received.</summary>
+    /// <param name="input">The failover.</param>
+    /// <param name="waited">How long the caller has waited since the failover was decided.</param>
+    /// <param name="cancellationToken">Stops the probes.</param>
+    public async Task<bool> IsIntactAsync(RecoveryStepInput input, TimeSpan waited, CancellationToken cancellationToken)
+    {
+        var topology = await reader.ProbeAsync(
+            input.Ticket.ClusterId,
+            FailoverTimeouts.Probe,
+            dead: null,
+            cancellationToken
+        );
+        var away = input.Request.Outage is { IsProcessDown: false } outage ? outage.Duration + waited : (TimeSpan?)null;
+        return IsIntact(topology, input.Plan!.OldPrimary, away);
     }
 
     private static bool IsIntact(ClusterTopology topology, InstanceKey key, TimeSpan? away)

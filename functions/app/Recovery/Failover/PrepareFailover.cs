@@ -23,6 +23,7 @@ public sealed class PrepareFailover(
     FleetStore store,
     GateCheck gate,
     OldPrimaryFence fence,
+    OldPrimaryReturn oldPrimary,
     RecoveryTimeline timeline,
     LostEventCounter losses,
     SelfFencingWait selfFencing,
@@ -114,8 +115,7 @@ public sealed class PrepareFailover(
     private async Task<Observation> ObserveAsync(RecoveryStepInput input, CancellationToken cancellationToken)
     {
         var failed = input.Request.Primary;
-        var pingTimeout = Evidence.Patience(input.Request.SeenBy, FailoverTimeouts.DeadPrimary);
-        var ping = engines.For(failed).PingAsync(failed, pingTimeout, cancellationToken);
+        var ping = oldPrimary.PingAsync(input.Request, input.Request.SeenBy, cancellationToken);
         var silent = FindStillSilentAsync(input.Request.SilentReplicas, cancellationToken);
         var stopped = timeline.BegunAsync(input.Ticket, RecoveryTimeline.StopReceiver, cancellationToken);
         var probed = await reader.ProbeAsync(input.Ticket.ClusterId, ProbeTimeout(input), failed, cancellationToken);
@@ -155,8 +155,11 @@ public sealed class PrepareFailover(
             return Refuse(input, seen, dead.Reason);
         }
 
+        var outage = request.Outage is { } earlier ? earlier with { IsProcessDown = IsDown(request, seen.Ping) } : null;
+        var current = request with { Outage = outage };
+
         // Once this recovery has stopped the receivers, they can no longer testify. They did before it stopped them.
-        if (!seen.HasIsolated && gate.Refuse(request, seen.WithSilentDisconnected()) is { } blocker)
+        if (!seen.HasIsolated && gate.Refuse(current, seen.WithSilentDisconnected()) is { } blocker)
         {
             return Refuse(input, seen, $"{blocker.Reason} Nothing was changed.");
         }

@@ -108,7 +108,7 @@ public sealed class PromoteCandidate(
         {
             await claim.TakenAsync();
             await GetReadyAsync(input, candidate, claim, wasBegun, cancellationToken);
-            await CheckOldPrimaryAsync(input, cancellationToken);
+            await CheckOldPrimaryAsync(input, wasBegun, cancellationToken);
             await candidate.ChangeAsync(
                 RecoveryTimeline.Promote,
                 $"Promote {candidate.Key}: reset replication and make it writable.",
@@ -169,9 +169,7 @@ public sealed class PromoteCandidate(
         {
             if (returning is { IsCompletedSuccessfully: true })
             {
-                throw new RecoverySupersededException(
-                    $"{input.Plan!.OldPrimary} answers again and has every transaction, so it keeps its role; nobody was promoted."
-                );
+                throw KeepsRole(input.Plan!.OldPrimary);
             }
         }
     }
@@ -201,11 +199,19 @@ public sealed class PromoteCandidate(
     }
 
     // The old primary may have returned since it was found dead, especially before a second run.
-    private async Task CheckOldPrimaryAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    private async Task CheckOldPrimaryAsync(RecoveryStepInput input, bool wasBegun, CancellationToken cancellationToken)
     {
         var old = input.Plan!.OldPrimary;
-        var timeout = Evidence.Patience(input.PreparedBy, FailoverTimeouts.DeadPrimary);
-        var answer = await engines.For(old).PingAsync(old, timeout, cancellationToken);
+        var answer = await oldPrimary.PingAsync(input.Request, input.PreparedBy, cancellationToken);
+        if (answer.IsWritable == false && !input.Request.ReplacesLiving && !wasBegun)
+        {
+            var isIntact = await oldPrimary.IsIntactAsync(input, TimeSpan.Zero, cancellationToken);
+            if (isIntact)
+            {
+                throw KeepsRole(old);
+            }
+        }
+
         if (answer.IsWritable != true)
         {
             return;
@@ -224,4 +230,7 @@ public sealed class PromoteCandidate(
             cancellationToken
         );
     }
+
+    private static RecoverySupersededException KeepsRole(InstanceKey old) =>
+        new($"{old} answers again and has every transaction, so it keeps its role; nobody was promoted.");
 }
