@@ -27,7 +27,10 @@ public sealed record SemiSyncStatus
     /// <summary>Milliseconds that a commit waits before it falls back to asynchronous.</summary>
     public long TimeoutMilliseconds { get; init; }
 
-    /// <summary>A commit goes on without a copy where no synchronous standby is there (openGauss: most_available_sync).</summary>
+    /// <summary>
+    /// A commit can succeed without a copy, whatever the timeout: by most_available_sync (openGauss), by wait_no_replica=OFF
+    /// (MySQL, MariaDB), or by the synchronous_commit of a role or database (PostgreSQL).
+    /// </summary>
     public bool GoesOnAlone { get; init; }
 
     /// <summary>The wait point is after the binary log sync and before the storage commit (lossless).</summary>

@@ -18,6 +18,8 @@ internal static class ProbeStatements
         "rpl_semi_sync_source_timeout",
         "rpl_semi_sync_source_wait_for_replica_count",
         "rpl_semi_sync_source_wait_point",
+        "rpl_semi_sync_source_wait_no_replica",
+        "rpl_semi_sync_master_wait_no_slave",
         "server_uid",
         "wsrep_on",
         "wsrep_cluster_name",

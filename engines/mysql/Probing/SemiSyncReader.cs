@@ -28,6 +28,10 @@ internal static class SemiSyncReader
             IsLossless = values
                 .Text("rpl_semi_sync_source_wait_point", "rpl_semi_sync_master_wait_point")
                 .Equals("AFTER_SYNC", StringComparison.OrdinalIgnoreCase),
+            GoesOnAlone =
+                values.Text("rpl_semi_sync_source_wait_no_replica", "rpl_semi_sync_master_wait_no_slave")
+                    is "OFF"
+                        or "0",
             Priority = priority,
         };
 

@@ -24,7 +24,9 @@ internal static class ProbeStatements
           current_setting('restore_command'),
           CASE WHEN pg_is_in_recovery() THEN pg_snapshot_xmax(pg_current_snapshot())::text END,
           CASE WHEN pg_is_in_recovery() THEN to_char(pg_last_xact_replay_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') END,
-          next_xid, redo_lsn::text, timeline_id::text
+          next_xid, redo_lsn::text, timeline_id::text,
+          EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) setting
+            WHERE setting ~* '^synchronous_commit=(off|local|false|no|0)$')::text
         FROM pg_control_checkpoint()
         """;
 

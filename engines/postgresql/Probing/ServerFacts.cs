@@ -41,6 +41,10 @@ internal sealed class ServerFacts(string?[] row)
     public long ApplyDelaySeconds => (Number(15) ?? 0) / 1000;
     public string SynchronousStandbyNames => Text(16);
     public string SynchronousCommit => Text(17);
+
+    /// <summary>A role or a database has its own synchronous_commit, with which its commits wait for no standby.</summary>
+    public bool HasAsynchronousWriters => Text(26) is "true" or "t";
+
     public string ClusterName => Text(18);
 
     /// <summary>The name under which it shows itself at a source.</summary>

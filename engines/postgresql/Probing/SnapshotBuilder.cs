@@ -165,6 +165,7 @@ internal sealed class SnapshotBuilder(
             ReplicaActive = facts.IsInRecovery && receiver is ["streaming", ..],
             WaitForReplicaCount = _waited.Count,
             ConnectedReplicas = senders.Count(s => s is { IsStandby: true, IsStreaming: true, IsWaitedFor: true }),
+            GoesOnAlone = waits && facts.HasAsynchronousWriters,
             IsLossless = facts.SynchronousCommit is "on" or "remote_apply",
             StandbyName = facts.IsInRecovery ? facts.StandbyName : "",
             SynchronousStandbyNames = facts.IsInRecovery ? "" : facts.SynchronousStandbyNames,

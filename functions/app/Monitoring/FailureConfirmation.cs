@@ -71,6 +71,7 @@ public sealed class FailureConfirmation(
         if (areConnected)
         {
             source.Outage?.NoteReplicasConnected(time.GetSteadyNow());
+            source.Outage?.NoteReceived(replicas.Select(r => r.Member), time.GetSteadyNow());
         }
 
         var answer = await again;

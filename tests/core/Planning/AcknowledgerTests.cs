@@ -64,6 +64,41 @@ public class AcknowledgerTests
         AssertVerdict(isSafe, fleet, lost, TestFleet.Key(1));
     }
 
+    [Theory, InlineData(3600, true), InlineData(5, false)]
+    public void A_replica_that_restarted_since_the_last_check_proves_nothing(int uptime, bool isSafe)
+    {
+        var fleet = TestFleet
+            .Oracle(2)
+            .Snapshot([2, 3], s => s with { SeenAt = TestFleet.Now.AddSeconds(20), UptimeSeconds = 3600, SemiSync =
+                        new() { ReplicaEnabled = true } })
+            .Snapshot([2], s => s with { UptimeSeconds = uptime })
+            .Snapshot([1], s => s with { SemiSync = Waiting(1) });
+
+        AssertVerdict(isSafe, fleet, lost: 0, TestFleet.Key(1));
+    }
+
+    [Fact]
+    public void A_primary_whose_commits_need_not_wait_may_have_lost_some_and_may_still_acknowledge()
+    {
+        var fleet = TestFleet
+            .Oracle(2)
+            .Invalid(1)
+            .FailsToConnect(2, 3)
+            .Snapshot([1], s => s with { SemiSync = Waiting(1) with { GoesOnAlone = true } });
+        var outage = new PrimaryOutage { Duration = TimeSpan.FromMinutes(1) };
+
+        var plan = RecoveryPlanner.PlanDeadPrimary(fleet.Topology, TestFleet.Key(1), new RecoveryPolicy());
+        var refusal = PromotionGate.CheckFailover(
+            fleet.Topology,
+            fleet[1],
+            outage,
+            new GatePolicy { DataLoss = DataLossPolicy.Require }
+        );
+
+        Assert.Equal(LossVerdict.Possible, plan.Loss.Verdict);
+        Assert.Equal(BlockerCode.MayBeWritable, refusal?.Code);
+    }
+
     static SemiSyncStatus Waiting(int count) =>
         new()
         {

@@ -21,6 +21,22 @@ public sealed class RiskTests
     }
 
     [Fact]
+    public async Task A_role_whose_commits_do_not_wait_is_noticed()
+    {
+        await using var lab = await EngineLab.StartAsync(
+            new PostgreSqlTopologyOptions { Layout = new TopologyLayout([-1, 0]), SynchronousStandbyNames = "n2" }
+        );
+        Assert.False((await lab.ProbeAsync(0)).SemiSync.GoesOnAlone);
+
+        await lab.Topology.Primary.ExecuteAsync(
+            $"ALTER ROLE {PostgreSqlAccounts.AppUser} SET synchronous_commit = local",
+            Cancelled
+        );
+
+        Assert.True((await lab.ProbeAsync(0)).SemiSync.GoesOnAlone);
+    }
+
+    [Fact]
     public async Task What_is_set_badly_is_told()
     {
         await using var lab = await EngineLab.StartAsync(

@@ -40,6 +40,20 @@ sealed class Acknowledgers
         return [.. silent.Select(member => member.Key.ToString()), .. others];
     }
 
+    /// <summary>
+    /// The acknowledgers that have restarted since the primary's last check. MySQL and MariaDB can discard the relay
+    /// log at startup, and with it commits that were acknowledged but not applied.
+    /// </summary>
+    public IReadOnlyList<InstanceKey> FindRestarted() =>
+        [
+            .. _direct
+                .Where(member =>
+                    member is { IsLastCheckValid: true, Key.Engine: DatabaseEngine.MySql } && IsWaitedFor(member)
+                )
+                .Where(member => member.Snapshot.FindStart() > _primary.SeenAt + ProbeRound)
+                .Select(member => member.Key),
+        ];
+
     // The times only add suspects: a replica that ran after the primary's last report may have connected since.
     bool MayHaveAcknowledged(ClusterMember member) =>
         IsWaitedFor(member) && (IsListed(member) || member.Snapshot.SeenAt + ProbeRound >= _primary.SeenAt);

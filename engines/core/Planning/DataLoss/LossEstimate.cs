@@ -108,8 +108,13 @@ static class LossEstimate
             return $"{old.Key} did not show which standbys acknowledged its commits, because the account lacks pg_monitor";
         }
         var silent = acknowledgers.FindUnreachable();
-        return silent.Count >= waited
-            ? $"{old.Key} waited for {waited} of its replicas, and {string.Join(", ", silent)}, which may hold the only copy, cannot be reached"
+        if (silent.Count >= waited)
+        {
+            return $"{old.Key} waited for {waited} of its replicas, and {string.Join(", ", silent)}, which may hold the only copy, cannot be reached";
+        }
+        var restarted = acknowledgers.FindRestarted();
+        return silent.Count + restarted.Count >= waited
+            ? $"{string.Join(", ", restarted)} restarted after the last check of {old.Key}, and may have discarded relay logs"
             : null;
     }
 
@@ -138,6 +143,13 @@ static class LossEstimate
         if (WhyUncertain(context) is { } why)
         {
             return ($"{why}: acknowledged transactions may be lost.", false);
+        }
+        if (old.Snapshot.SemiSync.GoesOnAlone)
+        {
+            return (
+                $"The settings of {old.Key} let some commits succeed without a replica: acknowledged transactions may be lost.",
+                false
+            );
         }
         if (old.Snapshot.SemiSync.TimeoutMilliseconds is > 0 and < ShortestSafeTimeout and var timeout)
         {

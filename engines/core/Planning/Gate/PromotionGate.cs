@@ -176,7 +176,7 @@ public static class PromotionGate
 
     private static bool WaitsForReplicas(InstanceSnapshot primary) =>
         ClusterTopology.DurabilityOf(primary) != DurabilityClass.Asynchronous
-        && primary.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout;
+        && primary.SemiSync is { GoesOnAlone: false, TimeoutMilliseconds: 0 or >= LossEstimate.ShortestSafeTimeout };
 
     private static string Override(ClusterMember primary) => $"To proceed anyway, run 'ham4db recover {primary.Key}'.";
 }

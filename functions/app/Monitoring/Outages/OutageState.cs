@@ -51,7 +51,11 @@ public sealed class OutageState(DateTimeOffset since)
         var received = replicas
             .Where(r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true })
             .ToDictionary(r => r.Key, r => r.Snapshot.Replication!.Read);
-        if (received.Any(pair => _received.TryGetValue(pair.Key, out var before) && before != pair.Value))
+        var hasMoved = received.Any(pair => _received.TryGetValue(pair.Key, out var before) && before != pair.Value);
+
+        // A source that had been serving its replicas all through our outage has only now failed for them.
+        var hasJustLostReplicas = _heardAt is not null && _received.Count > 0 && received.Count == 0;
+        if (hasMoved || hasJustLostReplicas)
         {
             NoteHeard(now);
         }
