@@ -11,6 +11,9 @@ public sealed record RecoveryPolicy
     /// <summary>A person insists: what is only doubtful, and no known loss, does not forbid it.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>The old primary kept running long after its last probe, which therefore proves nothing.</summary>
+    public bool OldPrimaryRanUnseen { get; init; }
+
     /// <summary>The new primary must be in the old one's data centre.</summary>
     public bool PreventCrossDataCenter { get; init; }
 

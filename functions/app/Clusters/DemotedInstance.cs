@@ -57,6 +57,9 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>The server that was to replace it; null in rows of releases that did not record it.</summary>
     public InstanceKey? Successor { get; init; }
 
+    /// <summary>The successor and the replicas that were moved to it; empty until the promotion has completed.</summary>
+    public IReadOnlyList<InstanceKey> Moved { get; init; } = [];
+
     /// <summary>It could not be fenced when it was demoted, and nobody has seen it read-only since.</summary>
     public bool IsUnfenced { get; init; }
 

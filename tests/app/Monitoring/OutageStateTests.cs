@@ -35,6 +35,7 @@ public sealed class OutageStateTests
         _outage.NoteReceived([replica.AsDisconnected()], At(25));
 
         Assert.Equal(At(quietSince), _outage.QuietSince);
+        Assert.Equal(wasHeard, _outage.RanUnseen);
     }
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class ActingPrimaryTests
 
     [Fact]
     public void It_is_not_while_the_promotion_of_the_successor_may_still_complete() =>
-        Assert.Equal(DemotionVerdict.Stands, Judge(Promoted(), wasPromoted: false));
+        Assert.Equal(DemotionVerdict.Stands, Judge(Promoted(), moved: []));
 
     [Fact]
     public void With_a_dead_successor_only_a_replica_that_was_moved_back_counts()
@@ -43,14 +43,19 @@ public sealed class ActingPrimaryTests
         var fleet = Promoted().Invalid(2).Member([2], m => m with { RefusesConnections = true });
         Assert.Equal(DemotionVerdict.IsPrimary, Judge(fleet));
 
-        var lost = new Downtime("ham4db", Downtime.LostInRecovery, TestFleet.Now, TestFleet.Now.AddDays(1));
-        Assert.Equal(DemotionVerdict.Stands, Judge(fleet.Member([3], m => m with { Downtime = lost })));
+        Assert.Equal(DemotionVerdict.Stands, Judge(fleet, moved: [2]));
+        Assert.Equal(DemotionVerdict.Stands, Judge(fleet.Downtimed(3), moved: [2]));
     }
 
     private static TestFleet Demoted() => TestFleet.Oracle(2).Member([1], m => m with { IsDemoted = true });
 
     private static TestFleet Promoted() => Demoted().Snapshot([2], s => s with { Replication = null });
 
-    private static DemotionVerdict Judge(TestFleet fleet, bool wasPromoted = true) =>
-        ActingPrimary.Judge(fleet.Topology, TestFleet.Key(1), TestFleet.Key(2), wasPromoted);
+    private static DemotionVerdict Judge(TestFleet fleet, int[]? moved = null) =>
+        ActingPrimary.Judge(
+            fleet.Topology,
+            TestFleet.Key(1),
+            TestFleet.Key(2),
+            [.. (moved ?? [2, 3]).Select(TestFleet.Key)]
+        );
 }

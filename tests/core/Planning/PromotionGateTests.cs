@@ -139,6 +139,7 @@ public sealed class PromotionGateTests
         var require = Defaults with { DataLoss = DataLossPolicy.Require };
         Assert.Equal(passes ? null : BlockerCode.MayBeWritable, Check(fleet, LongSilent, require)?.Code);
         Assert.Null(Check(fleet, Killed, require));
+        Assert.NotNull(Check(fleet, LongSilent with { RanUnseen = true }, require));
     }
 
     [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4), InlineData(5)]

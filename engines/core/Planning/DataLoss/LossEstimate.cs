@@ -144,6 +144,13 @@ static class LossEstimate
         {
             return ($"{why}: acknowledged transactions may be lost.", false);
         }
+        if (context.Policy.OldPrimaryRanUnseen)
+        {
+            return (
+                $"{old.Key} kept running after its last check, and may have stopped waiting for replicas: acknowledged transactions may be lost.",
+                false
+            );
+        }
         if (old.Snapshot.SemiSync.GoesOnAlone)
         {
             return (

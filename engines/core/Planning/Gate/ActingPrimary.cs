@@ -12,12 +12,12 @@ public static class ActingPrimary
     /// <param name="topology">The cluster, freshly probed.</param>
     /// <param name="key">The demoted server.</param>
     /// <param name="successor">The server that was to replace it; null if unknown.</param>
-    /// <param name="wasPromoted">The promotion of the successor is known to have completed.</param>
+    /// <param name="moved">The successor and the replicas that followed it; empty unless its promotion completed.</param>
     public static DemotionVerdict Judge(
         ClusterTopology topology,
         InstanceKey key,
         InstanceKey? successor,
-        bool wasPromoted
+        IReadOnlyCollection<InstanceKey> moved
     )
     {
         if (
@@ -48,8 +48,7 @@ public static class ActingPrimary
         // the successor and was moved back shows that somebody decided on a failback.
         var clients = demoted.Snapshot.ReplicationClients ?? [];
         var reported = others.Where(m => !m.IsLastCheckValid && clients.Any(client => client.Is(m)));
-        var wasFailedBack =
-            wasPromoted && followers.Concat(reported).Any(m => m.Downtime?.Reason != Downtime.LostInRecovery);
+        var wasFailedBack = followers.Concat(reported).Any(m => moved.Contains(m.Key));
         if (!wasFailedBack)
         {
             return DemotionVerdict.Stands;

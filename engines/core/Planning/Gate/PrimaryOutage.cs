@@ -17,6 +17,9 @@ public sealed record PrimaryOutage : StoredRecord
     /// <summary>The server announced a shutdown, or said that it is starting or recovering.</summary>
     public bool IsRestarting { get; init; }
 
+    /// <summary>It kept serving its replicas long after its last probe, so its settings may have changed since.</summary>
+    public bool RanUnseen { get; init; }
+
     /// <summary>An agent stops the server when it is cut off, and the failover waits for that.</summary>
     public bool FencesItself { get; init; }
 

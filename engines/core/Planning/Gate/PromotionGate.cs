@@ -162,7 +162,7 @@ public static class PromotionGate
             return null;
         }
 
-        if (WaitsForReplicas(primary.Snapshot))
+        if (WaitsForReplicas(primary.Snapshot) && !outage.RanUnseen)
         {
             return null;
         }

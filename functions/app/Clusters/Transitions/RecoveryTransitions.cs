@@ -156,7 +156,12 @@ internal static class RecoveryTransitions
                     : state.Downtimes,
             Demoted =
                 outcome.IsSuccessful || outcome.StaysDemoted
-                    ? state.Demoted
+                    ?
+                    [
+                        .. state.Demoted.Select(d =>
+                            d.RecoveryUid == active.Uid ? d with { Moved = MovedBy(closed) } : d
+                        ),
+                    ]
                     : [.. state.Demoted.Where(d => d.RecoveryUid != active.Uid)],
             Detections = [],
         };
@@ -238,6 +243,17 @@ internal static class RecoveryTransitions
 
     private static TimeSpan BlockPeriod(Ham4DbOptions options) =>
         TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds);
+
+    private static InstanceKey[] MovedBy(RecoveryRecord closed)
+    {
+        if (closed is not { Successor: { } successor, Plan: { } plan })
+        {
+            return [];
+        }
+
+        var repointed = plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).Select(s => s.Target);
+        return [successor, .. repointed.Except(closed.LostReplicas)];
+    }
 
     // The rejoin within a takeover reports to the entity directly, so the stored plan may know more than the outcome.
     private static RecoveryPlan? CorrectedPlan(RecoveryRecord active, RecoveryOutcome outcome) =>

@@ -64,6 +64,7 @@ public sealed class OutageEvidence(
             Duration = time.GetSteadyNow() - outage.QuietSince,
             IsProcessDown = outage.IsProcessDown,
             IsRestarting = outage.IsRestarting,
+            RanUnseen = outage.RanUnseen,
             FencesItself = selfFencing.AppliesTo(key),
             SilentPrimaries = silentPrimaries,
             ReachedBy = [.. others.Where(manager => manager.Reaches.Contains(key)).Select(manager => manager.Name)],

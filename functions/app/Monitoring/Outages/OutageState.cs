@@ -9,6 +9,10 @@ public sealed class OutageState(DateTimeOffset since)
     // A dying process closes all of its connections together. A rejecting firewall leaves idle connections open.
     private static readonly TimeSpan ReplicasNoticeWithin = TimeSpan.FromMilliseconds(1200);
 
+    // A snapshot is this old between two regular probes anyway.
+    private static readonly TimeSpan UsualProbeAge = TimeSpan.FromSeconds(5);
+
+    private DateTimeOffset? _toleranceRestartedAt;
     private DateTimeOffset? _closedSince;
     private DateTimeOffset? _heardAt;
     private int _silentPrimaries;
@@ -19,7 +23,10 @@ public sealed class OutageState(DateTimeOffset since)
     public DateTimeOffset Since => since;
 
     /// <summary>Since when nobody has heard from the source. The tolerance counts from here.</summary>
-    public DateTimeOffset QuietSince => _heardAt ?? since;
+    public DateTimeOffset QuietSince => _toleranceRestartedAt ?? since;
+
+    /// <summary>Replicas heard from the source long after it had stopped answering this manager.</summary>
+    public bool RanUnseen => _heardAt - since > UsualProbeAge;
 
     /// <summary>The server announced a shutdown or a recovery during this outage.</summary>
     public bool IsRestarting { get; private set; }
@@ -43,7 +50,11 @@ public sealed class OutageState(DateTimeOffset since)
         _haveReplicasOutlasted |= now - _closedSince >= ReplicasNoticeWithin;
 
     /// <summary>Records that a replica has heard from the source, which is therefore silent only toward this manager.</summary>
-    public void NoteHeard(DateTimeOffset now) => _heardAt = now;
+    public void NoteHeard(DateTimeOffset now)
+    {
+        _heardAt = now;
+        _toleranceRestartedAt = now;
+    }
 
     /// <summary>Compares what connected replicas have received with their previous probe in this outage.</summary>
     public void NoteReceived(IEnumerable<ClusterMember> replicas, DateTimeOffset now)
@@ -71,7 +82,7 @@ public sealed class OutageState(DateTimeOffset since)
     {
         if (count < _silentPrimaries)
         {
-            NoteHeard(now);
+            _toleranceRestartedAt = now;
         }
 
         _silentPrimaries = count;

@@ -376,6 +376,7 @@ public sealed class PrepareFailover(
         policy = policy with
         {
             IsForced = input.Request.IsForced,
+            OldPrimaryRanUnseen = input.Request.Outage is { RanUnseen: true },
             IgnoredForPromotion = policy.IgnoredForPromotion.Concat(input.FailedCandidates).ToHashSet(),
             Overwritten = (overwritten ?? []).ToHashSet(),
         };

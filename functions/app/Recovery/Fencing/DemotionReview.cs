@@ -95,9 +95,8 @@ public sealed class DemotionReview(
 
     private static DemotionVerdict Judge(ClusterTopology topology, ClusterState state, DemotedInstance demoted)
     {
-        var promoted = state.LatestPromotion?.Key;
-        var successor = demoted.Successor ?? promoted;
-        return ActingPrimary.Judge(topology, demoted.Key, successor, wasPromoted: successor == promoted);
+        var successor = demoted.Successor ?? state.LatestPromotion?.Key;
+        return ActingPrimary.Judge(topology, demoted.Key, successor, demoted.Moved);
     }
 
     private async Task<bool> HasOtherWriterAsync(InstanceKey demoted, CancellationToken cancellationToken)
