@@ -49,6 +49,28 @@ public sealed class GuaranteeTests
     }
 
     [Fact]
+    public async Task A_primary_that_restarts_read_only_is_made_writable_each_time()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            Servers,
+            o => o with { HangToleranceMilliseconds = 60_000, InstancePollSeconds = 1 },
+            Cancelled
+        );
+        var primary = fleet.Topology.Primary;
+        for (var restart = 1; restart <= 2; restart++)
+        {
+            // A restart shows only against an uptime of some seconds.
+            await Task.Delay(TimeSpan.FromSeconds(4), Cancelled);
+            await fleet.WaitUntilWellAsync(0);
+            await primary.StopAsync(Cancelled);
+            await primary.RestartAsync(readOnly: true, Cancelled);
+            await fleet.WaitForAsync($"it is writable after restart {restart}", async () =>
+                await primary.QueryAsync<int>("SELECT @@read_only", Cancelled) == 0
+            );
+        }
+    }
+
+    [Fact]
     public async Task A_primary_that_wakes_while_the_candidate_is_applying_keeps_its_role()
     {
         await using var fleet = await Fleet.StartAsync(Servers, cancellationToken: Cancelled);

@@ -85,4 +85,7 @@ public sealed record RecoveryRequest : StoredRecord
     /// let it start. 0 where no quorum applies.
     /// </summary>
     public int LockQuorum { get; init; }
+
+    /// <summary>The primary is read-only because it has restarted, and not because somebody made it so.</summary>
+    public bool FollowsRestart { get; init; }
 }

@@ -18,6 +18,10 @@ internal static class RecoveryView
                     + (detail.DurationMilliseconds is { } duration ? $", took {Milliseconds.Text(duration)}" : "")
             )
         );
+        if (recovery is { Successor: not null, Plan.Loss: { Verdict: not null } loss })
+        {
+            screen.Line(SafeText.Markup($"Loss: {loss.Description}"));
+        }
         foreach (var error in recovery.Errors)
         {
             screen.Line(SafeText.Markup(error, "red"));

@@ -154,6 +154,9 @@ public static class RecoveryGate
             RecoveryKind.DeadPrimary => earlier.Kind == RecoveryKind.DeadPrimary,
             RecoveryKind.DeadIntermediate or RecoveryKind.DeadGroupMember => earlier.Kind == RecoveryKind.DeadPrimary
                 || earlier.Kind.ReplacesSource(),
+            // Each restart needs its own recovery, and nobody is being overruled.
+            RecoveryKind.ReadOnlyPrimary when request.FollowsRestart && earlier.Status == RecoveryStatus.Succeeded =>
+                false,
             _ => earlier.Kind == request.Kind && earlier.Failed == request.Primary,
         };
 

@@ -107,6 +107,7 @@ public sealed class RecoveryTrigger(
             Primary = finding.Instance,
             Replicas = [.. topology.ReplicasOf(finding.Instance).Select(r => r.Key)],
             SeenBy = Evidence.ThisProcess,
+            FollowsRestart = topology.Members[finding.Instance].RestartedReadOnly,
             Outage = cluster.Instances.TryGetValue(finding.Instance, out var failed) ? outages.Describe(failed) : null,
             NoticedAt = cluster.Instances.TryGetValue(finding.Instance, out var watch) ? watch.TroubleSince : null,
         };
