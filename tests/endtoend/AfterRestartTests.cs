@@ -56,6 +56,12 @@ public sealed class AfterRestartTests
         await fleet.WaitForAsync("its death is seen", async () =>
             (await fleet.MembersAsync()).Any(m => m.Key == fleet.Key(1) && !m.IsLastCheckValid)
         );
+        await fleet.WaitForAsync("the primary has reported it gone, so that it leaves the quorum", async () =>
+        {
+            var seen = (await fleet.MembersAsync()).ToDictionary(m => m.Key, m => m.Snapshot);
+            var primary = seen[fleet.Key(0)];
+            return primary.ReplicationClients?.Count == 1 && primary.SeenAt > seen[fleet.Key(1)].SeenAt.AddSeconds(2);
+        });
         fleet.Server(0).Kill();
         Assert.Equal(fleet.Key(2), (await fleet.WaitForRecoveryAsync()).Successor);
 

@@ -153,6 +153,15 @@ public sealed class GuaranteeTests
         Assert.Contains("set-read-only", await refused.Content.ReadAsStringAsync(Cancelled), StringComparison.Ordinal);
 
         await successor.ExecuteAsync("SET GLOBAL read_only = ON", Cancelled);
+        successor.Hang();
+        using var unknown = await http.PostAsync(accept, body, Cancelled);
+        successor.Resume();
+        Assert.Contains(
+            "does not answer",
+            await unknown.Content.ReadAsStringAsync(Cancelled),
+            StringComparison.Ordinal
+        );
+
         using var accepted = await http.PostAsync(accept, body, Cancelled);
         Assert.Equal(HttpStatusCode.OK, accepted.StatusCode);
         await old.ExecuteAsync("SET GLOBAL read_only = OFF", Cancelled);

@@ -24,13 +24,13 @@ public sealed class ActingPrimaryTests
         Assert.Equal(DemotionVerdict.InDoubt, Judge(Demoted().Invalid(2)));
 
     [Fact]
-    public void Its_own_list_of_replicas_speaks_for_it_when_no_other_member_answers()
+    public void Its_own_list_of_replicas_may_be_stale_and_is_no_evidence()
     {
         var fleet = Promoted().Invalid(2, 3);
         Assert.Equal(DemotionVerdict.Stands, Judge(fleet));
 
         fleet.Snapshot([1], s => s with { ReplicationClients = [new ReplicationClient { ServerNumber = 2 }] });
-        Assert.Equal(DemotionVerdict.InDoubt, Judge(fleet));
+        Assert.Equal(DemotionVerdict.Stands, Judge(fleet));
     }
 
     [Fact]

@@ -80,9 +80,11 @@ public sealed class ServerPresetTests
             Assert.True((await lab.Engine.PingAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token)).IsAlive);
         }
         await lab.ProbeAsync(lab.Primary);
+
+        // The connection that listens for a shutdown is never idle.
         await Lab.EventuallyAsync("the server has ended all kept connections", async () =>
             await lab.Primary.QueryAsync<int>(
-                $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}'",
+                $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{lab.Topology.ManagerUser}' AND COMMAND = 'Sleep'",
                 Token
             ) == 0
         );

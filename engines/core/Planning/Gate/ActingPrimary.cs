@@ -20,9 +20,7 @@ public static class ActingPrimary
         IReadOnlyCollection<InstanceKey> moved
     )
     {
-        if (
-            topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true, Snapshot.IsReplica: false } demoted
-        )
+        if (topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true, Snapshot.IsReplica: false })
         {
             return DemotionVerdict.Stands;
         }
@@ -46,9 +44,8 @@ public static class ActingPrimary
 
         // A replica that missed the failover follows the old primary out of ignorance. Only a member that had moved to
         // the successor and was moved back shows that somebody decided on a failback.
-        var clients = demoted.Snapshot.ReplicationClients ?? [];
-        var reported = others.Where(m => !m.IsLastCheckValid && clients.Any(client => client.Is(m)));
-        var wasFailedBack = followers.Concat(reported).Any(m => moved.Contains(m.Key));
+        // The server's own list of replicas is no evidence: it keeps the connections of before a partition for minutes.
+        var wasFailedBack = followers.Exists(m => moved.Contains(m.Key));
         if (!wasFailedBack)
         {
             return DemotionVerdict.Stands;

@@ -3,6 +3,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Monitoring.Outages;
 
@@ -12,6 +13,7 @@ public sealed class OutageEvidence(
     PrimarySuspicions suspicions,
     ManagerHeartbeats managers,
     SelfFencingWait selfFencing,
+    FleetStore store,
     Ham4DbOptions options,
     TimeProvider time
 )
@@ -58,6 +60,16 @@ public sealed class OutageEvidence(
             .DistinctBy(suspect => suspect.Key);
         var silentPrimaries = 1 + silentTogether.Count();
         outage.NoteSilentPrimaries(silentPrimaries, time.GetSteadyNow());
+
+        // Losing the store does not lift a veto.
+        if (managers.IsInTouch && store.DetachedSince is null)
+        {
+            outage.ReachedBy =
+            [
+                .. others.Where(manager => manager.Reaches.Contains(key)).Select(manager => manager.Name),
+            ];
+        }
+
         var isUnanswered = others.Exists(manager => !manager.Reaches.Contains(key) && !manager.Misses.Contains(key));
         return new PrimaryOutage
         {
@@ -67,7 +79,7 @@ public sealed class OutageEvidence(
             RanUnseen = outage.RanUnseen,
             FencesItself = selfFencing.AppliesTo(key),
             SilentPrimaries = silentPrimaries,
-            ReachedBy = [.. others.Where(manager => manager.Reaches.Contains(key)).Select(manager => manager.Name)],
+            ReachedBy = outage.ReachedBy,
             AwaitsManagers = isUnanswered && duration < FailoverTimeouts.ManagerOpinions,
         };
     }

@@ -37,6 +37,9 @@ public sealed class OutageState(DateTimeOffset since)
     /// <summary>It was its cluster's primary at some time in this outage, so it counts among the silent primaries.</summary>
     public bool WasPrimary { get; set; }
 
+    /// <summary>The other managers that reached it when the shared store was last read.</summary>
+    public IReadOnlyList<string> ReachedBy { get; set; } = [];
+
     /// <summary>Records why a ping failed.</summary>
     public void Note(ProbeFailure failure, DateTimeOffset now)
     {

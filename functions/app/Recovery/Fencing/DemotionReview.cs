@@ -11,6 +11,7 @@ public sealed class DemotionReview(
     MonitoredCluster cluster,
     EngineRegistry engines,
     TopologyReader reader,
+    WriteFence fence,
     StartThrottle starts,
     ILogger<DemotionReview> logger
 )
@@ -65,6 +66,7 @@ public sealed class DemotionReview(
             && starts.May($"accept:{demoted.Key}", SignalEvery)
         )
         {
+            await fence.WithdrawAsync(demoted.Key, cancellationToken);
             Log.AcceptedAsPrimary(logger, demoted.Key);
             var accept = AcceptPrimary.Of(topology, demoted.Key, state.Epoch);
             await cluster.SignalAsync(client, ClusterOperations.AcceptPrimary, accept, cancellationToken);

@@ -5,6 +5,7 @@ using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Recovery.Fencing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -12,7 +13,8 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Lets an operator declare that a demoted server is the primary again.</summary>
-internal sealed class AcceptPrimaryEndpoints(FleetLookup lookup, TopologyReader reader, Audit audit) : IEndpointGroup
+internal sealed class AcceptPrimaryEndpoints(FleetLookup lookup, TopologyReader reader, WriteFence fence, Audit audit)
+    : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group) =>
         group
@@ -48,6 +50,7 @@ internal sealed class AcceptPrimaryEndpoints(FleetLookup lookup, TopologyReader 
             return TypedResults.Json(view, V2Json.Options);
         }
 
+        await fence.WithdrawAsync(key, cancellationToken);
         var caller = context.Caller();
         var isAccepted = await CallClusterEntity.CallAsync<bool>(
             caller.Client,
@@ -78,6 +81,16 @@ internal sealed class AcceptPrimaryEndpoints(FleetLookup lookup, TopologyReader 
         if (member.Snapshot.IsReplica)
         {
             throw OperationException.Refused($"{key} is a replica. Use 'ham4db takeover' to make it the primary.");
+        }
+
+        var silent = topology.Members.Values.FirstOrDefault(m =>
+            m is { IsDemoted: false, IsLastCheckValid: false, RefusesConnections: false, Snapshot.IsReplica: false }
+        );
+        if (silent is not null)
+        {
+            throw OperationException.Refused(
+                $"{silent.Key} does not answer and may still accept writes. If it is down for good, run 'ham4db forget {silent.Key}' first."
+            );
         }
 
         var writer = topology.Members.Values.FirstOrDefault(m =>
