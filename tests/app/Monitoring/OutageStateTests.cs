@@ -18,6 +18,15 @@ public sealed class OutageStateTests
         Assert.Equal(isDown, _outage.IsProcessDown);
     }
 
+    [Theory, InlineData(1, true), InlineData(7, false)]
+    public void A_refusal_after_a_long_silence_is_no_proof_of_a_dead_process(int silentFor, bool isDown)
+    {
+        _outage.Note(new ProbeFailure(ProbeFailureKind.Timeout, "silent"), At(0));
+        _outage.Note(new ProbeFailure(ProbeFailureKind.Refused, "refused"), At(silentFor));
+
+        Assert.Equal(isDown, _outage.IsProcessDown);
+    }
+
     [Theory, InlineData(false, 0), InlineData(true, 25)]
     public void A_source_that_served_its_replicas_during_the_outage_gets_its_whole_tolerance(
         bool wasHeard,

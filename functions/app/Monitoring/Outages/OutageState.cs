@@ -9,6 +9,8 @@ public sealed class OutageState(DateTimeOffset since)
     // A dying process closes all of its connections together. A rejecting firewall leaves idle connections open.
     private static readonly TimeSpan ReplicasNoticeWithin = TimeSpan.FromMilliseconds(1200);
 
+    private static readonly TimeSpan LongSilence = TimeSpan.FromSeconds(3);
+
     // A snapshot is this old between two regular probes anyway.
     private static readonly TimeSpan UsualProbeAge = TimeSpan.FromSeconds(5);
 
@@ -17,6 +19,7 @@ public sealed class OutageState(DateTimeOffset since)
     private DateTimeOffset? _heardAt;
     private int _silentPrimaries;
     private Dictionary<InstanceKey, BinlogCoordinates> _received = [];
+    private bool _isReportedDown;
     private bool _haveReplicasOutlasted;
 
     /// <summary>When the first unanswered ping was sent.</summary>
@@ -32,7 +35,10 @@ public sealed class OutageState(DateTimeOffset since)
     public bool IsRestarting { get; private set; }
 
     /// <summary>Its host closes our connections, and nothing suggests that a firewall does so.</summary>
-    public bool IsProcessDown => _closedSince is not null && (IsRestarting || !_haveReplicasOutlasted);
+    public bool IsProcessDown => _closedSince is not null && (_isReportedDown || IsRestarting || !LooksLikeFirewall);
+
+    // After a long silence the replicas have timed out, and can no longer tell a refusing firewall from a dead process.
+    private bool LooksLikeFirewall => _haveReplicasOutlasted || _closedSince - since > LongSilence;
 
     /// <summary>It was its cluster's primary at some time in this outage, so it counts among the silent primaries.</summary>
     public bool WasPrimary { get; set; }
@@ -44,6 +50,7 @@ public sealed class OutageState(DateTimeOffset since)
     public void Note(ProbeFailure failure, DateTimeOffset now)
     {
         IsRestarting |= failure.IsRestarting;
+        _isReportedDown = failure.IsDown;
         var isClosed = failure.IsDown || failure.Kind is ProbeFailureKind.Refused or ProbeFailureKind.Disconnected;
         _closedSince = isClosed ? _closedSince ?? now : null;
     }

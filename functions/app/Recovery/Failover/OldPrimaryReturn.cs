@@ -69,22 +69,26 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
         return IsIntact(topology, input.Plan!.OldPrimary, away);
     }
 
+    /// <summary>Whether a primary is known to lack transactions of its own that it had before or that a replica has.</summary>
+    public static bool HasLostTransactions(ClusterTopology topology, ClusterMember old)
+    {
+        var replicas = topology.DescendantsOf(old.Key).Select(m => m.Snapshot).ToList();
+        var known = replicas.SelectMany(s => new[] { s.ExecutedGtidSet, s.Replication?.RetrievedGtidSet ?? "" });
+        return old.LostAtRestart.Length > 0
+            || OlderState.Lost(old.Snapshot, known).Length > 0
+            || replicas.Exists(replica => OlderState.LacksWhatHas(old.Snapshot, replica));
+    }
+
     private static bool IsIntact(ClusterTopology topology, InstanceKey key, TimeSpan? away)
     {
-        if (topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true, LostAtRestart: "" } old)
+        if (topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true } old)
         {
             return false;
         }
 
-        var replicas = topology.DescendantsOf(key).Select(m => m.Snapshot).ToList();
-        if (old.Snapshot.GtidKind == GtidKind.None)
-        {
-            // Without GTIDs, only a server that has not restarted is known to have lost nothing.
-            return TimeSpan.FromSeconds(old.Snapshot.UptimeSeconds) > away;
-        }
-
-        var known = replicas.SelectMany(s => new[] { s.ExecutedGtidSet, s.Replication?.RetrievedGtidSet ?? "" });
-        return OlderState.Lost(old.Snapshot, known).Length == 0
-            && !replicas.Exists(replica => OlderState.LacksWhatHas(old.Snapshot, replica));
+        // Without GTIDs, only a server that has not restarted is known to have lost nothing.
+        var isComparable =
+            old.Snapshot.GtidKind != GtidKind.None || TimeSpan.FromSeconds(old.Snapshot.UptimeSeconds) > away;
+        return isComparable && !HasLostTransactions(topology, old);
     }
 }

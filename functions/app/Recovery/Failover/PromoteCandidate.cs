@@ -212,6 +212,13 @@ public sealed class PromoteCandidate(
             }
         }
 
+        if (answer is { IsAlive: true, IsWritable: null } && !input.Request.ReplacesLiving)
+        {
+            throw new RecoverySupersededException(
+                $"{old} answers again and may accept writes ({answer.Failure?.Message}); nobody was promoted."
+            );
+        }
+
         if (answer.IsWritable != true)
         {
             return;

@@ -66,6 +66,20 @@ public sealed class UndoFailover(
         {
             problems.Add($"The cluster has no writable instance: {old} cannot be reached and no other was promoted.");
         }
+        else if (
+            primary.Snapshot.IsReadOnly
+            && !input.Request.ReplacesLiving
+            && OldPrimaryReturn.HasLostTransactions(topology, primary)
+        )
+        {
+            // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.
+            return new UndoResult(
+                MayHaveSuccessor: true,
+                [
+                    $"{old} has returned without transactions that its replicas have, and stays read-only. Force a failover.",
+                ]
+            );
+        }
         else if (primary.Snapshot.IsReadOnly)
         {
             problems.AddRange(
