@@ -65,6 +65,10 @@ public sealed class FailureConfirmation(
             else if (remaining > TimeSpan.Zero && source.Outage is { IsProcessDown: false } or { IsRestarting: true })
             {
                 again = PingUntilAsync(source, again, toleranceEnd, CancellationToken.None, cancellationToken);
+                if (missed.Failure is { Kind: ProbeFailureKind.Timeout })
+                {
+                    await hang.RestartTimedOutAsync(replicas, cancellationToken);
+                }
             }
         }
 

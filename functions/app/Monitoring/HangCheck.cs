@@ -133,6 +133,26 @@ public sealed class HangCheck(
         );
     }
 
+    /// <summary>
+    /// Restarts the receivers of semi-synchronous MariaDB replicas that have timed out. Their first stop waits for the
+    /// silent source, and that wait then falls within the tolerance instead of within the failover.
+    /// </summary>
+    public Task RestartTimedOutAsync(IReadOnlyList<InstanceProbeState> replicas, CancellationToken cancellationToken)
+    {
+        var timedOut = replicas
+            .Select(replica => replica.Member)
+            .Where(m =>
+                m
+                    is {
+                        IsLastCheckValid: true,
+                        Snapshot.Replication:
+                        { Receiver: ReplicationThreadState.Other, Applier: ReplicationThreadState.Running }
+                    }
+            )
+            .Where(m => SaysFarewell(m.Snapshot));
+        return Task.WhenAll(timedOut.Select(m => ReconnectAsync(m.Snapshot, cancellationToken)));
+    }
+
     private static bool IsConnected(InstanceProbeState replica) =>
         replica.Member is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true };
 

@@ -161,7 +161,14 @@ public sealed class PrepareFailover(
         // Once this recovery has stopped the receivers, they can no longer testify. They did before it stopped them.
         if (!seen.HasIsolated && gate.Refuse(current, seen.WithSilentDisconnected()) is { } blocker)
         {
-            return Refuse(input, seen, $"{blocker.Reason} Nothing was changed.");
+            var hasStopped = topology
+                .ReplicasOf(request.Primary)
+                .Any(r =>
+                    r is { IsLastCheckValid: true, Snapshot.Replication.Receiver: ReplicationThreadState.Stopped }
+                    && !Witnesses.CannotConnect(r)
+                );
+            var hint = hasStopped ? " Somebody else, such as another manager, may just have stopped receivers." : "";
+            return Refuse(input, seen, $"{blocker.Reason}{hint} Nothing was changed.");
         }
 
         return seen.Plan.IsExecutable ? null : Refuse(input, seen, Explain(seen.Plan));
