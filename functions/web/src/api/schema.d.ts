@@ -568,6 +568,8 @@ export interface components {
             isInvalidated?: boolean;
             /** @description The server that was to replace it; null in rows of releases that did not record it. */
             successor?: components["schemas"]["InstanceKey"] | null;
+            /** @description The successor and the replicas that were moved to it; empty until the promotion has completed. */
+            moved?: unknown[];
             /** @description It could not be fenced when it was demoted, and nobody has seen it read-only since. */
             isUnfenced?: boolean;
             /** @description The manager's clock at the demotion; null in rows of releases that did not record it. */
@@ -1621,6 +1623,8 @@ export interface components {
             dataLoss?: components["schemas"]["DataLossPolicy"];
             /** @description A person insists: what is only doubtful, and no known loss, does not forbid it. */
             isForced?: boolean;
+            /** @description The old primary kept running long after its last probe, which therefore proves nothing. */
+            oldPrimaryRanUnseen?: boolean;
             /** @description The new primary must be in the old one's data centre. */
             preventCrossDataCenter?: boolean;
             /** @description The new primary must be in the old one's region. */
@@ -1896,7 +1900,7 @@ export interface components {
             connectedReplicas?: number;
             /** @description Milliseconds that a commit waits before it falls back to asynchronous. */
             timeoutMilliseconds?: number;
-            /** @description A commit goes on without a copy where no synchronous standby is there (openGauss: most_available_sync). */
+            /** @description A commit can succeed without a copy, whatever the timeout: by most_available_sync (openGauss), by wait_no_replica=OFF (MySQL, MariaDB), or by the synchronous_commit of a role or database (PostgreSQL). */
             goesOnAlone?: boolean;
             /** @description The wait point is after the binary log sync and before the storage commit (lossless). */
             isLossless?: boolean;
