@@ -159,16 +159,9 @@ public sealed class PrepareFailover(
         var current = request with { Outage = outage };
 
         // Once this recovery has stopped the receivers, they can no longer testify. They did before it stopped them.
-        if (!seen.HasIsolated && gate.Refuse(current, seen.WithSilentDisconnected()) is { } blocker)
+        if (!seen.HasIsolated && gate.Refuse(current, seen.AsWitnessed()) is { } blocker)
         {
-            var hasStopped = topology
-                .ReplicasOf(request.Primary)
-                .Any(r =>
-                    r is { IsLastCheckValid: true, Snapshot.Replication.Receiver: ReplicationThreadState.Stopped }
-                    && !Witnesses.CannotConnect(r)
-                );
-            var hint = hasStopped ? " Somebody else, such as another manager, may just have stopped receivers." : "";
-            return Refuse(input, seen, $"{blocker.Reason}{hint} Nothing was changed.");
+            return Refuse(input, seen, $"{blocker.Reason} Nothing was changed.");
         }
 
         return seen.Plan.IsExecutable ? null : Refuse(input, seen, Explain(seen.Plan));
@@ -413,14 +406,14 @@ public sealed class PrepareFailover(
         bool HasIsolated
     )
     {
-        public ClusterTopology WithSilentDisconnected()
+        // The monitor has counted the witnesses. Another manager may have stopped their receivers since, and then hung.
+        public ClusterTopology AsWitnessed()
         {
-            if (Silent.Count == 0)
-            {
-                return Topology;
-            }
-
-            var members = Topology.Members.Values.Select(m => Silent.Contains(m.Key) ? m.AsDisconnected() : m);
+            var members = Topology.Members.Values.Select(m =>
+                Silent.Contains(m.Key) || m.Snapshot.Replication?.Receiver == ReplicationThreadState.Stopped
+                    ? m.AsDisconnected()
+                    : m
+            );
             return new ClusterTopology(Topology.ClusterId, members, Topology.Alias)
             {
                 FormerAlias = Topology.FormerAlias,
