@@ -74,7 +74,7 @@ internal enum AnswerState
     /// <summary>A recovery begins by itself.</summary>
     Begins,
 
-    /// <summary>A recovery would begin by itself, and is refused for now.</summary>
+    /// <summary>A recovery would start automatically, but is blocked.</summary>
     HeldBack,
 
     /// <summary>None begins by itself; a person may start one.</summary>
