@@ -49,6 +49,61 @@ public sealed class GuaranteeTests
     }
 
     [Fact]
+    public async Task A_manager_that_starts_during_an_orderly_restart_waits_for_the_primary()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            Servers,
+            o => o with { HangToleranceMilliseconds = 60_000 },
+            Cancelled
+        );
+        await fleet.EndHostAsync();
+        await fleet.Topology.Primary.StopAsync(Cancelled);
+        await fleet.StartHostAsync(Cancelled);
+
+        await WaitForRefusalAsync(fleet, "was already down");
+        await fleet.Topology.Primary.RestartAsync(readOnly: false, Cancelled);
+
+        await fleet.WaitUntilWellAsync(0);
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(1));
+    }
+
+    [Fact]
+    public async Task Require_leaves_a_killed_asynchronous_primary_to_an_operator()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            Servers,
+            o => o with { DataLossPolicy = DataLossPolicy.Require },
+            Cancelled
+        );
+        using var api = new FleetApi(fleet);
+        fleet.Topology.Primary.Kill();
+
+        await WaitForRefusalAsync(fleet, "commits that no replica received");
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(1));
+
+        await api.OkAsync($"recover/{api.Path(0)}");
+        Assert.NotNull((await fleet.WaitForRecoveryAsync()).Successor);
+    }
+
+    [Fact]
+    public async Task A_delayed_fence_request_does_not_hit_a_primary_that_has_its_role_back()
+    {
+        await using var fleet = await StartInNamespacesAsync(o => o with { InstancePollSeconds = 1 });
+        var old = fleet.Topology.Primary;
+        await fleet.Topology.Network!.IsolateAsync(0, Cancelled);
+        var successor = (await fleet.WaitForRecoveryAsync()).Successor!.Value;
+
+        // TCP doubles its pauses: it resends the request about 13 s and 26 s after the fence.
+        await Task.Delay(TimeSpan.FromSeconds(14), Cancelled);
+        await fleet.Topology.Network.HealAsync(Cancelled);
+        await fleet.WaitUntilWellAsync(Enumerable.Range(1, 2).Single(server => fleet.Key(server) == successor));
+        Assert.Equal(fleet.Key(0), (await fleet.TakeOverAsync(0)).Successor);
+
+        await old.ExecuteAsync("DO SLEEP(15)", Cancelled);
+        Assert.Equal(0, await old.QueryAsync<int>("SELECT @@read_only", Cancelled));
+    }
+
+    [Fact]
     public async Task A_primary_that_restarts_read_only_is_made_writable_each_time()
     {
         await using var fleet = await Fleet.StartAsync(

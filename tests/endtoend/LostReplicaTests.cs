@@ -33,6 +33,7 @@ public sealed class LostReplicaTests
                     InstancePollSeconds = 1,
                     RecoveryPeriodBlockSeconds = 0,
                     DataLossPolicyByCluster = new Dictionary<string, string> { ["*"] = "require" },
+                    RequireAcceptsAsynchronousLoss = true,
                 },
             Cancelled
         );

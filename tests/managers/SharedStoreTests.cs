@@ -190,6 +190,27 @@ public sealed class SharedStoreTests
         Assert.Equal(1, house.MostWritable);
     }
 
+    [Fact]
+    public async Task A_manager_that_still_reaches_the_primary_vetoes_its_failover()
+    {
+        Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));
+        await using var house = await House.StartApartAsync();
+        var network = house.Topology.Network!;
+        var prober = await house.FindProberAsync();
+
+        foreach (var host in new[] { house.HostOf(prober), 1, 2 })
+        {
+            await network.CutAsync(0, host, Cancelled);
+        }
+
+        var cluster = $"api/v2/clusters/{house.Topology.Primary.Host}:{house.Topology.Primary.Port}";
+        await house.UntilAsync("the veto is shown", async () =>
+            (await prober.TryGetAsync(cluster))?.ToString().Contains("still reaches", StringComparison.Ordinal) == true
+        );
+        Assert.Empty(await house.RecoveriesAsync());
+        Assert.Equal(1, house.MostWritable);
+    }
+
     // What scripts and load balancers ask, whichever manager they have.
     private static async Task AnswerAsOrchestratorAsync(House house)
     {

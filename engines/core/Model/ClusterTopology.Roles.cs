@@ -68,6 +68,14 @@ public sealed partial class ClusterTopology
             _ => DurabilityClass.Asynchronous,
         };
 
+    /// <summary>
+    /// Whether a client's commit returns only after a replica has received it. Unlike <see cref="DurabilityOf"/>, this
+    /// includes the wait point <c>AFTER_COMMIT</c>, at which other sessions can read the commit earlier.
+    /// </summary>
+    public static bool CommitsWait(InstanceSnapshot snapshot) =>
+        DurabilityOf(snapshot) != DurabilityClass.Asynchronous
+        || snapshot.SemiSync is { SourceEnabled: true, SourceActive: true, WaitForReplicaCount: > 0 };
+
     ClusterMember? FindPrimary() =>
         Members
             .Values.Where(m => CanonicalKey(m.Key) == m.Key && (IsPrimary(m.Key) || IsCoPrimary(m.Key)))

@@ -201,6 +201,9 @@ public sealed record InstanceSnapshot
             !BinlogPosition.IsEmpty
             && BinlogPosition.File == earlier.BinlogPosition.File
             && BinlogPosition.Position >= earlier.BinlogPosition.Position;
-        return !continuesLog && FindStart() > earlier.SeenAt;
+
+        // The uptime can be rounded up by a second. That cannot be confused with the earlier start if it was long enough ago.
+        var rounding = TimeSpan.FromSeconds(earlier.UptimeSeconds >= 3 ? 1 : 0);
+        return !continuesLog && FindStart() + rounding > earlier.SeenAt;
     }
 }

@@ -36,6 +36,7 @@ internal sealed partial class MySqlSession
         var channel = _mayDiscardRelayLog || Dialect.IsBinlogServer ? null : await ReadChannelAsync(cancellationToken);
         if (channel is not null)
         {
+            channel = await WithReceivedAsync(channel, cancellationToken);
             var applied = await CheckAppliedAsync(channel, cancellationToken);
             var isSafe = applied == Proof.Proven || await HasCopyAsync(source, channel, cancellationToken);
             if (!isSafe)
@@ -63,11 +64,53 @@ internal sealed partial class MySqlSession
             ? DiscardRelayLogAsync(what, sql, channel.Source, cancellationToken)
             : RunAsync(what, sql, cancellationToken);
 
-    /// <summary>Whether every transaction that was received completely has been executed.</summary>
-    private async Task<Proof> CheckAppliedAsync(ReplicationStatus channel, CancellationToken cancellationToken)
+    /// <summary>
+    /// MariaDB forgets at a restart what it has received, and shows stale coordinates until its receiver has started.
+    /// The relay log is still there, so its transactions are read from it.
+    /// </summary>
+    private async Task<ReplicationStatus> WithReceivedAsync(
+        ReplicationStatus channel,
+        CancellationToken cancellationToken
+    )
     {
         // MariaDB keeps showing the old Gtid_IO_Pos after CHANGE MASTER has deleted the relay log.
         if (Dialect.IsMariaDb && channel.Read.File.Length == 0)
+        {
+            channel = channel with { RetrievedGtidSet = "" };
+        }
+
+        var hasForgotten =
+            channel is
+            {
+                UsesMariaDbGtid: true,
+                RetrievedGtidSet: "",
+                Receiver: ReplicationThreadState.Stopped,
+                RelayLog.IsEmpty: false
+            };
+        if (!hasForgotten)
+        {
+            return channel;
+        }
+
+        var start = channel.RelayLog with { Position = 0 };
+        var received = await RelayLogScan.ReadReceivedAsync(this, start, cancellationToken);
+        if (received is null && channel.Read.File.Length > 0)
+        {
+            throw new InstanceOperationException(
+                $"{Key}: the relay log cannot be read, and may hold transactions that are not applied"
+            );
+        }
+
+        return channel with
+        {
+            RetrievedGtidSet = received ?? "",
+        };
+    }
+
+    /// <summary>Whether every transaction that was received completely has been executed.</summary>
+    private async Task<Proof> CheckAppliedAsync(ReplicationStatus channel, CancellationToken cancellationToken)
+    {
+        if (Dialect.IsMariaDb && channel is { Read.File: "", RetrievedGtidSet: "" })
         {
             return Proof.Proven;
         }

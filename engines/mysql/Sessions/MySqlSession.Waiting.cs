@@ -65,6 +65,10 @@ internal sealed partial class MySqlSession
         {
             return true;
         }
+        if (channel.RetrievedGtidSet.Length == 0)
+        {
+            channel = await WithReceivedAsync(channel, cancellationToken);
+        }
         if (channel.UsesGtid && channel.RetrievedGtidSet.Length > 0)
         {
             return await WaitForGtidSetAsync(channel.RetrievedGtidSet, HasNothingLeftAsync, timeout, cancellationToken);

@@ -2,6 +2,7 @@ using System.Globalization;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.PseudoGtid;
+using Ham4Db.Engines.MySql.Probing;
 using MySqlConnector;
 
 namespace Ham4Db.Engines.MySql.Sessions;
@@ -23,8 +24,64 @@ internal static class RelayLogScan
         CancellationToken cancellationToken
     )
     {
-        var reader = new LogReader(new SessionLog(session, LogKind.Relay), PageSize);
         var tail = new RelayTail();
+        tail.IsComplete = await VisitAsync(session, start, Take, cancellationToken);
+        return tail;
+
+        bool Take(LogEvent next)
+        {
+            tail.Add(next);
+            furtherEvents -= tail.HasWhole ? 1 : 0;
+            return furtherEvents >= 0;
+        }
+    }
+
+    /// <summary>
+    /// The MariaDB GTID position of the complete transactions in the log; null if none of the log can be read. The
+    /// scan ends at an event that a crash left incomplete, because no applier could get past that either.
+    /// </summary>
+    public static async Task<string?> ReadReceivedAsync(
+        IInstanceSession session,
+        BinlogCoordinates start,
+        CancellationToken cancellationToken
+    )
+    {
+        string? received = null;
+        var gtid = "";
+        var transaction = new RelayTail();
+        var isComplete = await VisitAsync(session, start, Take, cancellationToken);
+        return isComplete ? received ?? "" : received;
+
+        bool Take(LogEvent next)
+        {
+            received ??= "";
+            if (next.Type == "Gtid")
+            {
+                // The server shows "BEGIN GTID 0-1-7 cid=5", or "GTID 0-1-7" for a single statement.
+                gtid = next.Info.Split(' ').SkipWhile(word => word != "GTID").ElementAtOrDefault(1) ?? "";
+                transaction = new RelayTail();
+            }
+
+            transaction.Add(next);
+            if (transaction.HasWhole && gtid.Length > 0)
+            {
+                received = MariaDbGtid.Union(received, gtid);
+                gtid = "";
+            }
+
+            return true;
+        }
+    }
+
+    /// <returns>Whether the end of the log was reached before <paramref name="take"/> returned false.</returns>
+    private static async Task<bool> VisitAsync(
+        IInstanceSession session,
+        BinlogCoordinates start,
+        Func<LogEvent, bool> take,
+        CancellationToken cancellationToken
+    )
+    {
+        var reader = new LogReader(new SessionLog(session, LogKind.Relay), PageSize);
         var from = start;
         try
         {
@@ -32,11 +89,10 @@ internal static class RelayLogScan
             {
                 await foreach (var next in reader.InFileAsync(from, cancellationToken))
                 {
-                    tail.Add(next);
-                    furtherEvents -= tail.HasWhole ? 1 : 0;
-                    if (furtherEvents < 0)
+                    var wantsMore = take(next);
+                    if (!wantsMore)
                     {
-                        return tail;
+                        return false;
                     }
                 }
 
@@ -45,8 +101,7 @@ internal static class RelayLogScan
         }
         catch (InstanceOperationException exception)
         {
-            tail.IsComplete = from != start && IsMissingFile(exception);
-            return tail;
+            return from != start && IsMissingFile(exception);
         }
     }
 

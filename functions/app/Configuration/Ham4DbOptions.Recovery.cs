@@ -10,7 +10,7 @@ public sealed partial record Ham4DbOptions
     /// <summary>Clusters whose dead intermediate primaries, and dead members of groups, are replaced as sources without being asked; same form. Default none.</summary>
     public IReadOnlyList<string> RecoverIntermediateMasterClusterFilters { get; init; } = [];
 
-    /// <summary>What a failover may lose: <c>none</c> promotes the best instance whatever is lost, <c>prefer</c> prefers one that has everything, <c>require</c> refuses when something known would be lost. Default <c>prefer</c>.</summary>
+    /// <summary>What a failover may lose: <c>none</c> promotes the best instance whatever is lost, <c>prefer</c> prefers one that has everything, <c>require</c> refuses a known loss and leaves a possible one to an operator. Default <c>prefer</c>.</summary>
     public DataLossPolicy DataLossPolicy { get; init; } = DataLossPolicy.Prefer;
 
     /// <summary>The same for single clusters: a filter as in <see cref="RecoverMasterClusterFilters"/>, to <c>none</c>, <c>prefer</c> or <c>require</c>. The first filter that fits counts. Default none.</summary>
@@ -27,6 +27,11 @@ public sealed partial record Ham4DbOptions
 
     /// <summary>If more primaries than this go silent together, none of them is replaced automatically. Killed processes do not count. 0 is no limit. Default 3.</summary>
     public int MaxSimultaneousFailovers { get; init; } = 3;
+
+    /// <summary>
+    /// Under <c>DataLossPolicy</c> <c>require</c>, replace a dead primary automatically even if it replicated asynchronously. The commits that reached no replica are then lost; a known loss is still refused. Default false.
+    /// </summary>
+    public bool RequireAcceptsAsynchronousLoss { get; init; }
 
     /// <summary>
     /// Seconds for which a failover waits before it promotes, where the old primary could be neither reached nor made read-only and has an agent that fences itself:

@@ -80,6 +80,7 @@ public static class Policies
                 tolerance is null ? options.HangToleranceMilliseconds : int.Parse(tolerance)
             ),
             MaxSimultaneousFailovers = options.MaxSimultaneousFailovers,
+            AcceptsAsynchronousLoss = options.RequireAcceptsAsynchronousLoss,
             DataLoss = DataLossOf(options, topology),
             IsWithoutStore = isWithoutStore,
         };

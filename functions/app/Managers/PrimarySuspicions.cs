@@ -17,6 +17,9 @@ public sealed class PrimarySuspicions(EngineRegistry engines, TimeProvider time)
     private volatile IReadOnlyDictionary<InstanceKey, bool> _opinions = new Dictionary<InstanceKey, bool>();
     private Task _checking = Task.CompletedTask;
 
+    /// <summary>The monotonic time at which this process began to watch.</summary>
+    public DateTimeOffset WatchingSince { get; } = time.GetSteadyNow();
+
     /// <summary>The primaries that are silent toward this process.</summary>
     public IReadOnlyList<SuspectedPrimary> Own
     {

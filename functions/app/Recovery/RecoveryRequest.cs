@@ -37,6 +37,9 @@ public sealed record RecoveryRequest : StoredRecord
     /// <summary>Those that call themselves connected, and whose heartbeats are overdue.</summary>
     public IReadOnlyList<ReceiverProgress> SilentReplicas { get; init; } = [];
 
+    /// <summary>The replicas that confirmed the primary's failure to the monitor; empty for an operator's command.</summary>
+    public IReadOnlyList<InstanceKey> Witnesses { get; init; } = [];
+
     /// <summary>The successor that was asked for; null to choose the best.</summary>
     public InstanceKey? Designated { get; init; }
 

@@ -138,8 +138,26 @@ public sealed class PromotionGateTests
 
         var require = Defaults with { DataLoss = DataLossPolicy.Require };
         Assert.Equal(passes ? null : BlockerCode.MayBeWritable, Check(fleet, LongSilent, require)?.Code);
-        Assert.Null(Check(fleet, Killed, require));
+        Assert.Equal(timeout is null ? BlockerCode.DataLoss : null, Check(fleet, Killed, require)?.Code);
         Assert.NotNull(Check(fleet, LongSilent with { RanUnseen = true }, require));
+    }
+
+    [Fact]
+    public void Require_replaces_a_killed_primary_whose_commits_waited_after_the_commit()
+    {
+        var fleet = Failed(2)
+            .SemiSync(1, active: true, wait: 1, clients: 2)
+            .Snapshot([1], s => s with { SemiSync = s.SemiSync with { IsLossless = false } });
+
+        Assert.Null(Check(fleet, Killed, Defaults with { DataLoss = DataLossPolicy.Require }));
+    }
+
+    [Theory, InlineData(9, BlockerCode.WithinTolerance), InlineData(10, null)]
+    public void A_primary_that_was_down_before_the_manager_started_gets_the_tolerance(int seconds, string? expected)
+    {
+        var outage = Killed with { BeganUnseen = true, Duration = TimeSpan.FromSeconds(seconds) };
+
+        Assert.Equal(expected, Check(Failed(2), outage)?.Code);
     }
 
     [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4), InlineData(5)]

@@ -70,6 +70,63 @@ public sealed class RelayLogTests
         Assert.Equal(1, await lab.RowsAsync(lab.Replica));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_restarted_MariaDB_replica_keeps_its_relay_log_until_another_server_has_the_transactions(
+        bool hasCopy
+    )
+    {
+        await using var lab = await Lab.StartAsync(
+            Flavor.MariaDb,
+            servers: 3,
+            semiSync: false,
+            settings: ["skip-slave-start"]
+        );
+        await lab.WriteAsync(lab.Primary);
+        await Lab.EventuallyAsync("the first row is applied", async () =>
+            await lab.RowsAsync(lab.Replica) + await lab.RowsAsync(lab.OtherReplica) == 2
+        );
+        await lab.OtherReplica.ExecuteAsync(hasCopy ? "DO 0" : "STOP SLAVE", Token);
+        await lab.Replica.ExecuteAsync("STOP SLAVE SQL_THREAD", Token);
+        await lab.WriteAsync(lab.Primary);
+        await Lab.EventuallyAsync("the sibling is as intended", async () =>
+            await lab.RowsAsync(lab.OtherReplica) == (hasCopy ? 2 : 1)
+        );
+        await KillPrimaryOnceReceivedAsync(lab);
+        lab.Replica.Kill();
+        await lab.Replica.RestartAsync(cancellationToken: Token);
+        await using var session = await lab.SessionAsync(lab.Replica);
+
+        await AssertRefusedAsync(session.ResetReplicationAsync(Token));
+        await Assert.ThrowsAsync<InstanceOperationException>(() =>
+            session.WaitForRelayLogAppliedAsync(Lab.Second, Token)
+        );
+        var move = session.RepointAsync(Lab.Key(lab.OtherReplica), new RepointOptions(), Token);
+        if (!hasCopy)
+        {
+            await AssertRefusedAsync(move);
+            return;
+        }
+
+        await move;
+        await session.StartReplicationAsync(Token);
+        await Lab.EventuallyAsync("the row is fetched again", async () => await lab.RowsAsync(lab.Replica) == 2);
+    }
+
+    [Fact]
+    public async Task A_restarted_MariaDB_replica_that_had_applied_everything_can_be_promoted()
+    {
+        await using var lab = await Lab.StartAsync(Flavor.MariaDb, semiSync: false, settings: ["skip-slave-start"]);
+        await lab.WriteAsync(lab.Primary);
+        await Lab.EventuallyAsync("the row is applied", async () => await lab.RowsAsync(lab.Replica) == 1);
+        lab.Primary.Kill();
+        await lab.Replica.StopAsync(Token);
+        await lab.Replica.RestartAsync(cancellationToken: Token);
+        await using var session = await lab.SessionAsync(lab.Replica);
+
+        Assert.True(await session.WaitForRelayLogAppliedAsync(Lab.Second, Token));
+        await session.ResetReplicationAsync(Token);
+    }
+
     [Theory]
     [InlineData(Flavor.MariaDb)]
     [InlineData(Flavor.MySql)]

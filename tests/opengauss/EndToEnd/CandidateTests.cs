@@ -59,6 +59,7 @@ public sealed class CandidateTests
                 options with
                 {
                     DataLossPolicy = DataLossPolicy.Require,
+                    RequireAcceptsAsynchronousLoss = true,
                     RecoveryPeriodBlockSeconds = 3,
                 },
             needsStandIn: true

@@ -119,7 +119,13 @@ public sealed class FailoverTests
         await using var fleet = await PostgreSqlFleet.StartAsync(
             new PostgreSqlTopologyOptions { Layout = new TopologyLayout([-1, 0, 0]) },
             // One of two standbys is left, which is no majority: this test is about the policy behind the quorum.
-            options => options with { DataLossPolicy = DataLossPolicy.Require, FailoverQuorum = "any" }
+            options =>
+                options with
+                {
+                    DataLossPolicy = DataLossPolicy.Require,
+                    RequireAcceptsAsynchronousLoss = true,
+                    FailoverQuorum = "any",
+                }
         );
         // The only standby that is left was cut off before the last writes.
         var behind = fleet.Topology.Nodes[1];

@@ -30,6 +30,8 @@ sealed class Acknowledgers
 
     bool NamesStandbys => _primary.SemiSync.SynchronousStandbyNames.Length > 0;
 
+    bool MayForgetAtRestart => _primary.Key.Engine == DatabaseEngine.MySql || !_primary.SemiSync.IsLossless;
+
     IReadOnlyList<ReplicationClient> Clients => _primary.ReplicationClients ?? [];
 
     /// <summary>Describes each possible acknowledger that is not a reachable member.</summary>
@@ -42,14 +44,13 @@ sealed class Acknowledgers
 
     /// <summary>
     /// The acknowledgers that have restarted since the primary's last check. MySQL and MariaDB can discard the relay
-    /// log at startup, and with it commits that were acknowledged but not applied.
+    /// log at startup, and with it commits that were acknowledged but not applied. With <c>remote_write</c>, a
+    /// PostgreSQL standby acknowledges commits that are not on its disk yet.
     /// </summary>
     public IReadOnlyList<InstanceKey> FindRestarted() =>
         [
             .. _direct
-                .Where(member =>
-                    member is { IsLastCheckValid: true, Key.Engine: DatabaseEngine.MySql } && IsWaitedFor(member)
-                )
+                .Where(member => member.IsLastCheckValid && MayForgetAtRestart && IsWaitedFor(member))
                 .Where(member => member.Snapshot.FindStart() > _primary.SeenAt + ProbeRound)
                 .Select(member => member.Key),
         ];

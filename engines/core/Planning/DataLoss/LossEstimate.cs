@@ -94,10 +94,7 @@ static class LossEstimate
     public static string? WhyUncertain(FailoverContext context)
     {
         var old = context.Old;
-        if (
-            ClusterTopology.DurabilityOf(old.Snapshot) == DurabilityClass.Asynchronous
-            || old.Snapshot.GroupName.Length > 0
-        )
+        if (!ClusterTopology.CommitsWait(old.Snapshot) || old.Snapshot.GroupName.Length > 0)
         {
             return null;
         }

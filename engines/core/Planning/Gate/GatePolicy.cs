@@ -18,6 +18,9 @@ public sealed record GatePolicy
     /// <summary>What a failover may lose.</summary>
     public DataLossPolicy DataLoss { get; init; } = DataLossPolicy.Prefer;
 
+    /// <summary>Under <c>require</c>, a dead primary is replaced even if its commits did not wait for replicas.</summary>
+    public bool AcceptsAsynchronousLoss { get; init; }
+
     /// <summary>This manager cannot reach the shared store, so it does not know what other managers decide.</summary>
     public bool IsWithoutStore { get; init; }
 

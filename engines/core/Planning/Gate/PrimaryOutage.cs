@@ -17,6 +17,9 @@ public sealed record PrimaryOutage : StoredRecord
     /// <summary>The server announced a shutdown, or said that it is starting or recovering.</summary>
     public bool IsRestarting { get; init; }
 
+    /// <summary>The outage began before this manager started, so the manager may have missed such an announcement.</summary>
+    public bool BeganUnseen { get; init; }
+
     /// <summary>It kept serving its replicas long after its last probe, so its settings may have changed since.</summary>
     public bool RanUnseen { get; init; }
 
@@ -33,5 +36,5 @@ public sealed record PrimaryOutage : StoredRecord
     public bool AwaitsManagers { get; init; }
 
     /// <summary>The process died without notice, so there is nothing to wait for.</summary>
-    public bool IsKilled => IsProcessDown && !IsRestarting;
+    public bool IsKilled => IsProcessDown && !IsRestarting && !BeganUnseen;
 }

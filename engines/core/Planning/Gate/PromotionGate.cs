@@ -27,7 +27,8 @@ public static class PromotionGate
         ?? CheckFleet(primary, outage, policy)
         ?? CheckTolerance(primary, outage, policy)
         ?? CheckManagers(primary, outage, policy)
-        ?? CheckFence(primary, outage, policy);
+        ?? CheckFence(primary, outage, policy)
+        ?? CheckLoss(primary, outage, policy);
 
     /// <summary>
     /// Why a primary that answers must not be made writable or replaced from here; null if it may be. Its replicas on
@@ -127,9 +128,14 @@ public static class PromotionGate
             return null;
         }
 
-        var state = outage.IsRestarting
-            ? $"{primary.Key} is restarting and has {tolerance.TotalSeconds:0.#} s to return."
-            : $"{primary.Key} is silent and has {tolerance.TotalSeconds:0.#} s to return.";
+        var seconds = tolerance.TotalSeconds;
+        var state = outage switch
+        {
+            { IsRestarting: true } => $"{primary.Key} is restarting and has {seconds:0.#} s to return.",
+            { IsProcessDown: true } =>
+                $"{primary.Key} was already down when this manager started, and has {seconds:0.#} s to return.",
+            _ => $"{primary.Key} is silent and has {seconds:0.#} s to return.",
+        };
         var fleet = outage.SilentPrimaries > 1 ? " Several primaries are silent." : "";
         return new(BlockerCode.WithinTolerance, $"{state}{fleet} {Override(primary)}");
     }
@@ -162,7 +168,8 @@ public static class PromotionGate
             return null;
         }
 
-        if (WaitsForReplicas(primary.Snapshot) && !outage.RanUnseen)
+        var keepsWaiting = primary.Snapshot.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout;
+        if (keepsWaiting && AlwaysWaited(primary, outage))
         {
             return null;
         }
@@ -174,9 +181,27 @@ public static class PromotionGate
         );
     }
 
-    private static bool WaitsForReplicas(InstanceSnapshot primary) =>
-        ClusterTopology.DurabilityOf(primary) != DurabilityClass.Asynchronous
-        && primary.SemiSync is { GoesOnAlone: false, TimeoutMilliseconds: 0 or >= LossEstimate.ShortestSafeTimeout };
+    // Nobody can prove that the replicas have the last commits of a primary that did not wait for them.
+    private static PlanBlocker? CheckLoss(ClusterMember primary, PrimaryOutage outage, GatePolicy policy)
+    {
+        if (
+            policy.DataLoss != DataLossPolicy.Require
+            || policy.AcceptsAsynchronousLoss
+            || AlwaysWaited(primary, outage)
+        )
+        {
+            return null;
+        }
+
+        return new(
+            BlockerCode.DataLoss,
+            $"{primary.Key} may have acknowledged commits that no replica received. "
+                + $"DataLossPolicy is require. {Override(primary)}"
+        );
+    }
+
+    private static bool AlwaysWaited(ClusterMember primary, PrimaryOutage outage) =>
+        ClusterTopology.CommitsWait(primary.Snapshot) && !primary.Snapshot.SemiSync.GoesOnAlone && !outage.RanUnseen;
 
     private static string Override(ClusterMember primary) => $"To proceed anyway, run 'ham4db recover {primary.Key}'.";
 }

@@ -21,6 +21,9 @@ public sealed class OutageEvidence(
     // Primaries that go silent within this time of each other are taken for victims of one event.
     private static readonly TimeSpan SameEvent = TimeSpan.FromSeconds(10);
 
+    // A manager that starts has pinged all of its primaries within this time.
+    private static readonly TimeSpan FirstPings = TimeSpan.FromSeconds(10);
+
     /// <summary>Tells the other clusters' monitors and the other managers whether an instance is a silent primary.</summary>
     public void Publish(InstanceProbeState instance)
     {
@@ -76,6 +79,7 @@ public sealed class OutageEvidence(
             Duration = time.GetSteadyNow() - outage.QuietSince,
             IsProcessDown = outage.IsProcessDown,
             IsRestarting = outage.IsRestarting,
+            BeganUnseen = instance.AnsweredAt is null && outage.Since - suspicions.WatchingSince < FirstPings,
             RanUnseen = outage.RanUnseen,
             FencesItself = selfFencing.AppliesTo(key),
             SilentPrimaries = silentPrimaries,

@@ -159,7 +159,7 @@ public sealed class PrepareFailover(
         var current = request with { Outage = outage };
 
         // Once this recovery has stopped the receivers, they can no longer testify. They did before it stopped them.
-        if (!seen.HasIsolated && gate.Refuse(current, seen.AsWitnessed()) is { } blocker)
+        if (!seen.HasIsolated && gate.Refuse(current, seen.AsWitnessed(request.Witnesses)) is { } blocker)
         {
             return Refuse(input, seen, $"{blocker.Reason} Nothing was changed.");
         }
@@ -406,14 +406,14 @@ public sealed class PrepareFailover(
         bool HasIsolated
     )
     {
-        // The monitor has counted the witnesses. Another manager may have stopped their receivers since, and then hung.
-        public ClusterTopology AsWitnessed()
+        // Another manager may have stopped the receivers of the monitor's witnesses since, and then hung.
+        public ClusterTopology AsWitnessed(IReadOnlyList<InstanceKey> witnesses)
         {
-            var members = Topology.Members.Values.Select(m =>
-                Silent.Contains(m.Key) || m.Snapshot.Replication?.Receiver == ReplicationThreadState.Stopped
-                    ? m.AsDisconnected()
-                    : m
-            );
+            var stopped = Topology
+                .Members.Values.Where(m => m.Snapshot.Replication?.Receiver == ReplicationThreadState.Stopped)
+                .Select(m => m.Key);
+            var confirming = stopped.Intersect(witnesses).Concat(Silent).ToHashSet();
+            var members = Topology.Members.Values.Select(m => confirming.Contains(m.Key) ? m.AsDisconnected() : m);
             return new ClusterTopology(Topology.ClusterId, members, Topology.Alias)
             {
                 FormerAlias = Topology.FormerAlias,

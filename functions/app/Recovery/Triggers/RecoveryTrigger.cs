@@ -106,6 +106,7 @@ public sealed class RecoveryTrigger(
             Code = finding.Code,
             Primary = finding.Instance,
             Replicas = [.. topology.ReplicasOf(finding.Instance).Select(r => r.Key)],
+            Witnesses = [.. topology.ReplicasOf(finding.Instance).Where(Witnesses.CannotConnect).Select(r => r.Key)],
             SeenBy = Evidence.ThisProcess,
             FollowsRestart = topology.Members[finding.Instance].RestartedReadOnly,
             Outage = cluster.Instances.TryGetValue(finding.Instance, out var failed) ? outages.Describe(failed) : null,

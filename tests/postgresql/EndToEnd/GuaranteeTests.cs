@@ -1,0 +1,94 @@
+using System.Diagnostics;
+using Ham4Db.Core.Planning;
+using Ham4Db.Engines.PostgreSql.Tests.Support;
+using Ham4Db.Topologies;
+using Ham4Db.Topologies.PostgreSql;
+
+namespace Ham4Db.Engines.PostgreSql.Tests.EndToEnd;
+
+/// <summary>The promises of docs/guarantees.md, on three PostgreSQL servers.</summary>
+public sealed class GuaranteeTests
+{
+    private static readonly PostgreSqlTopologyOptions Servers = new() { Layout = TopologyLayout.ThreeNodes };
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_promotion_that_times_out_and_happens_later_leaves_one_writable_server()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(
+            Servers with
+            {
+                ExtraSettings = ["recovery_end_command = 'sleep 20'"],
+            }
+        );
+        var candidate = fleet.Topology.Nodes[1];
+        await using var checker = new WritableChecker(fleet.Topology.Nodes);
+
+        await fleet.TakeOverAsync(fleet.Key(1));
+        await fleet.WaitForAsync("the promotion has happened", async () =>
+            !await candidate.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled)
+        );
+        await Task.Delay(TimeSpan.FromSeconds(3), Cancelled);
+
+        await checker.StopAsync();
+        Assert.Equal(1, checker.MaxSimultaneouslyWritable);
+        Assert.Equal(
+            "on",
+            await fleet.Topology.Primary.QueryAsync<string>("SHOW default_transaction_read_only", Cancelled)
+        );
+    }
+
+    [Fact]
+    public async Task Require_promotes_no_asynchronous_standby_after_the_synchronous_one_was_lost_with_the_primary()
+    {
+        // Without a quorum, so that only the proof about the acknowledger prevents the promotion.
+        await using var fleet = await PostgreSqlFleet.StartAsync(Servers with { SynchronousStandbyNames = "n2" }, o =>
+            o with
+            {
+                DataLossPolicy = DataLossPolicy.Require,
+                FailoverQuorum = "any",
+            }
+        );
+
+        fleet.Topology.Nodes[1].Hang();
+        fleet.Topology.Primary.Kill();
+        fleet.Topology.Nodes[1].Kill();
+
+        var recovery = await fleet.WaitForRecoveryAsync();
+        Assert.Null(recovery.Successor);
+        Assert.Contains(recovery.Errors, error => error.Contains("may hold the only copy", StringComparison.Ordinal));
+        Assert.True(await fleet.Topology.Nodes[2].QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
+    }
+
+    [Fact]
+    public async Task The_crash_recovery_after_a_killed_backend_causes_no_failover()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(Servers, o =>
+            o with
+            {
+                HangToleranceMilliseconds = 60_000,
+            }
+        );
+        var primary = fleet.Topology.Primary;
+        await primary.ExecuteAsync(
+            "INSERT INTO writes SELECT g, 'replay' FROM generate_series(1, 200000) g",
+            Cancelled
+        );
+
+        await using (var victim = await primary.OpenAsync(Cancelled))
+        {
+            using var backend = Process.GetProcessById(victim.ProcessID);
+            backend.Kill();
+        }
+
+        await Task.Delay(TimeSpan.FromSeconds(3), Cancelled);
+        await fleet.WaitForFollowersAsync(fleet.Key(0), 1, 2);
+        Assert.Contains(
+            "automatic recovery in progress",
+            await File.ReadAllTextAsync(primary.LogPath, Cancelled),
+            StringComparison.Ordinal
+        );
+        Assert.Null((await fleet.StateAsync()).LastRecovery);
+    }
+}
