@@ -125,6 +125,25 @@ public sealed class GuaranteeTests
         }
     }
 
+    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    public async Task A_restarted_primary_waits_for_its_replicas_again_before_it_is_writable(ServerFlavor flavor)
+    {
+        await using var fleet = await Fleet.StartAsync(
+            Servers with { Flavor = flavor, SemiSync = true },
+            o => o with { HangToleranceMilliseconds = 60_000, InstancePollSeconds = 1, DataLossPolicy = DataLossPolicy.Require },
+            Cancelled);
+        var primary = fleet.Topology.Primary;
+        var setting = flavor == ServerFlavor.MariaDb ? "rpl_semi_sync_master_enabled" : "rpl_semi_sync_source_enabled";
+        await Task.Delay(TimeSpan.FromSeconds(4), Cancelled);
+
+        await primary.StopAsync(Cancelled);
+        await primary.RestartAsync(readOnly: true, Cancelled);
+
+        var recovery = await fleet.WaitForRecoveryAsync();
+        Assert.True(recovery.Plan is { Kind: RecoveryKind.ReadOnlyPrimary, UsesSemiSync: true }, await fleet.DescribeAsync());
+        Assert.Equal("0 1", await primary.QueryAsync<string>($"SELECT CONCAT(@@read_only + 0, ' ', @@{setting} + 0)", Cancelled));
+    }
+
     [Fact]
     public async Task A_primary_that_wakes_while_the_candidate_is_applying_keeps_its_role()
     {

@@ -30,6 +30,12 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>It took writes as a primary until it restarted, and has been read-only since: its own configuration says so, and nobody who would.</summary>
     public bool RestartedReadOnly { get; init; }
 
+    /// <summary>
+    /// How many acknowledgements its commits waited for until a restart turned semi-synchronous replication off; 0 if that
+    /// has not happened. An operator who turns it off on a running server has decided so, and that is not recorded.
+    /// </summary>
+    public int AcknowledgersLostAtRestart { get; init; }
+
     /// <summary>Transactions of its own that it had as a primary before it restarted, and lacks since: it runs on an older state. Empty for none.</summary>
     public string LostAtRestart { get; init; } = "";
 

@@ -77,16 +77,22 @@ public static partial class RecoveryPlanner
             );
         }
 
+        var lost = member.AcknowledgersLostAtRestart;
+        var step = lost > 0
+            ? $"Enable semi-synchronous replication on {primary} again, and make it writable."
+            : $"Make {primary} writable.";
         return plan with
         {
             Candidate = primary,
+            UsesSemiSync = lost > 0,
+            SemiSyncWaitCount = lost > member.Snapshot.SemiSync.WaitForReplicaCount ? lost : null,
             Verdicts =
             [
                 .. topology
                     .Members.Keys.Where(k => k != primary)
                     .Select(k => new CandidateVerdict(k, false, false, $"{primary} stays the primary.")),
             ],
-            Steps = [new(1, PlanStepKind.MakeWritable, primary, null, $"Make {primary} writable.")],
+            Steps = [new(1, PlanStepKind.MakeWritable, primary, null, step)],
         };
     }
 }

@@ -100,7 +100,7 @@ public static partial class RecoveryPlanner
         {
             Candidate = chosen.Key,
             UsesPositions = chosen.UsesPositions,
-            UsesSemiSync = context.Old.Snapshot.SemiSync.SourceEnabled,
+            UsesSemiSync = context.Old.Snapshot.SemiSync.SourceEnabled || context.Old.AcknowledgersLostAtRestart > 0,
             SemiSyncWaitCount = context.SemiSyncWaitCountFor(chosen.Member),
             Blockers = [.. plan.Blockers, .. chosen.Objections],
             Loss = LossEstimate.Of(chosen),

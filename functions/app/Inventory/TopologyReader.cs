@@ -137,7 +137,8 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
                 RestartedReadOnly =
                     snapshot is { IsReadOnly: true, Replication: null }
                     && (member.RestartedReadOnly || LostWritesAtRestart(member, snapshot)),
-                LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.LastReplicationTls,
+                AcknowledgersLostAtRestart = LostAcknowledgers(member, snapshot),
+LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.LastReplicationTls,
                 BinlogPositionUnchangedSince = StandsStill(member.Snapshot, snapshot)
                     ? member.BinlogPositionUnchangedSince ?? member.LastChecked
                     : null,
@@ -161,6 +162,20 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     private static bool LostWritesAtRestart(ClusterMember before, InstanceSnapshot now) =>
         before is { IsUnseen: false, Snapshot: { IsReadOnly: false, Replication: null } }
         && now.HasRestartedSince(before.Snapshot);
+
+    // The manual recommends keeping the source side out of the configuration file, so a restart turns it off.
+    private static int LostAcknowledgers(ClusterMember before, InstanceSnapshot now)
+    {
+        if (now is not { Key.Engine: DatabaseEngine.MySql, Replication: null, SemiSync: { IsAvailable: true, SourceEnabled: false } })
+        {
+            return 0;
+        }
+
+        var wasWaiting = before.Snapshot is { Replication: null, SemiSync.SourceEnabled: true };
+        return wasWaiting && now.HasRestartedSince(before.Snapshot)
+            ? before.Snapshot.SemiSync.WaitForReplicaCount
+            : before.AcknowledgersLostAtRestart;
+    }
 
     // Further commits may still enter MySQL's binary log while all of them wait; none of them counts as executed.
     private static bool StandsStill(InstanceSnapshot before, InstanceSnapshot now) =>

@@ -27,6 +27,15 @@ public sealed class OutageStateTests
         Assert.Equal(isDown, _outage.IsProcessDown);
     }
 
+    [Fact]
+    public void A_slow_shutdown_does_not_make_the_settings_unknown()
+    {
+        _outage.Note(new ProbeFailure(ProbeFailureKind.Refused, "shutting down") { IsRestarting = true }, At(0));
+        _outage.NoteHeard(At(8));
+
+        Assert.False(_outage.RanUnseen);
+    }
+
     [Theory, InlineData(false, 0), InlineData(true, 25)]
     public void A_source_that_served_its_replicas_during_the_outage_gets_its_whole_tolerance(
         bool wasHeard,

@@ -29,7 +29,7 @@ public sealed class OutageState(DateTimeOffset since)
     public DateTimeOffset QuietSince => _toleranceRestartedAt ?? since;
 
     /// <summary>Replicas heard from the source long after it had stopped answering this manager.</summary>
-    public bool RanUnseen => _heardAt - since > UsualProbeAge;
+    public bool RanUnseen { get; private set; }
 
     /// <summary>The server announced a shutdown or a recovery during this outage.</summary>
     public bool IsRestarting { get; private set; }
@@ -62,6 +62,9 @@ public sealed class OutageState(DateTimeOffset since)
     /// <summary>Records that a replica has heard from the source, which is therefore silent only toward this manager.</summary>
     public void NoteHeard(DateTimeOffset now)
     {
+        // A server that is shutting down still serves its replicas, but lets nobody in who could change its settings.
+        var isShuttingDown = IsRestarting && _closedSince is not null;
+        RanUnseen |= !isShuttingDown && now - since > UsualProbeAge;
         _heardAt = now;
         _toleranceRestartedAt = now;
     }

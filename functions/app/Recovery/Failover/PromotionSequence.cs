@@ -29,15 +29,9 @@ public static class PromotionSequence
                     .Select(s => s.Target),
                 plan.OldPrimary,
             ]);
-            if (plan.SemiSyncWaitCount is { } count)
-            {
-                await session.SetSemiSyncWaitCountAsync(count, cancellationToken);
-            }
-            if (plan.UsesSemiSync)
-            {
-                await session.SetSemiSyncSourceAsync(enabled: true, cancellationToken);
-            }
-            // Last: should this process die now, whoever comes next finds a candidate without a source.
+            await PlannedDurability.ApplyAsync(session, plan, cancellationToken);
+
+// Last: should this process die now, whoever comes next finds a candidate without a source.
             await session.ResetReplicationAsync(cancellationToken);
             await claim.EnsureAsync(cancellationToken);
             await session.SetReadOnlyAsync(readOnly: false, cancellationToken);

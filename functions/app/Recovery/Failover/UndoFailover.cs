@@ -190,10 +190,7 @@ public sealed class UndoFailover(
                 async session =>
                 {
                     // A restart may have switched it off.
-                    if (input.Plan is { UsesSemiSync: true } && key.Engine == DatabaseEngine.MySql)
-                    {
-                        await session.SetSemiSyncSourceAsync(enabled: true, cancellationToken);
-                    }
+                    if (input.Plan is { } plan && key.Engine == DatabaseEngine.MySql) { await PlannedDurability.ApplyAsync(session, plan, cancellationToken); }
 
                     await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
                 },

@@ -109,7 +109,7 @@ public sealed class ExecuteRepair(
             await instance.ChangeAsync(
                 NameOf(step.Kind),
                 step.Description,
-                session => ChangeAsync(session, step, cancellationToken),
+                session => ChangeAsync(session, input.Plan!, step, cancellationToken),
                 cancellationToken
             );
             return MoveResult.Moved;
@@ -122,7 +122,7 @@ public sealed class ExecuteRepair(
         }
     }
 
-    private async Task ChangeAsync(IInstanceSession session, PlanStep step, CancellationToken cancellationToken)
+    private async Task ChangeAsync(IInstanceSession session, RecoveryPlan plan, PlanStep step, CancellationToken cancellationToken)
     {
         switch (step.Kind)
         {
@@ -147,7 +147,8 @@ public sealed class ExecuteRepair(
                 await session.ReconnectReceiverAsync(cancellationToken);
                 break;
             case PlanStepKind.MakeWritable:
-                await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
+await PlannedDurability.ApplyAsync(session, plan, cancellationToken);
+await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
                 break;
             default:
                 throw new NotSupportedException($"A step {step.Kind} belongs to a change of the primary.");
