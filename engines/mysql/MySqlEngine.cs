@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Engines.MySql.Access;
 using Ham4Db.Engines.MySql.Connections;
 using Ham4Db.Engines.MySql.Probing;
 using Ham4Db.Engines.MySql.Sessions;
@@ -31,6 +32,9 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
 
     /// <inheritdoc/>
     public int DefaultPort => StandardPort;
+
+    /// <inheritdoc/>
+    public IAccessCheck Access => new MySqlAccessCheck(_opener, options);
 
     /// <inheritdoc/>
     public async Task<ProbeOutcome> ProbeAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)

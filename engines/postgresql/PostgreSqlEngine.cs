@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Engines.PostgreSql.Access;
 using Ham4Db.Engines.PostgreSql.Connections;
 using Ham4Db.Engines.PostgreSql.Probing;
 using Ham4Db.Engines.PostgreSql.Sessions;
@@ -38,6 +39,9 @@ public sealed class PostgreSqlEngine(
 
     /// <inheritdoc/>
     public int DefaultPort => StandardPort;
+
+    /// <inheritdoc/>
+    public IAccessCheck Access => new PostgreSqlAccessCheck(_opener, options);
 
     /// <inheritdoc/>
     public IStandbyRebuilder? SetBack

@@ -22,6 +22,7 @@ internal static class CommandGroups
             "Look",
             [
                 "clusters",
+                "check",
                 "problems",
                 "history",
                 "snapshot-topologies",

@@ -127,6 +127,7 @@ internal static class CommandLine
             ErrantCommand.Create(environment),
             RejoinCommand.Create(environment),
             AcceptPrimaryCommand.Create(environment),
+            CheckCommand.Create(environment),
             ReplicaLinesCommand.Locate(environment),
             ReplicaLinesCommand.Statements(environment),
         };

@@ -92,8 +92,8 @@ public sealed class CommandLineTests
         await using var api = await FakeApi.StartAsync(
             "/api/v2/clusters",
             """
-            [{"clusterId":"c1","alias":"fine","instances":2},
-             {"clusterId":"c2","alias":"shop","instances":3,"failoverHold":{"cause":"disabledForCluster"},"findings":[{"instance":"db1:3306","code":"deadPrimary"}]}]
+            [{"clusterId":"c1","alias":"fine","instances":2,"health":{"state":"healthy","reasons":[]}},
+             {"clusterId":"c2","alias":"shop","instances":3,"health":{"state":"down","reasons":[{"description":"The primary is dead.","command":"ham4db runbook DeadMaster"},{"description":"Failover is disabled.","command":"ham4db recoveries enable --cluster c2"}]}}]
             """
         );
         api.Add(
@@ -113,6 +113,7 @@ public sealed class CommandLineTests
             var fact in new[]
             {
                 "5 instances",
+                "shop: down",
                 "ham4db runbook DeadMaster",
                 "ham4db recoveries enable --cluster c2",
                 "03:14:00Z db0:3306 -> db1:3306",

@@ -99,6 +99,15 @@ public static class FailureAnalysis
 
     static string Describe(DecisionRow row, ClusterMember member, ClusterTopology topology)
     {
+        if (
+            row.Code == AnalysisCode.DeadPrimaryWithoutReplicas
+            && member.IsDemoted
+            && topology.Primary is { IsDemoted: false }
+        )
+        {
+            return "The former primary is down. It has been replaced.";
+        }
+
         var words =
             row.Code == AnalysisCode.NeedRepair && member.Snapshot.Condition is { } condition
                 ? $" It says: {condition.Words}."

@@ -45,6 +45,9 @@ public interface IDatabaseEngine
     /// <summary>Starts, stops and builds whole instances, by a program on their hosts; null where there is none.</summary>
     IInstanceControl? Control => null;
 
+    /// <summary>Tests accounts and privileges; null if the engine uses no database accounts.</summary>
+    IAccessCheck? Access => null;
+
     /// <summary>Whether a fence stops the server hard and keeps it from being a primary, rather than makes it read-only. It is down then until it has rejoined as a standby or is made writable again.</summary>
     bool FenceStops => false;
 

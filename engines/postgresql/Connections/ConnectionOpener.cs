@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Npgsql;
+using Npgsql.Replication;
 
 namespace Ham4Db.Engines.PostgreSql.Connections;
 
@@ -47,6 +48,31 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
             {
                 // The name has another address.
             }
+        }
+    }
+
+    /// <summary>Opens and closes a physical replication connection, for which <c>pg_hba.conf</c> has its own lines.</summary>
+    /// <exception cref="InstanceUnreachableException">The server did not accept it.</exception>
+    public async Task OpenReplicationAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (RefusalOf(key) is { } refusal)
+        {
+            throw new InstanceUnreachableException(refusal);
+        }
+
+        var hosts = await FindAsync(key, timeout, cancellationToken);
+        var settings = new NpgsqlConnectionStringBuilder(ConnectionString(key, hosts[0]))
+        {
+            Timeout = (int)Math.Ceiling(timeout.TotalSeconds),
+        };
+        await using var connection = new PhysicalReplicationConnection(settings.ConnectionString);
+        try
+        {
+            await connection.Open(cancellationToken);
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw FailureClassifier.Unreachable(key, exception, timeout);
         }
     }
 

@@ -142,6 +142,7 @@ public static class ApiRegistration
             .AddEndpoints<AgentEndpoints>()
             .AddEndpoints<RejoinEndpoints>()
             .AddEndpoints<AcceptPrimaryEndpoints>()
+            .AddEndpoints<CheckEndpoints>()
             .AddEndpoints<MeasurementEndpoints>()
             .AddEndpoints<WorkEndpoints>();
 

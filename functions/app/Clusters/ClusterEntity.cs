@@ -20,7 +20,8 @@ public sealed class ClusterEntity(
     ClusterOutbox outbox,
     ManagerHeartbeats managers,
     Ham4DbOptions options,
-    TimeProvider time
+    TimeProvider time,
+    ILogger<ClusterEntity> logger
 ) : TaskEntity<ClusterEntityState>
 {
     private DateTimeOffset Now => time.GetUtcNow();
@@ -143,6 +144,11 @@ public sealed class ClusterEntity(
             await RecordAsync(ended);
             return closed with { Outbox = await outbox.AppendAsync(state, ended) };
         });
+        if (ended is not null && ended.ClusterId != StartupSelfTest.ClusterId)
+        {
+            OutcomeLog.Write(logger, ended);
+        }
+
         if (ended is not null && RecoverySpans.AreWanted(ended))
         {
             RecoverySpans.Write(ended, await store.Steps.ListAsync(ended.Uid, CancellationToken.None));

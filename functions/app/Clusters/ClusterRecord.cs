@@ -1,4 +1,5 @@
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Health;
 
 namespace Ham4Db.Functions.Clusters;
 
@@ -28,4 +29,7 @@ public sealed record ClusterRecord : StoredRecord
 
     /// <summary>What the analysis says of its instances.</summary>
     public IReadOnlyList<Finding> Findings { get; init; } = [];
+
+    /// <summary>The periodic checks of connections and privileges that failed.</summary>
+    public IReadOnlyList<CheckLine> FailedChecks { get; init; } = [];
 }

@@ -12,6 +12,7 @@ public sealed class ClusterMonitor(
     LivenessChecks liveness,
     ClusterEvaluation evaluation,
     PseudoGtidInjector pseudoGtid,
+    PeriodicAccessCheck access,
     IServiceScope scope,
     MembershipReconciler membership,
     TimeProvider time,
@@ -97,6 +98,7 @@ public sealed class ClusterMonitor(
         await probes.ProbeAsync(due, cancellationToken);
         await evaluation.RunAsync(client, cancellationToken);
         pseudoGtid.WriteIfDue(cluster.Topology, cancellationToken);
+        access.Begin(cluster.Topology, cancellationToken);
         if (_reconciling.IsCompleted)
         {
             _reconciling = LogFailureAsync(() =>

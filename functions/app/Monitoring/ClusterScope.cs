@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Monitoring.Outages;
 using Ham4Db.Functions.PseudoGtid;
+using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Triggers;
 using Microsoft.Extensions.DependencyInjection;
@@ -28,6 +29,8 @@ public static class ClusterScope
             .AddScoped<ReturnedReplicas>()
             .AddScoped<ClusterStateWriter>()
             .AddScoped<FailoverForecast>()
+            .AddScoped<PeriodicAccessCheck>()
+            .AddSingleton<AccessChecks>()
             .AddScoped<PseudoGtidInjector>()
             .AddScoped<StartThrottle>();
 

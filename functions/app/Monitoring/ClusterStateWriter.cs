@@ -12,6 +12,7 @@ namespace Ham4Db.Functions.Monitoring;
 public sealed class ClusterStateWriter(
     MonitoredCluster cluster,
     FailoverForecast forecast,
+    PeriodicAccessCheck access,
     FleetStore store,
     ManagerHeartbeats managers,
     Ham4DbOptions options,
@@ -45,6 +46,7 @@ public sealed class ClusterStateWriter(
                 ? await forecast.MakeAsync(topology, primary, names, cluster.State, cancellationToken)
                 : null,
             Findings = findings,
+            FailedChecks = access.FailuresOf(topology),
         };
     }
 

@@ -38,9 +38,15 @@ public sealed class FailoverForecast(
     {
         var plan = Plan(topology, primary.Key);
         var refusal = WhyNotByItself(primary, names, state, await globalSwitch.ReadAsync(cancellationToken));
+        var gate = PromotionGate.Forecast(
+            topology,
+            primary,
+            Policies.ForGate(options, topology, isWithoutStore: false)
+        );
+        var blockers = gate is null ? plan.Blockers : [.. plan.Blockers, gate];
         return new FailoverOutlook(
             plan.IsExecutable ? plan.Candidate : null,
-            refusal is null ? plan.Blockers : [new(BlockerCode.NotAutomatic, refusal), .. plan.Blockers]
+            refusal is null ? blockers : [new(BlockerCode.NotAutomatic, refusal), .. blockers]
         );
     }
 

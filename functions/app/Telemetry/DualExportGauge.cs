@@ -24,6 +24,21 @@ internal sealed class DualExportGauge
         _latest = [new Measurement<double>(value)];
     }
 
+    /// <summary>Sets one series for each item and removes all others, so that nothing is reported of what is forgotten.</summary>
+    public void Replace<T>(IEnumerable<T> items, Func<T, string[]> labels, Func<T, double> value)
+    {
+        var current = items.ToList();
+        var kept = current.Select(item => string.Join('\0', labels(item))).ToHashSet();
+        foreach (
+            var gone in _scraped.GetAllLabelValues().Where(known => !kept.Contains(string.Join('\0', known))).ToList()
+        )
+        {
+            _scraped.RemoveLabelled(gone);
+        }
+
+        Sum(current, labels, value);
+    }
+
     /// <summary>Counts things by their labels. What is no more reads 0, or an alert would never end.</summary>
     public void Count<T>(IEnumerable<T> items, Func<T, string[]> labels) => Sum(items, labels, _ => 1);
 

@@ -21,10 +21,12 @@ internal sealed class FleetGauges : IDisposable
     private readonly WorkQueues _queues;
     private readonly DualExportGauge _waiting;
     private readonly DualExportGauge _waitingFor;
+    private readonly HealthGauges _health;
 
     public FleetGauges(FleetReader reader, FleetStore store, WorkQueues queues, ServiceMetrics metrics)
     {
         (_reader, _store, _queues) = (reader, store, queues);
+        _health = new HealthGauges(metrics);
         _clusters = metrics.Gauge("ham4db_clusters", "Clusters.");
         _instances = metrics.Gauge(
             "ham4db_instances",
@@ -111,7 +113,9 @@ internal sealed class FleetGauges : IDisposable
         _recoveries.Count(recoveries, recovery => [$"{recovery.Kind}", $"{recovery.Status}"]);
         _unacknowledged.Set(recoveries.Count(recovery => recovery is { EndedAt: not null, Acknowledgement: null }));
         _blocks.Set(views.Count(view => view.State.Block is not null));
-        _disabled.Set((await _store.GlobalSwitch.GetAsync(cancellationToken)).AreRecoveriesDisabled ? 1 : 0);
+        var global = await _store.GlobalSwitch.GetAsync(cancellationToken);
+        _disabled.Set(global.AreRecoveriesDisabled ? 1 : 0);
+        _health.Update(views, global);
         var queued = await _store
             .Deliveries.ListQueuedAsync(cancellationToken)
             .Select(d => (d.Endpoint, Status: "queued"))

@@ -25,6 +25,8 @@ internal sealed record ClusterModel
 
     public bool IsRecovering { get; init; }
 
+    public HealthModel Health { get; init; } = HealthModel.Unknown;
+
     /// <summary>What would happen if its primary died now; null while it has none that is well.</summary>
     public OutlookModel? Outlook { get; init; }
 

@@ -71,8 +71,6 @@ internal static class ClustersView
         {
             return $"[red]{SafeText.Markup(text)}[/]";
         }
-        return cluster.InstancesWithProblems == 0
-            ? "[green]ok[/]"
-            : $"[yellow]{cluster.InstancesWithProblems} with problems[/]";
+        return cluster.Health.State == HealthModel.Healthy ? "[green]ok[/]" : HealthView.Verdict(cluster.Health);
     }
 }

@@ -37,6 +37,36 @@ public sealed class ReloadTests : IDisposable
         Assert.Contains(state.Notes, note => note.Key == "RaftBind");
     }
 
+    [Theory]
+    [InlineData("RecoveryPeriodBlockSeconds", "5", "6")]
+    [InlineData("PreventCrossRegionMasterFailover", "true", "false")]
+    [InlineData("MySQLTopologyUser", "'one'", "'two'")]
+    [InlineData("DataLossPolicy", "'none'", "'require'")]
+    [InlineData("RecoverMasterClusterFilters", "['a', 'b']", "['a', 'c']")]
+    [InlineData("ClusterNameToAlias", "{'db1': 'shop', 'db7': 'billing'}", "{'db1': 'shop', 'db8': 'billing'}")]
+    [InlineData(
+        "Webhooks",
+        "[{'Name': 'a', 'Url': 'https://a.example/1'}]",
+        "[{'Name': 'a', 'Url': 'https://a.example/2'}]"
+    )]
+    public void A_setting_of_any_type_counts_as_changed_only_if_it_has(string key, string first, string second)
+    {
+        Write(first);
+        var state = ConfigurationState.Load(Loader(), file: null, settings: null);
+        Assert.Empty(Reload());
+
+        Write(second);
+        Assert.Equal([key], Reload());
+
+        void Write(string value) => _folder.Write("work/ham4db.conf.json", $"{{'{key}': {value}}}".Replace('\'', '"'));
+
+        string[] Reload()
+        {
+            var outcome = state.Reload(furtherFile: null);
+            return [.. outcome.InForce, .. outcome.AtNextStart];
+        }
+    }
+
     [Fact]
     public void A_further_file_is_stronger_until_the_next_reload_without_it()
     {

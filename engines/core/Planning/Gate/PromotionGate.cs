@@ -30,6 +30,27 @@ public static class PromotionGate
         ?? CheckFence(primary, outage, policy)
         ?? CheckLoss(primary, outage, policy);
 
+    /// <summary>Why a primary would not be replaced if it were killed now; null if it would be.</summary>
+    /// <param name="topology">The cluster.</param>
+    /// <param name="primary">The primary.</param>
+    /// <param name="policy">The cluster's settings.</param>
+    public static PlanBlocker? Forecast(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
+    {
+        var killed = new PrimaryOutage { IsProcessDown = true };
+
+        // This runs after every round of probes, and in the usual case every replica would be a witness.
+        if (topology.ReplicasOf(primary.Key).All(IsReceiving))
+        {
+            return CheckLoss(primary, killed, policy);
+        }
+
+        var members = topology.Members.Values.Select(member => IsReceiving(member) ? member.AsDisconnected() : member);
+        return CheckFailover(new ClusterTopology(topology.ClusterId, members), primary, killed, policy);
+
+        static bool IsReceiving(ClusterMember member) =>
+            member is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true };
+    }
+
     /// <summary>
     /// Why a primary that answers must not be made writable or replaced from here; null if it may be. Its replicas on
     /// the other side of a partition may have a new primary already.

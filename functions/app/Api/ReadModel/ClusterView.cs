@@ -50,6 +50,9 @@ internal sealed class ClusterView(
     public IEnumerable<KnownInstance> Instances =>
         topology.Members.Values.Select(member => new KnownInstance(this, member));
 
+    /// <summary>Nobody has probed the cluster for several polling periods.</summary>
+    public bool IsStale => Instances.All(instance => !instance.Freshness.IsRecentlyChecked);
+
     /// <summary>The primary; null when there is none.</summary>
     public KnownInstance? Primary => topology.Primary is { } primary ? new KnownInstance(this, primary) : null;
 

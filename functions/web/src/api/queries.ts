@@ -14,6 +14,10 @@ export const useClusters = () => useQuery({ queryKey: ['clusters'], queryFn: ({ 
 export const useCluster = (id: string) =>
   useQuery({ queryKey: ['cluster', id], queryFn: ({ signal }) => get<T.ClusterDetail>(paths.cluster(id), signal), placeholderData: keepPreviousData, refetchInterval: unasked });
 
+/** The check logs in to every server, so it runs once each time that it is opened. */
+export const useCheck = (id: string) =>
+  useQuery({ queryKey: ['check', id], queryFn: ({ signal }) => get<T.CheckView>(paths.cluster(id, '/check'), signal), staleTime: Infinity, gcTime: 0, retry: false });
+
 export const useInstances = (enabled: boolean) =>
   useQuery({ queryKey: ['instances'], queryFn: ({ signal }) => get<T.InstanceView[]>('/instances', signal), enabled, staleTime: 30_000 });
 

@@ -288,6 +288,35 @@ export interface components {
              */
             expiresAt: string;
         };
+        /** @description One result of a readiness check. */
+        CheckLine: {
+            /** @description What was checked, such as privileges. */
+            topic: string;
+            /** @description The result. */
+            status: components["schemas"]["CheckStatus"];
+            /** @description What was found. */
+            description: string;
+            /** @description The statement, setting or command that fixes it; empty if there is none. */
+            fix?: string;
+            /** @default null */
+            instance: unknown;
+        };
+        /**
+         * @description The result of a check, from best to worst.
+         * @enum {string}
+         */
+        CheckStatus: "pass" | "warn" | "fail";
+        /** @description Whether a failover of a cluster would work now, and what it would lose. */
+        CheckView: {
+            /** @description The cluster. */
+            clusterId: string;
+            /** @description Its alias. */
+            alias: string;
+            /** @description The worst status among the lines. */
+            status: components["schemas"]["CheckStatus"];
+            /** @description The results. */
+            lines: components["schemas"]["CheckLine"][];
+        };
         /** @description How a process's wall clock was set at one moment. Two marks of one process reveal a clock step. */
         ClockMark: {
             /** @description Identifies the process, because monotonic clocks cannot be compared across processes. */
@@ -303,6 +332,15 @@ export interface components {
             members: components["schemas"]["InstanceView"][];
             /** @description The decisions about it. */
             state: components["schemas"]["StateView"];
+        };
+        /** @description The health of a cluster. */
+        ClusterHealth: {
+            /** @description The worst state among the reasons. */
+            state: components["schemas"]["HealthState"];
+            /** @description Why the cluster is not healthy, worst first. */
+            reasons: components["schemas"]["HealthReason"][];
+            /** @description If the primary died now, it would be replaced automatically. */
+            isFailoverReady: boolean;
         };
         /** @description An instance as the cluster knows it: its last good snapshot and how the latest probes went. */
         ClusterMember: {
@@ -327,6 +365,8 @@ export interface components {
             isExpected?: boolean;
             /** @description It took writes as a primary until it restarted, and has been read-only since: its own configuration says so, and nobody who would. */
             restartedReadOnly?: boolean;
+            /** @description How many acknowledgements its commits waited for until a restart turned semi-synchronous replication off; 0 if that has not happened. An operator who turns it off on a running server has decided so, and that is not recorded. */
+            acknowledgersLostAtRestart?: number;
             /** @description Transactions of its own that it had as a primary before it restarted, and lacks since: it runs on an older state. Empty for none. */
             lostAtRestart?: string;
             /** @description Active downtime, if any. */
@@ -451,6 +491,8 @@ export interface components {
             isStale: boolean;
             /** @description What would keep a failover from starting automatically now; null for nothing. */
             failoverHold: components["schemas"]["HoldView"] | null;
+            /** @description The verdict on the cluster, with its reasons. */
+            health: components["schemas"]["ClusterHealth"];
         };
         /** @description What somebody says about recoveries that they have seen. */
         CommentBody: {
@@ -805,6 +847,22 @@ export interface components {
          * @enum {string}
          */
         GtidKind: "none" | "oracle" | "mariaDb" | "wal";
+        /** @description One reason why a cluster is not healthy. */
+        HealthReason: {
+            /** @description Its stable name, such as replica-not-replicating. */
+            code: string;
+            /** @description The verdict that it alone would lead to. */
+            state: components["schemas"]["HealthState"];
+            /** @description What is wrong. */
+            description: string;
+            /** @description The command to run next; empty if there is none. */
+            command: string;
+        };
+        /**
+         * @description The verdict on a cluster, from best to worst. The numbers are the values of a metric.
+         * @enum {string}
+         */
+        HealthState: "healthy" | "atRisk" | "degraded" | "down";
         /** @description Says until when the rows of a cluster's valid instances are known to be true, so that unchanged rows need no write. */
         Heartbeat: {
             /**

@@ -40,3 +40,5 @@ export type MeasurementsView = Full<Schemas['MeasurementsView']>;
 export type WorkView = Full<Schemas['WorkView']>;
 export type TagView = Full<Schemas['TagView']>;
 export type HoldView = Full<Schemas['HoldView']>;
+export type ClusterHealth = Full<Schemas['ClusterHealth']>;
+export type CheckView = Full<Schemas['CheckView']>;

@@ -14,14 +14,17 @@ import { CauseAlert } from '../problems/CauseAlert';
 import { causesOf, causeText, planOf, runbookOf } from '../problems/causes';
 import { LossBadge } from '../recovery/LossBadge';
 import { recoveryTitle } from '../recovery/summary';
+import { CheckDialog } from './CheckDialog';
 import { Countdown } from './Countdown';
 import { Remedy } from './Remedy';
+import { Verdict } from './Verdict';
 
 /** The first thing that is read at night: how the cluster is, what happens next or why nothing does, and the button that helps. */
 export function Headline({ detail: { cluster, state: { activeRecovery: active, lastRecovery: last, block } } }: { detail: ClusterDetail }) {
   const i18n = useI18n();
   const { t, say, clock } = i18n;
   const [isOpen, setOpen] = useState(false);
+  const [isChecking, setChecking] = useState(false);
   const state = stateOf(cluster);
   const causes = causesOf(cluster.findings, () => cluster.name);
   const [worst] = causes;
@@ -36,7 +39,10 @@ export function Headline({ detail: { cluster, state: { activeRecovery: active, l
     if (active) return recoveryTitle(active, t);
     if (cluster.isStale) return cluster.probedAt ? t('cluster.stale', { time: clock(cluster.probedAt) }) : t('cluster.neverProbed');
     if (worst) return causeText(worst, t);
-    return cluster.instancesWithProblems > 0 ? t('headline.problems', { n: cluster.instancesWithProblems }) : t('headline.healthy', { n: cluster.instances });
+    if (cluster.instancesWithProblems > 0) return t('headline.problems', { n: cluster.instancesWithProblems });
+    // The next line already says why a failover would not start.
+    const reason = cluster.health.reasons.find(({ code }) => !code.startsWith('failover-'));
+    return reason ? say(reason.description) : t('headline.healthy', { n: cluster.instances });
   }
 
   function next(): string {
@@ -66,6 +72,7 @@ export function Headline({ detail: { cluster, state: { activeRecovery: active, l
       </div>
       <div className="headline-links">
         <button type="button" className="plain-link" onClick={() => setOpen(true)}>{causes.length > 1 ? t('headline.more', { n: causes.length - 1 }) : t('headline.details')}</button>
+        <button type="button" className="plain-link" onClick={() => setChecking(true)}>{t('check.open')}</button>
         {worst && !needsPerson && <Link className="link" href={runbookOf(worst.finding)}>{t('runbook.title')}</Link>}
         {!active && last && !last.acknowledgement && (
           <div className="headline-last" data-last-recovery={last.uid}>
@@ -74,10 +81,12 @@ export function Headline({ detail: { cluster, state: { activeRecovery: active, l
           </div>
         )}
       </div>
+      {isChecking && <CheckDialog clusterId={cluster.clusterId} onClose={() => setChecking(false)} />}
       {isOpen && (
         <Dialog size="xl" title={t('headline.title')} onClose={() => setOpen(false)}>
           <Stack gap="xs">
             {[...new Set([next(), outlookText(cluster, i18n)])].map((text) => <Text key={text}><Name text={text} /></Text>)}
+            <Verdict health={cluster.health} />
             {causes.map((cause) => {
               const own = cause === worst ? undefined : answerOf(cause.finding);
               return <CauseAlert key={keyText(cause.finding.instance) + cause.finding.code} cause={cause} answer={own && answerText(own, i18n)} />;

@@ -7,7 +7,8 @@ const finding = (change: Partial<Finding>): Finding => ({ code: 'noProblem', act
 const key = { engine: 'mysql', host: 'db1', port: 3306 } as const;
 const cluster = (change: Partial<ClusterSummary>): ClusterSummary => ({
   clusterId: 'c1', name: 'db1:3306', alias: 'shop', domain: '', primary: key, durability: 'asynchronous', instances: 3, instancesWithProblems: 0, lagSeconds: null,
-  findings: [], outlook: { candidate: key, blockers: [] }, answers: [], isRecovering: false, probedAt: null, isStale: false, failoverHold: null, ...change,
+  findings: [], outlook: { candidate: key, blockers: [] }, answers: [], isRecovering: false, probedAt: null, isStale: false, failoverHold: null,
+  health: { state: 'healthy', reasons: [], isFailoverReady: true }, ...change,
 });
 
 describe('stateOf', () => {
@@ -19,6 +20,9 @@ describe('stateOf', () => {
     ['blocked', { outlook: { candidate: key, blockers: [{ code: 'lag', reason: '' }] } }],
     ['manual', { failoverHold: { cause: 'disabledGlobally' }, outlook: { candidate: key, blockers: [{ code: 'not-automatic', reason: '' }] } }],
     ['problems', { instancesWithProblems: 1 }],
+    ['problems', { health: { state: 'degraded' } }],
+    ['warning', { health: { state: 'atRisk' } }],
+    ['broken', { health: { state: 'down' } }],
     ['stale', { isStale: true, findings: [finding({ warnings: ['errantGtid'] })] }],
     ['broken', { isStale: true, findings: [finding({ code: 'deadPrimary', action: 'recoverPrimary' })] }],
     ['warning', { findings: [finding({ warnings: ['errantGtid'] })] }],

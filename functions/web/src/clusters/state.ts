@@ -17,16 +17,17 @@ export const isWarning = (finding: Finding): boolean => finding.code !== 'noProb
 /** What would forbid a failover, even one by hand. */
 export const blockerOf = (cluster: ClusterSummary) => cluster.outlook?.blockers.find((b) => b.code !== 'not-automatic');
 
-/** The one word for how a cluster is: its worst. */
+/** The badge of a cluster. It refines the service's verdict, and is never better than that. */
 export function stateOf(cluster: ClusterSummary): ClusterState {
   if (cluster.isRecovering) return 'recovering';
-  if (cluster.findings.some(isBroken)) return 'broken';
+  if (cluster.findings.some(isBroken) || (cluster.health.state === 'down' && !cluster.isStale)) return 'broken';
   if (cluster.isStale) return 'stale';
   if (cluster.findings.some(isWarning)) return 'warning';
   if (cluster.instancesWithProblems > 0) return 'problems';
   if (cluster.outlook && (!cluster.outlook.candidate || blockerOf(cluster))) return 'blocked';
+  if (cluster.health.state === 'degraded') return 'problems';
   if (cluster.failoverHold) return 'manual';
-  return 'healthy';
+  return cluster.health.state === 'healthy' ? 'healthy' : 'warning';
 }
 
 export interface RankedCluster {

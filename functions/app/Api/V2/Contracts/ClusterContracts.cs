@@ -1,4 +1,5 @@
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Health;
 using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery;
@@ -22,6 +23,7 @@ namespace Ham4Db.Functions.Api.V2.Contracts;
 /// <param name="ProbedAt">When the latest round of probes ended (UTC); null before the first.</param>
 /// <param name="IsStale">Nobody has probed it for several polling periods: all of this is how it was then.</param>
 /// <param name="FailoverHold">What would keep a failover from starting automatically now; null for nothing.</param>
+/// <param name="Health">The verdict on the cluster, with its reasons.</param>
 internal sealed record ClusterSummary(
     string ClusterId,
     string Name,
@@ -38,7 +40,8 @@ internal sealed record ClusterSummary(
     bool IsRecovering,
     DateTimeOffset? ProbedAt,
     bool IsStale,
-    HoldView? FailoverHold
+    HoldView? FailoverHold,
+    ClusterHealth Health
 )
 {
     public static ClusterSummary Of(ClusterView view, GlobalSwitch global) =>
@@ -57,8 +60,9 @@ internal sealed record ClusterSummary(
             view.Record.Outlook,
             view.State.ActiveRecovery is not null,
             view.Heartbeat?.At,
-            view.Instances.All(i => !i.Freshness.IsRecentlyChecked),
-            HoldView.OfFailover(view, global)
+            view.IsStale,
+            HoldView.OfFailover(view, global),
+            StoredHealth.Of(view, global)
         );
 
     private static long? LagOf(KnownInstance instance) =>

@@ -30,6 +30,7 @@ internal static class ParameterTexts
         ["problem"] = ("Only instances with this problem, such as replication_lag; true for any.", "true"),
         ["code"] = ("Only this finding.", "DeadPrimary"),
         ["all"] = ("true: also of instances that are well.", "false"),
+        ["login"] = ("false: do not log in with the replication account.", "true"),
         ["format"] = ("json, or text for a drawing.", "json"),
         ["unacknowledged"] = ("true: only recoveries that have ended and that nobody has acknowledged.", "true"),
         ["type"] = ("Only what is of this type, such as begin-downtime.", "begin-downtime"),

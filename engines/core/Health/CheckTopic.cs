@@ -1,0 +1,35 @@
+namespace Ham4Db.Core.Health;
+
+/// <summary>The values of <see cref="CheckLine.Topic"/>.</summary>
+public static class CheckTopic
+{
+    /// <summary>Whether the primary accepts writes.</summary>
+    public const string Primary = "primary";
+
+    /// <summary>Whether a failover starts automatically.</summary>
+    public const string Automatic = "automatic";
+
+    /// <summary>The quorum and the data loss policy.</summary>
+    public const string Gate = "gate";
+
+    /// <summary>Whom a failover would promote, and who could follow.</summary>
+    public const string Candidate = "candidate";
+
+    /// <summary>What a failover would lose.</summary>
+    public const string DataLoss = "data-loss";
+
+    /// <summary>Whether the new primary's commits would be acknowledged.</summary>
+    public const string Acknowledgers = "acknowledgers";
+
+    /// <summary>A server's settings.</summary>
+    public const string Settings = "settings";
+
+    /// <summary>Whether a server accepts a new connection.</summary>
+    public const string Connection = "connection";
+
+    /// <summary>The privileges of the manager's account.</summary>
+    public const string Privileges = "privileges";
+
+    /// <summary>Whether the replication account can log in.</summary>
+    public const string ReplicationLogin = "replication-login";
+}

@@ -1,0 +1,157 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+
+namespace Ham4Db.Core.Health;
+
+/// <summary>Answers "would a failover work right now, and what would it lose?" with the rules that would decide it. Pure.</summary>
+public static class FailoverReadiness
+{
+    /// <summary>Checks everything that follows from probes.</summary>
+    /// <param name="topology">The cluster.</param>
+    /// <param name="policy">The rules for choosing a candidate.</param>
+    /// <param name="gate">The settings of the promotion gate.</param>
+    /// <param name="hold">What keeps a failover from starting automatically; null for nothing.</param>
+    public static IReadOnlyList<CheckLine> Check(
+        ClusterTopology topology,
+        RecoveryPolicy policy,
+        GatePolicy gate,
+        FailoverHold? hold
+    )
+    {
+        if (topology.Primary is not { } primary)
+        {
+            return
+            [
+                new(
+                    CheckTopic.Primary,
+                    CheckStatus.Fail,
+                    "The cluster has no primary.",
+                    $"ham4db analysis {topology.ClusterId}"
+                ),
+            ];
+        }
+
+        var plan = RecoveryPlanner.PlanDeadPrimary(topology, primary.Key, policy);
+        return
+        [
+            OfPrimary(topology, primary),
+            OfHold(hold),
+            OfGate(topology, primary, gate),
+            .. OfPlan(topology, primary, plan),
+            .. OfSettings(topology),
+        ];
+    }
+
+    private static CheckLine OfPrimary(ClusterTopology topology, ClusterMember primary)
+    {
+        var analysis = $"ham4db analysis {topology.ClusterId}";
+        return primary switch
+        {
+            { IsLastCheckValid: false } => new(
+                CheckTopic.Primary,
+                CheckStatus.Fail,
+                $"The primary {primary.Key} cannot be reached.",
+                analysis
+            ),
+            { Snapshot.IsReadOnly: true } => new(
+                CheckTopic.Primary,
+                CheckStatus.Fail,
+                $"The primary {primary.Key} is read-only.",
+                analysis
+            ),
+            _ => new(CheckTopic.Primary, CheckStatus.Pass, $"The primary {primary.Key} is writable."),
+        };
+    }
+
+    private static CheckLine OfHold(FailoverHold? hold) =>
+        hold is null
+            ? new(CheckTopic.Automatic, CheckStatus.Pass, "Automatic failover is enabled.")
+            : new(CheckTopic.Automatic, CheckStatus.Fail, hold.Description, hold.Command);
+
+    private static CheckLine OfGate(ClusterTopology topology, ClusterMember primary, GatePolicy gate) =>
+        PromotionGate.Forecast(topology, primary, gate) is { } blocker
+            ? new(CheckTopic.Gate, CheckStatus.Fail, blocker.Reason)
+            : new(CheckTopic.Gate, CheckStatus.Pass, "The quorum and the data loss policy allow a failover.");
+
+    private static IEnumerable<CheckLine> OfPlan(ClusterTopology topology, ClusterMember primary, RecoveryPlan plan)
+    {
+        var show = $"ham4db plan {topology.ClusterId}";
+        if (!plan.IsExecutable)
+        {
+            var reasons = string.Join(' ', plan.Blockers.Select(blocker => blocker.Reason));
+            yield return new(
+                CheckTopic.Candidate,
+                CheckStatus.Fail,
+                $"No replica can be promoted. {reasons}".TrimEnd(),
+                show
+            );
+            yield break;
+        }
+
+        yield return new(CheckTopic.Candidate, CheckStatus.Pass, $"{plan.Candidate} would be promoted.");
+        foreach (var lost in plan.LostReplicas)
+        {
+            yield return new(
+                CheckTopic.Candidate,
+                CheckStatus.Warn,
+                $"{lost.Instance} would be left behind. {lost.Reason}",
+                show,
+                lost.Instance
+            );
+        }
+
+        var status = plan.Loss.Verdict == LossVerdict.None ? CheckStatus.Pass : CheckStatus.Warn;
+        yield return new(CheckTopic.DataLoss, status, plan.Loss.Description);
+        if (plan.UsesSemiSync)
+        {
+            yield return OfAcknowledgers(topology, primary, plan);
+        }
+    }
+
+    private static CheckLine OfAcknowledgers(ClusterTopology topology, ClusterMember primary, RecoveryPlan plan)
+    {
+        var candidate = topology.Members[plan.Candidate!.Value];
+        var settings = candidate.Snapshot.SemiSync;
+        var needed = Math.Max(1, plan.SemiSyncWaitCount ?? settings.WaitForReplicaCount);
+        var available = topology
+            .ReplicasOf(primary.Key)
+            .Concat(topology.ReplicasOf(candidate.Key))
+            .Where(member => member.Key != candidate.Key && member.Key != primary.Key)
+            .Where(member => plan.LostReplicas.All(lost => lost.Instance != member.Key))
+            .Count(CanAcknowledge);
+        if (available >= needed)
+        {
+            return new(
+                CheckTopic.Acknowledgers,
+                CheckStatus.Pass,
+                $"Enough replicas would acknowledge the commits of {candidate.Key}."
+            );
+        }
+
+        var stopsWaiting =
+            settings.GoesOnAlone || settings.TimeoutMilliseconds is > 0 and < LossEstimate.ShortestSafeTimeout;
+        return new(
+            CheckTopic.Acknowledgers,
+            stopsWaiting ? CheckStatus.Warn : CheckStatus.Fail,
+            $"After a failover, commits on {candidate.Key} would wait for {needed} of its replicas, and {available} could acknowledge them.",
+            "Add a replica that acknowledges commits."
+        );
+    }
+
+    private static bool CanAcknowledge(ClusterMember member) =>
+        member.IsLastCheckValid
+        && (member.Key.Engine != DatabaseEngine.MySql || member.Snapshot.SemiSync.ReplicaEnabled);
+
+    private static IEnumerable<CheckLine> OfSettings(ClusterTopology topology) =>
+        topology
+            .Members.Values.Where(member => member.IsLastCheckValid)
+            .SelectMany(member =>
+                member.Snapshot.Risks.Select(risk => new CheckLine(
+                    CheckTopic.Settings,
+                    CheckStatus.Warn,
+                    $"{member.Key} has {risk.Setting}={risk.Value}. {risk.Risk}",
+                    risk.Advice,
+                    member.Key
+                ))
+            );
+}

@@ -1,0 +1,35 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+
+namespace Ham4Db.Core.Health;
+
+/// <summary>Everything that the verdict on a cluster depends on.</summary>
+/// <param name="Topology">The cluster.</param>
+/// <param name="Findings">The analysis of that topology.</param>
+public sealed record HealthFacts(ClusterTopology Topology, IReadOnlyList<Finding> Findings)
+{
+    /// <summary>No manager has probed the cluster recently.</summary>
+    public bool IsStale { get; init; }
+
+    /// <summary>A recovery is running.</summary>
+    public bool IsRecovering { get; init; }
+
+    /// <summary>The lag, beyond a configured delay, that is acceptable.</summary>
+    public long ReasonableLagSeconds { get; init; } = 10;
+
+    /// <summary>The replica that a failover would promote; null if there is none or no failover has been planned.</summary>
+    public InstanceKey? Candidate { get; init; }
+
+    /// <summary>What would forbid that failover.</summary>
+    public IReadOnlyList<PlanBlocker> Blockers { get; init; } = [];
+
+    /// <summary>What keeps it from starting automatically; null for nothing.</summary>
+    public FailoverHold? Hold { get; init; }
+
+    /// <summary>The former primaries that have transactions which the cluster lacks.</summary>
+    public IReadOnlyList<InstanceKey> Diverged { get; init; } = [];
+
+    /// <summary>The periodic checks that failed.</summary>
+    public IReadOnlyList<CheckLine> FailedChecks { get; init; } = [];
+}

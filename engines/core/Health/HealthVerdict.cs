@@ -1,0 +1,199 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+
+namespace Ham4Db.Core.Health;
+
+/// <summary>The one function that decides a cluster's health. The CLI, web UI, API and metrics only display it. Pure.</summary>
+public static class HealthVerdict
+{
+    /// <summary>Judges a cluster.</summary>
+    public static ClusterHealth Judge(HealthFacts facts)
+    {
+        List<HealthReason> failover = [.. OfFailover(facts)];
+        var reasons = OfMonitoring(facts)
+            .Concat(OfPrimary(facts))
+            .Concat(OfFindings(facts))
+            .Concat(MemberHealth.Of(facts))
+            .Concat(failover)
+            .OrderByDescending(reason => reason.State)
+            .ToList();
+        var isReady = failover.Count == 0 && !facts.IsStale && facts.Topology.Primary is { IsLastCheckValid: true };
+        return new ClusterHealth(reasons.FirstOrDefault()?.State ?? HealthState.Healthy, reasons, isReady);
+    }
+
+    /// <summary>Whether a member accepts writes and has no source in its cluster, other than a co-primary.</summary>
+    public static bool IsWritablePrimary(ClusterTopology topology, ClusterMember member) =>
+        member
+            is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, Replication: null or { IsDetached: false } } }
+        && topology.CanonicalKey(member.Key) == member.Key
+        && (topology.SourceOf(member.Key) is null || topology.IsCoPrimary(member.Key));
+
+    private static IEnumerable<HealthReason> OfMonitoring(HealthFacts facts)
+    {
+        if (facts.IsStale)
+        {
+            yield return new(
+                HealthCode.NotMonitored,
+                HealthState.Degraded,
+                "No manager has probed the cluster recently. See the service's log.",
+                ""
+            );
+        }
+
+        if (facts.IsRecovering)
+        {
+            yield return new(
+                HealthCode.Recovering,
+                HealthState.Degraded,
+                "A recovery is running.",
+                $"ham4db recoveries {facts.Topology.ClusterId}"
+            );
+        }
+    }
+
+    private static IEnumerable<HealthReason> OfPrimary(HealthFacts facts)
+    {
+        var topology = facts.Topology;
+        var analysis = $"ham4db analysis {topology.ClusterId}";
+        if (topology.Primary is not { } primary)
+        {
+            var acceptsWrites = topology.Members.Values.Any(member => IsWritablePrimary(topology, member));
+            yield return acceptsWrites
+                ? new(
+                    HealthCode.NoPrimary,
+                    HealthState.Degraded,
+                    "The writable server has a source outside the cluster, so it cannot be failed over.",
+                    analysis
+                )
+                : new(HealthCode.NoWritablePrimary, HealthState.Down, "The cluster has no primary.", analysis);
+            yield break;
+        }
+
+        if (!primary.IsLastCheckValid)
+        {
+            yield return new(
+                HealthCode.NoWritablePrimary,
+                HealthState.Down,
+                $"The primary {primary.Key} cannot be reached.",
+                analysis
+            );
+            yield break;
+        }
+
+        if (primary.Snapshot.IsReadOnly)
+        {
+            yield return new(
+                HealthCode.NoWritablePrimary,
+                HealthState.Down,
+                $"The primary {primary.Key} is read-only.",
+                analysis
+            );
+        }
+
+        if (primary.AcknowledgersLostAtRestart > 0)
+        {
+            yield return new(
+                HealthCode.DurabilityLost,
+                HealthState.Degraded,
+                $"A restart turned semi-synchronous replication off on {primary.Key}.",
+                $"ham4db enable-semi-sync-master {primary.Key}"
+            );
+        }
+        else if (
+            primary.Snapshot.SemiSync is { SourceEnabled: true, WaitForReplicaCount: > 0 }
+            && !ClusterTopology.CommitsWait(primary.Snapshot)
+        )
+        {
+            yield return new(
+                HealthCode.DurabilityLost,
+                HealthState.Degraded,
+                $"Commits on {primary.Key} do not always wait for a replica, although synchronous replication is configured.",
+                analysis
+            );
+        }
+
+        if (facts.FailedChecks.FirstOrDefault(line => RefusesClients(line, primary)) is { } refused)
+        {
+            yield return new(
+                HealthCode.NoNewConnections,
+                HealthState.Down,
+                refused.Description,
+                $"ham4db check {topology.ClusterId}"
+            );
+        }
+    }
+
+    private static bool RefusesClients(CheckLine line, ClusterMember primary) =>
+        line.Topic == CheckTopic.Connection && line.Instance == primary.Key;
+
+    // Findings about replicas repeat what MemberHealth says. A downtime excuses no finding about the primary.
+    private static IEnumerable<HealthReason> OfFindings(HealthFacts facts)
+    {
+        var topology = facts.Topology;
+        var findings = facts.Findings.Where(finding => !topology.Members[finding.Instance].IsDemoted).ToList();
+        var problems = findings.Where(finding =>
+            finding is { Code: not AnalysisCode.NoProblem } and ({ IsPrimary: true } or { IsCoPrimary: true })
+        );
+        foreach (var finding in problems.DistinctBy(finding => finding.Code))
+        {
+            var runbook = $"ham4db runbook {FailureAnalysis.LegacyName(finding.Code)}";
+            yield return BlocksCommits(finding, topology.Members[finding.Instance])
+                ? new(HealthCode.CommitsBlocked, HealthState.Down, finding.Description, runbook)
+                : new(HealthCode.PrimaryProblem, HealthState.Degraded, finding.Description, runbook);
+        }
+
+        if (findings.Exists(finding => finding.Warnings.Count > 0))
+        {
+            yield return new(
+                HealthCode.TopologyWarning,
+                HealthState.AtRisk,
+                "The topology has weaknesses.",
+                $"ham4db analysis {topology.ClusterId}"
+            );
+        }
+    }
+
+    private static bool BlocksCommits(Finding finding, ClusterMember primary) =>
+        finding.Code == AnalysisCode.LockedSemiSyncPrimary
+        || (finding.Code == AnalysisCode.NoSynchronousStandby && !primary.Snapshot.SemiSync.GoesOnAlone);
+
+    private static IEnumerable<HealthReason> OfFailover(HealthFacts facts)
+    {
+        // Another manager's failovers are not ours to judge.
+        if (
+            facts.Blockers.Any(blocker =>
+                blocker.Code is BlockerCode.GroupReplicationManaged or BlockerCode.ManagedElsewhere
+            )
+        )
+        {
+            yield break;
+        }
+
+        if (facts.Hold is { } hold)
+        {
+            yield return new(HealthCode.FailoverNotAutomatic, HealthState.AtRisk, hold.Description, hold.Command);
+        }
+
+        if (facts.Topology.Primary is not { IsLastCheckValid: true } primary)
+        {
+            yield break;
+        }
+
+        var check = $"ham4db check {facts.Topology.ClusterId}";
+        if (facts.Candidate is null || facts.Blockers.Any(blocker => blocker.Code != BlockerCode.NotAutomatic))
+        {
+            yield return new(
+                HealthCode.FailoverBlocked,
+                HealthState.AtRisk,
+                $"If {primary.Key} failed now, it would not be replaced.",
+                check
+            );
+        }
+
+        if (facts.FailedChecks.FirstOrDefault(line => !RefusesClients(line, primary)) is { } failed)
+        {
+            yield return new(HealthCode.CheckFailed, HealthState.AtRisk, failed.Description, check);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Health;
+
+/// <summary>The part of <see cref="HealthVerdict"/> that concerns the members other than the primary.</summary>
+internal static class MemberHealth
+{
+    private const int MostNamed = 3;
+
+    /// <summary>A member's problem is the first rule that applies to it.</summary>
+    private static readonly Rule[] Rules =
+    [
+        new(
+            HealthCode.FormerPrimaryNotFenced,
+            HealthState.Degraded,
+            (_, member) =>
+                member.IsDemoted
+                && (member.IsUnfenced || member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }),
+            names => $"The former primary {names} is not fenced and may accept writes.",
+            (facts, _) => $"ham4db recoveries {facts.Topology.ClusterId}"
+        ),
+        new(
+            HealthCode.FormerPrimaryDiverged,
+            HealthState.Degraded,
+            (facts, member) => facts.Diverged.Contains(member.Key),
+            names => $"The former primary {names} has diverged and may hold the only copy of committed transactions.",
+            (_, member) => $"ham4db errant {member.Key}"
+        ),
+        new(
+            HealthCode.FormerPrimaryDown,
+            HealthState.Degraded,
+            (_, member) => !IsExcused(member) && member is { IsDemoted: true, IsLastCheckValid: false },
+            names => $"The former primary {names} is down.",
+            Topology
+        ),
+        new(
+            HealthCode.FormerPrimaryNotRejoined,
+            HealthState.Degraded,
+            (_, member) => !IsExcused(member) && member.IsDemoted,
+            names => $"The former primary {names} has not rejoined the cluster.",
+            Topology
+        ),
+        new(
+            HealthCode.ReplicaUnreachable,
+            HealthState.Degraded,
+            (_, member) => !IsExcused(member) && !member.IsLastCheckValid,
+            names => $"These members cannot be reached: {names}.",
+            Problems
+        ),
+        new(
+            HealthCode.ReplicaNotReplicating,
+            HealthState.Degraded,
+            (facts, member) => !IsExcused(member) && !Replicates(facts.Topology, member),
+            names => $"These members do not replicate from the primary: {names}.",
+            Problems
+        ),
+        new(
+            HealthCode.ReplicaLagging,
+            HealthState.AtRisk,
+            (facts, member) =>
+                !IsExcused(member)
+                && member.Snapshot.LagSeconds - member.Snapshot.Replication?.DelaySeconds > facts.ReasonableLagSeconds,
+            names => $"These replicas lag: {names}.",
+            Problems
+        ),
+    ];
+
+    /// <summary>One reason for each kind of problem, however many members have it.</summary>
+    public static IEnumerable<HealthReason> Of(HealthFacts facts)
+    {
+        var topology = facts.Topology;
+        return topology
+            .Members.Values.Where(member =>
+                member.Key != topology.Primary?.Key && topology.CanonicalKey(member.Key) == member.Key
+            )
+            .GroupBy(member => Array.Find(Rules, rule => rule.Applies(facts, member)))
+            .Where(group => group.Key is not null)
+            .Select(group => Describe(group.Key!, facts, [.. group]));
+    }
+
+    private static HealthReason Describe(Rule rule, HealthFacts facts, List<ClusterMember> members)
+    {
+        var names = string.Join(", ", members.Take(MostNamed).Select(member => member.Key));
+        var more = members.Count > MostNamed ? $" (+{members.Count - MostNamed})" : "";
+        return new(rule.Code, rule.State, rule.Describe(names + more), rule.Command(facts, members[0]));
+    }
+
+    // Only an operator can excuse a member. The downtime that a recovery sets hides nothing.
+    private static bool IsExcused(ClusterMember member) =>
+        member.InMaintenance || member.Downtime is { Reason: not Downtime.LostInRecovery };
+
+    private static bool Replicates(ClusterTopology topology, ClusterMember member)
+    {
+        if (member.Snapshot.GroupName.Length > 0)
+        {
+            return member.Snapshot.GroupMemberState == "ONLINE";
+        }
+
+        var followsFormerPrimary =
+            topology.SourceOf(member.Key) is { IsDemoted: true } source && source.Key != topology.Primary?.Key;
+        return member.Snapshot.Replication is { IsRunning: true } && !followsFormerPrimary;
+    }
+
+    private static string Topology(HealthFacts facts, ClusterMember _) => $"ham4db topology {facts.Topology.ClusterId}";
+
+    private static string Problems(HealthFacts facts, ClusterMember _) => $"ham4db problems {facts.Topology.ClusterId}";
+
+    private sealed record Rule(
+        string Code,
+        HealthState State,
+        Func<HealthFacts, ClusterMember, bool> Applies,
+        Func<string, string> Describe,
+        Func<HealthFacts, ClusterMember, string> Command
+    );
+}

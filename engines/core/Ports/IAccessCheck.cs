@@ -1,0 +1,26 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Ports;
+
+/// <summary>Tests the accounts that a failover needs. Every call opens a new connection and changes nothing.</summary>
+public interface IAccessCheck
+{
+    /// <summary>The statements that grant the manager's account what it lacks for a failover; empty if it lacks nothing.</summary>
+    /// <exception cref="InstanceUnreachableException">The server did not accept the connection.</exception>
+    /// <exception cref="InstanceOperationException">The server did not report the privileges.</exception>
+    Task<IReadOnlyList<string>> FindMissingGrantsAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Logs in with the replication account, from the manager's host.</summary>
+    /// <exception cref="InstanceUnreachableException">The server did not accept the login.</exception>
+    /// <exception cref="InstanceOperationException">The account may not replicate.</exception>
+    Task LogInAsReplicaAsync(
+        InstanceKey key,
+        ReplicationCredentials credentials,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    );
+}

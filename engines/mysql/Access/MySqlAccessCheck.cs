@@ -1,0 +1,69 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Ports;
+using Ham4Db.Engines.MySql.Connections;
+using Ham4Db.Engines.MySql.Dialects;
+
+namespace Ham4Db.Engines.MySql.Access;
+
+/// <summary>Tests accounts on MySQL and MariaDB.</summary>
+internal sealed class MySqlAccessCheck(ConnectionOpener opener, MySqlEngineOptions options) : IAccessCheck
+{
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> FindMissingGrantsAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        using var connection = await opener.OpenAsync(key, timeout, cancellationToken);
+        if (connection.Dialect.IsBinlogServer)
+        {
+            return [];
+        }
+
+        var (account, grants) = await ReadGrantsAsync(key, connection, timeout, cancellationToken);
+        var missing = grants.FindMissing(connection.Dialect.IsMariaDb, ServerVersion.Parse(connection.Version).Number);
+        return missing.Count == 0 ? [] : [$"GRANT {string.Join(", ", missing)} ON *.* TO {account};"];
+    }
+
+    /// <inheritdoc/>
+    public async Task LogInAsReplicaAsync(
+        InstanceKey key,
+        ReplicationCredentials credentials,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        var replica = new ConnectionOpener(
+            options with
+            {
+                AccountFor = _ => new MySqlAccount(credentials.User, credentials.Password),
+            }
+        );
+        using var connection = await replica.OpenAsync(key, timeout, cancellationToken);
+        var (account, grants) = await ReadGrantsAsync(key, connection, timeout, cancellationToken);
+        if (!grants.HasAny("REPLICATION SLAVE", "REPLICATION REPLICA"))
+        {
+            throw new InstanceOperationException($"{account} lacks the REPLICATION SLAVE privilege on {key}");
+        }
+    }
+
+    // The output of SHOW GRANTS can contain a password hash, so it is never passed on.
+    private static async Task<(string Account, GlobalGrants Grants)> ReadGrantsAsync(
+        InstanceKey key,
+        ServerConnection connection,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        var answer = await connection.QueryAsync("SELECT CURRENT_USER(); SHOW GRANTS", timeout, cancellationToken);
+        if (answer is not { Error: null, Scalar: { } user, Tables: [_, var grants] })
+        {
+            throw new InstanceOperationException($"{key}: SHOW GRANTS failed with error {answer.Error?.Number}");
+        }
+
+        var at = user.LastIndexOf('@');
+        var account = $"{SqlText.Quote(user[..Math.Max(0, at)])}@{SqlText.Quote(user[(at + 1)..])}";
+        return (account, new GlobalGrants(Enumerable.Range(0, grants.Count).Select(row => grants.At(row, 0) ?? "")));
+    }
+}

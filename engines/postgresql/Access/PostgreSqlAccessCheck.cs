@@ -1,0 +1,70 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Ports;
+using Ham4Db.Engines.PostgreSql.Connections;
+using Npgsql;
+
+namespace Ham4Db.Engines.PostgreSql.Access;
+
+/// <summary>Tests roles on PostgreSQL.</summary>
+internal sealed class PostgreSqlAccessCheck(ConnectionOpener opener, PostgreSqlEngineOptions options) : IAccessCheck
+{
+    // Privileges on parameters came with PostgreSQL 15.
+    private const string Role = """
+        SELECT rolsuper::text, (current_setting('server_version_num')::int >= 150000)::text, quote_ident(rolname)
+        FROM pg_roles WHERE rolname = current_user
+        """;
+
+    private const string MissingGrants = """
+        SELECT format('GRANT %s TO %I;', name, current_user) FROM unnest('{pg_monitor,pg_signal_backend}'::text[]) name
+        WHERE NOT pg_has_role(name, 'USAGE')
+        UNION ALL
+        SELECT format('GRANT EXECUTE ON FUNCTION %s TO %I;', name, current_user)
+        FROM unnest(ARRAY['pg_promote(boolean, integer)', 'pg_reload_conf()', 'pg_wal_replay_resume()', 'pg_read_file(text)']) name
+        WHERE NOT has_function_privilege(name, 'EXECUTE')
+        UNION ALL
+        SELECT format('GRANT SET, ALTER SYSTEM ON PARAMETER %s TO %I;', name, current_user)
+        FROM unnest('{primary_conninfo,default_transaction_read_only,synchronous_standby_names,recovery_min_apply_delay}'::text[]) name
+        WHERE NOT has_parameter_privilege(name, 'ALTER SYSTEM')
+        """;
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> FindMissingGrantsAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        using var connection = await opener.OpenAsync(key, timeout, cancellationToken);
+        try
+        {
+            return (await connection.AskAsync(Role, timeout, cancellationToken))[0] switch
+            {
+                ["true", ..] => [],
+                [_, "false", var role] => [$"ALTER ROLE {role} SUPERUSER;"],
+                _ => [.. (await connection.AskAsync(MissingGrants, timeout, cancellationToken)).Select(row => row[0]!)],
+            };
+        }
+        catch (PostgresException exception)
+        {
+            throw new InstanceOperationException(
+                FailureClassifier.Classify(key, exception, timeout).Message,
+                exception
+            );
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task LogInAsReplicaAsync(
+        InstanceKey key,
+        ReplicationCredentials credentials,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        new ConnectionOpener(
+            options with
+            {
+                User = credentials.User,
+                Password = credentials.Password,
+            }
+        ).OpenReplicationAsync(key, timeout, cancellationToken);
+}

@@ -1,0 +1,108 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Store;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace Ham4Db.Functions.Api.V2.Endpoints;
+
+/// <summary>Checks on fresh probes whether a failover would work. It changes nothing.</summary>
+internal sealed class CheckEndpoints(
+    FleetReader reader,
+    FleetLookup lookup,
+    FleetStore store,
+    TopologyReader topologies,
+    AccessChecks access,
+    ReplicationCredentialSource credentials,
+    Ham4DbOptions options
+) : IEndpointGroup
+{
+    public void Map(RouteGroupBuilder group) =>
+        group
+            .MapGet("/clusters/{id}/check", CheckAsync)
+            .Named("CheckCluster", "Whether a failover would work now, and what it would lose.");
+
+    public async Task<JsonHttpResult<CheckView>> CheckAsync(
+        string id,
+        string? login,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var record = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
+        var view = await reader.ReadAsync(record, cancellationToken);
+        var topology = await topologies.ProbeAsync(record.ClusterId, Evidence.Patient, dead: null, cancellationToken);
+        var hold = view.IsStale
+            ? new FailoverHold("No manager has probed the cluster recently. See the service's log.", "")
+            : StoredHealth.HoldOf(view, await store.GlobalSwitch.GetAsync(cancellationToken));
+        var gate = Policies.ForGate(options, topology, isWithoutStore: store.DetachedSince is not null);
+
+        List<CheckLine> lines =
+        [
+            .. FailoverReadiness.Check(topology, Policies.ForRecovery(options, topology), gate, hold),
+        ];
+        var members = await Task.WhenAll(
+            topology.Members.Values.Select(member => CheckMemberAsync(member, cancellationToken))
+        );
+        lines.AddRange(members.OfType<CheckLine>());
+        if (!string.Equals(login, "false", StringComparison.OrdinalIgnoreCase))
+        {
+            lines.AddRange(await CheckLoginsAsync(topology, cancellationToken));
+        }
+
+        return TypedResults.Json(
+            new CheckView(record.ClusterId, view.Record.Alias, lines.Max(line => line.Status), lines),
+            V2Json.Options
+        );
+    }
+
+    // Whether a failover can do without an unreachable member is for the quorum and the plan to say.
+    private async Task<CheckLine?> CheckMemberAsync(ClusterMember member, CancellationToken cancellationToken) =>
+        member.IsLastCheckValid
+            ? await access.CheckPrivilegesAsync(member.Key, cancellationToken)
+            : new(
+                CheckTopic.Connection,
+                CheckStatus.Warn,
+                $"{member.Key} accepts no new connections: {member.LastCheckError}.",
+                "",
+                member.Key
+            );
+
+    private async Task<IReadOnlyList<CheckLine>> CheckLoginsAsync(
+        ClusterTopology topology,
+        CancellationToken cancellationToken
+    )
+    {
+        if (topology.Primary is not { IsLastCheckValid: true } primary || topology.ReplicasOf(primary.Key).Count == 0)
+        {
+            return [];
+        }
+
+        var candidates = topology
+            .DescendantsOf(primary.Key)
+            .Where(member =>
+                member
+                    is {
+                        IsLastCheckValid: true,
+                        PromotionRule: not PromotionRule.MustNot,
+                        Snapshot: { LogBin: true, IsBinlogServer: false }
+                    }
+            )
+            .Select(member => member.Key);
+        return await access.CheckLoginsAsync(
+            primary.Key,
+            candidates,
+            await credentials.FindAsync(topology, cancellationToken),
+            cancellationToken
+        );
+    }
+}

@@ -1,0 +1,60 @@
+using System.Globalization;
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Recovery;
+
+namespace Ham4Db.Functions.Clusters;
+
+/// <summary>The one log line that says how a recovery ended.</summary>
+internal static partial class OutcomeLog
+{
+    public static void Write(ILogger logger, RecoveryRecord ended)
+    {
+        var isClean = ended is { Status: RecoveryStatus.Succeeded, Errors.Count: 0, LostReplicas.Count: 0 };
+        var level = isClean ? LogLevel.Information : LogLevel.Warning;
+        if (logger.IsEnabled(level))
+        {
+            var outcome = Describe(ended);
+            Ended(logger, level, ended.Uid, ended.Kind, ended.Failed, outcome);
+        }
+    }
+
+    internal static string Describe(RecoveryRecord ended)
+    {
+        var seconds = (ended.EndedAt!.Value - ended.StartedAt).TotalSeconds.ToString(
+            "0.00",
+            CultureInfo.InvariantCulture
+        );
+        var result = ended switch
+        {
+            { Status: RecoveryStatus.Succeeded, Errors.Count: 0, LostReplicas.Count: 0 } => "succeeded",
+            { Status: RecoveryStatus.Succeeded } => "succeeded with problems",
+            _ => "failed",
+        };
+        List<string> sentences = [$"{result} after {seconds} s."];
+        if (
+            ended is
+            { Kind: RecoveryKind.DeadPrimary or RecoveryKind.PlannedTakeover, Successor: { } successor, Plan: var plan }
+        )
+        {
+            sentences.Add($"{successor} is the new primary.");
+            sentences.Add($"Data loss: {plan?.Loss.Verdict?.ToString().ToLowerInvariant() ?? "unknown"}.");
+        }
+
+        if (ended.LostReplicas.Count > 0)
+        {
+            sentences.Add($"Left behind: {string.Join(", ", ended.LostReplicas)}.");
+        }
+
+        return string.Join(' ', sentences.Concat(ended.Errors));
+    }
+
+    [LoggerMessage(EventId = 1078, Message = "Recovery {Uid} ({Kind}) of {Instance} {Outcome}")]
+    private static partial void Ended(
+        ILogger logger,
+        LogLevel level,
+        string uid,
+        RecoveryKind kind,
+        InstanceKey instance,
+        string outcome
+    );
+}

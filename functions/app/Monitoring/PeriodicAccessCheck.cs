@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using Ham4Db.Core.Health;
+using Ham4Db.Functions.Readiness;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>
+/// Opens a new connection to each member from time to time. Probes keep their connections, so they notice neither a
+/// server that lets nobody in nor a revoked privilege. The results feed the health verdict and never start a recovery.
+/// </summary>
+public sealed class PeriodicAccessCheck(AccessChecks checks, TimeProvider time)
+{
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PrimaryInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReplicaInterval = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(4);
+
+    private readonly ConcurrentDictionary<InstanceKey, Result> _results = new();
+    private readonly long _started = time.GetTimestamp();
+    private Task _running = Task.CompletedTask;
+
+    /// <summary>The checks that failed twice in a row, on members whose probes succeed.</summary>
+    public IReadOnlyList<CheckLine> FailuresOf(ClusterTopology topology) =>
+        [
+            .. topology
+                .Members.Values.Where(member => member.IsLastCheckValid)
+                .Select(member => _results.GetValueOrDefault(member.Key))
+                .Where(result => result is { Failures: >= 2 })
+                .Select(result => result!.Line!),
+        ];
+
+    /// <summary>Starts the checks that are due, without waiting for them.</summary>
+    public void Begin(ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        if (!_running.IsCompleted || time.GetElapsedTime(_started) < FirstDelay)
+        {
+            return;
+        }
+
+        // A result from before an outage says nothing about the server after it.
+        foreach (
+            var key in _results.Keys.Where(key =>
+                topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true }
+            )
+        )
+        {
+            _results.TryRemove(key, out _);
+        }
+
+        var due = topology.Members.Values.Where(member => member.IsLastCheckValid && IsDue(member.Key, topology));
+        _running = CheckAsync([.. due.Select(member => member.Key)], cancellationToken);
+    }
+
+    private bool IsDue(InstanceKey key, ClusterTopology topology)
+    {
+        if (!_results.TryGetValue(key, out var last))
+        {
+            return true;
+        }
+
+        var interval = last.Failures switch
+        {
+            1 => RetryInterval,
+            0 when key != topology.Primary?.Key => ReplicaInterval,
+            _ => PrimaryInterval,
+        };
+        return time.GetElapsedTime(last.At) >= interval;
+    }
+
+    private async Task CheckAsync(List<InstanceKey> keys, CancellationToken cancellationToken)
+    {
+        foreach (var key in keys)
+        {
+            var line = await checks.CheckPrivilegesAsync(key, cancellationToken);
+            var failures = line?.Status == CheckStatus.Fail ? 1 + (_results.GetValueOrDefault(key)?.Failures ?? 0) : 0;
+            _results[key] = new Result(line, failures, time.GetTimestamp());
+        }
+    }
+
+    private sealed record Result(CheckLine? Line, int Failures, long At);
+}

@@ -1,0 +1,175 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Tests.Fixtures;
+
+namespace Ham4Db.Core.Tests.Health;
+
+public sealed class HealthVerdictTests
+{
+    private static readonly Downtime OwnDowntime = new(
+        "ham4db",
+        Downtime.LostInRecovery,
+        TestFleet.Now,
+        TestFleet.Now.AddYears(1)
+    );
+
+    private static readonly Dictionary<
+        string,
+        (Func<TestFleet, TestFleet> Change, HealthState State, string Code)
+    > Situations = new()
+    {
+        ["dead primary"] = (fleet => fleet.Dead(1), HealthState.Down, "no-writable-primary"),
+        ["dead primary in a downtime"] = (fleet => fleet.Dead(1).Downtimed(1), HealthState.Down, "no-writable-primary"),
+        ["read-only primary"] = (
+            fleet => fleet.Snapshot([1], s => s with { IsReadOnly = true }),
+            HealthState.Down,
+            "no-writable-primary"
+        ),
+        ["semi-sync timed out"] = (
+            fleet => fleet.SemiSync(1, active: false, wait: 1, clients: 1),
+            HealthState.Degraded,
+            "durability-lost"
+        ),
+        ["semi-sync lost at a restart"] = (
+            fleet => fleet.Member([1], m => m with { AcknowledgersLostAtRestart = 1 }),
+            HealthState.Degraded,
+            "durability-lost"
+        ),
+        ["unreachable replica"] = (fleet => fleet.Invalid(3), HealthState.Degraded, "replica-unreachable"),
+        ["stopped applier"] = (fleet => fleet.NoApplier(3), HealthState.Degraded, "replica-not-replicating"),
+        ["replica lost in a recovery"] = (
+            fleet => fleet.NoReceiver(3).Member([3], m => m with { Downtime = OwnDowntime }),
+            HealthState.Degraded,
+            "replica-not-replicating"
+        ),
+        ["lagging replica"] = (fleet => fleet.Lag(60, 3), HealthState.AtRisk, "replica-lagging"),
+        ["former primary down"] = (
+            fleet => WithFormerPrimary(fleet).Invalid(4),
+            HealthState.Degraded,
+            "former-primary-down"
+        ),
+        ["former primary back"] = (WithFormerPrimary, HealthState.Degraded, "former-primary-not-rejoined"),
+        ["former primary not fenced"] = (
+            fleet => WithFormerPrimary(fleet).Invalid(4).Member([4], m => m with { IsUnfenced = true }),
+            HealthState.Degraded,
+            "former-primary-not-fenced"
+        ),
+    };
+
+    public static TheoryData<string> SituationNames => [.. Situations.Keys];
+
+    [Theory, MemberData(nameof(SituationNames))]
+    public void A_problem_has_its_state_and_its_reason(string name)
+    {
+        var (change, state, code) = Situations[name];
+
+        var health = HealthVerdict.Judge(Facts(change(TestFleet.Oracle())));
+
+        Assert.Equal(state, health.State);
+        Assert.Contains(health.Reasons, reason =>
+            reason.Code == code && reason.Command.StartsWith("ham4db ", StringComparison.Ordinal)
+        );
+    }
+
+    [Fact]
+    public void A_replica_that_is_downtimed_or_delayed_on_purpose_is_no_problem()
+    {
+        var health = HealthVerdict.Judge(Facts(TestFleet.Oracle().Invalid(3).Downtimed(3).Delay(3600, 4).Lag(3601, 4)));
+
+        Assert.Empty(health.Reasons);
+        Assert.Equal((HealthState.Healthy, true), (health.State, health.IsFailoverReady));
+    }
+
+    [Fact]
+    public void No_downtime_hides_a_diverged_former_primary()
+    {
+        var facts = Facts(WithFormerPrimary(TestFleet.Oracle()).Downtimed(4)) with { Diverged = [TestFleet.Key(4)] };
+
+        var reason = Assert.Single(HealthVerdict.Judge(facts).Reasons);
+
+        Assert.Equal(("former-primary-diverged", "ham4db errant testhost:4"), (reason.Code, reason.Command));
+    }
+
+    [Fact]
+    public void A_cluster_is_not_healthy_unless_a_failover_would_work()
+    {
+        var facts = Facts(TestFleet.Oracle());
+        HealthFacts[] variants =
+        [
+            facts with
+            {
+                Candidate = null,
+            },
+            facts with
+            {
+                Blockers = [new(BlockerCode.NoQuorum, "")],
+            },
+            facts with
+            {
+                Hold = new("Disabled.", ""),
+            },
+            facts with
+            {
+                IsStale = true,
+            },
+            facts with
+            {
+                FailedChecks = [new(CheckTopic.Privileges, CheckStatus.Fail, "", "", TestFleet.Key(2))],
+            },
+        ];
+
+        Assert.All(variants.Select(HealthVerdict.Judge), health =>
+            Assert.True(health is { State: not HealthState.Healthy, IsFailoverReady: false })
+        );
+    }
+
+    [Theory]
+    [InlineData(0, DataLossPolicy.Prefer, CheckStatus.Pass)]
+    [InlineData(1, DataLossPolicy.Prefer, CheckStatus.Pass)]
+    [InlineData(2, DataLossPolicy.Prefer, CheckStatus.Fail)]
+    [InlineData(0, DataLossPolicy.Require, CheckStatus.Fail)]
+    public void The_check_asks_the_gate(int unreachable, DataLossPolicy policy, CheckStatus expected)
+    {
+        var fleet = TestFleet.Oracle().Invalid([.. Enumerable.Range(2, unreachable)]);
+
+        var lines = FailoverReadiness.Check(
+            fleet.Topology,
+            new RecoveryPolicy(),
+            new GatePolicy { DataLoss = policy },
+            hold: null
+        );
+
+        Assert.Equal(expected, lines.Single(line => line.Topic == CheckTopic.Gate).Status);
+    }
+
+    [Theory, InlineData(1, CheckStatus.Fail), InlineData(2, CheckStatus.Pass)]
+    public void The_check_counts_who_would_acknowledge_the_new_primary(int replicas, CheckStatus expected)
+    {
+        var fleet = TestFleet
+            .Oracle(replicas)
+            .SemiSync(1, active: true, wait: 1, clients: replicas)
+            .Snapshot([.. Enumerable.Range(2, replicas)], s => s with { SemiSync = new()
+                    {
+                        IsAvailable = true,
+                        ReplicaEnabled = true,
+                        TimeoutMilliseconds = 3_600_000,
+                    } });
+
+        var lines = FailoverReadiness.Check(fleet.Topology, new RecoveryPolicy(), new GatePolicy(), hold: null);
+
+        Assert.Equal(expected, lines.Single(line => line.Topic == CheckTopic.Acknowledgers).Status);
+    }
+
+    private static TestFleet WithFormerPrimary(TestFleet fleet) =>
+        fleet
+            .Snapshot([4], s => s with { Replication = null, IsReadOnly = true })
+            .Member([4], m => m with { IsDemoted = true, Downtime = OwnDowntime });
+
+    private static HealthFacts Facts(TestFleet fleet) =>
+        new(fleet.Topology, FailureAnalysis.Analyze(fleet.Topology, new AnalysisPolicy(), TestFleet.Now))
+        {
+            Candidate = TestFleet.Key(2),
+        };
+}

@@ -1,0 +1,93 @@
+using System.Diagnostics;
+using System.Net.Http.Json;
+using System.Text.Json;
+using Ham4Db.Engines.PostgreSql.Tests.Support;
+using Ham4Db.Topologies;
+using Ham4Db.Topologies.PostgreSql;
+
+namespace Ham4Db.Engines.PostgreSql.Tests.EndToEnd;
+
+/// <summary>The health verdict and the readiness check on PostgreSQL.</summary>
+public sealed class HealthTests
+{
+    private static readonly PostgreSqlTopologyOptions Servers = new() { Layout = TopologyLayout.ThreeNodes };
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_documented_privileges_pass_and_the_fix_for_a_missing_one_works()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(
+            Servers,
+            o =>
+                o with
+                {
+                    PostgreSQLTopologyUser = DocumentedRights.User,
+                    PostgreSQLTopologyPassword = DocumentedRights.Password,
+                    PostgreSQLReplicationUser = PostgreSqlAccounts.ReplicationUser,
+                    PostgreSQLReplicationPassword = PostgreSqlAccounts.ReplicationPassword,
+                },
+            DocumentedRights.Statements
+        );
+        var primary = fleet.Topology.Primary;
+        Assert.Equal(["pass", "pass", "pass"], (await LinesAsync(fleet, "replication-login")).Select(StatusOf));
+        Assert.Equal(["pass", "pass", "pass"], (await LinesAsync(fleet, "privileges")).Select(StatusOf));
+
+        await primary.ExecuteAsync("REVOKE EXECUTE ON FUNCTION pg_promote(boolean, integer) FROM manager", Cancelled);
+        var failed = (await LinesAsync(fleet, "privileges")).First(line => StatusOf(line) == "fail");
+        await primary.ExecuteAsync(failed.GetProperty("fix").GetString()!, Cancelled);
+
+        await fleet.WaitForAsync("all pass again", async () =>
+            (await LinesAsync(fleet, "privileges")).TrueForAll(line => StatusOf(line) == "pass")
+        );
+    }
+
+    [Fact]
+    public async Task A_primary_that_answers_kept_connections_and_accepts_no_new_ones_is_down()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(Servers, o =>
+            o with
+            {
+                HangToleranceMilliseconds = 600_000,
+            }
+        );
+        await fleet.WaitForAsync("it is healthy", async () => await StateAsync(fleet) == "healthy");
+        using var postmaster = Process.GetProcessById(fleet.Topology.Primary.Pid!.Value);
+
+        ServerLauncher.Signal(postmaster, ServerLauncher.SignalStop);
+        try
+        {
+            await fleet.WaitForAsync(
+                "it is down",
+                async () => await StateAsync(fleet) == "down",
+                TimeSpan.FromSeconds(90)
+            );
+        }
+        finally
+        {
+            ServerLauncher.Signal(postmaster, ServerLauncher.SignalContinue);
+        }
+    }
+
+    private static string? StatusOf(JsonElement line) => line.GetProperty("status").GetString();
+
+    private static async Task<string?> StateAsync(PostgreSqlFleet fleet) =>
+        (await ReadAsync(fleet, "")).GetProperty("cluster").GetProperty("health").GetProperty("state").GetString();
+
+    private static async Task<List<JsonElement>> LinesAsync(PostgreSqlFleet fleet, string topic) =>
+        [
+            .. (await ReadAsync(fleet, "/check"))
+                .GetProperty("lines")
+                .EnumerateArray()
+                .Where(line => line.GetProperty("topic").GetString() == topic),
+        ];
+
+    private static async Task<JsonElement> ReadAsync(PostgreSqlFleet fleet, string path)
+    {
+        using var http = new HttpClient();
+        return await http.GetFromJsonAsync<JsonElement>(
+            $"http://{fleet.Options.ListenAddress}/api/v2/clusters/{fleet.ClusterId}{path}",
+            Cancelled
+        );
+    }
+}
