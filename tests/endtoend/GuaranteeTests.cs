@@ -68,6 +68,41 @@ public sealed class GuaranteeTests
     }
 
     [Fact]
+    public async Task A_primary_that_died_while_no_manager_ran_is_not_replaced_as_if_nothing_were_lost()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            Servers with
+            {
+                SemiSync = true,
+            },
+            o => o with { DataLossPolicy = DataLossPolicy.Require },
+            Cancelled
+        );
+        using var api = new FleetApi(fleet);
+        await fleet.EndHostAsync();
+        fleet.Topology.Primary.Kill();
+        await fleet.StartHostAsync(Cancelled);
+
+        await WaitForRefusalAsync(fleet, "commits that no replica received");
+        await api.OkAsync($"recover/{api.Path(0)}");
+
+        Assert.Equal(LossVerdict.Possible, (await fleet.WaitForRecoveryAsync()).Plan!.Loss.Verdict);
+    }
+
+    [Fact]
+    public async Task No_second_writer_is_promoted_beside_a_replica_that_was_promoted_by_hand()
+    {
+        await using var fleet = await Fleet.StartAsync(Servers, cancellationToken: Cancelled);
+        await fleet.EndHostAsync();
+        fleet.Topology.Primary.Kill();
+        await fleet.Server(1).ExecuteAsync("STOP SLAVE; SET GLOBAL read_only = OFF", Cancelled);
+        await fleet.StartHostAsync(Cancelled);
+
+        await WaitForRefusalAsync(fleet, "somebody may have promoted it");
+        await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(3));
+    }
+
+    [Fact]
     public async Task Require_leaves_a_killed_asynchronous_primary_to_an_operator()
     {
         await using var fleet = await Fleet.StartAsync(
@@ -129,9 +164,20 @@ public sealed class GuaranteeTests
     public async Task A_restarted_primary_waits_for_its_replicas_again_before_it_is_writable(ServerFlavor flavor)
     {
         await using var fleet = await Fleet.StartAsync(
-            Servers with { Flavor = flavor, SemiSync = true },
-            o => o with { HangToleranceMilliseconds = 60_000, InstancePollSeconds = 1, DataLossPolicy = DataLossPolicy.Require },
-            Cancelled);
+            Servers with
+            {
+                Flavor = flavor,
+                SemiSync = true,
+            },
+            o =>
+                o with
+                {
+                    HangToleranceMilliseconds = 60_000,
+                    InstancePollSeconds = 1,
+                    DataLossPolicy = DataLossPolicy.Require,
+                },
+            Cancelled
+        );
         var primary = fleet.Topology.Primary;
         var setting = flavor == ServerFlavor.MariaDb ? "rpl_semi_sync_master_enabled" : "rpl_semi_sync_source_enabled";
         await Task.Delay(TimeSpan.FromSeconds(4), Cancelled);
@@ -140,8 +186,14 @@ public sealed class GuaranteeTests
         await primary.RestartAsync(readOnly: true, Cancelled);
 
         var recovery = await fleet.WaitForRecoveryAsync();
-        Assert.True(recovery.Plan is { Kind: RecoveryKind.ReadOnlyPrimary, UsesSemiSync: true }, await fleet.DescribeAsync());
-        Assert.Equal("0 1", await primary.QueryAsync<string>($"SELECT CONCAT(@@read_only + 0, ' ', @@{setting} + 0)", Cancelled));
+        Assert.True(
+            recovery.Plan is { Kind: RecoveryKind.ReadOnlyPrimary, UsesSemiSync: true },
+            await fleet.DescribeAsync()
+        );
+        Assert.Equal(
+            "0 1",
+            await primary.QueryAsync<string>($"SELECT CONCAT(@@read_only + 0, ' ', @@{setting} + 0)", Cancelled)
+        );
     }
 
     [Fact]

@@ -35,6 +35,19 @@ public static class OlderState
         return OwnOf(now, before.Subtract(held)).ToString()!;
     }
 
+    /// <summary>What a server has executed, and what it has received. A relay log can hold the only copy of a commit.</summary>
+    public static IEnumerable<string> SetsOf(InstanceSnapshot server) =>
+        [server.ExecutedGtidSet, server.Replication?.RetrievedGtidSet ?? ""];
+
+    /// <summary>Whether a primary is known to lack transactions of its own that it had before or that a replica has.</summary>
+    public static bool HasLostTransactions(ClusterTopology topology, ClusterMember primary)
+    {
+        var replicas = topology.DescendantsOf(primary.Key).Select(m => m.Snapshot).ToList();
+        return primary.LostAtRestart.Length > 0
+            || Lost(primary.Snapshot, replicas.SelectMany(SetsOf)).Length > 0
+            || replicas.Exists(replica => LacksWhatHas(primary.Snapshot, replica));
+    }
+
     /// <summary>Transactions that a former primary wrote after it had come back with an older state: they have the GTIDs of others that its successor has.</summary>
     /// <param name="now">The former primary.</param>
     /// <param name="beganWith">What it had when it started.</param>

@@ -39,6 +39,9 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>Transactions of its own that it had as a primary before it restarted, and lacks since: it runs on an older state. Empty for none.</summary>
     public string LostAtRestart { get; init; } = "";
 
+    /// <summary>Transactions that it had received from its source, and dropped with its relay log; empty for none.</summary>
+    public string DiscardedGtidSet { get; init; } = "";
+
     /// <summary>Active downtime, if any.</summary>
     public Downtime? Downtime { get; init; }
 
@@ -65,6 +68,9 @@ public sealed record ClusterMember : StoredRecord
 
     /// <summary>It was demoted while it could not be reached, and nobody has seen it read-only since.</summary>
     public bool IsUnfenced { get; init; }
+
+    /// <summary>It is unreachable, and may have run for a while after <see cref="Snapshot"/> with other settings.</summary>
+    public bool RanUnseen { get; init; }
 
     /// <summary>Its host refused the connection of the latest probe.</summary>
     public bool RefusesConnections { get; init; }

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
 
 namespace Ham4Db.Core.Planning;
@@ -45,6 +46,15 @@ public static partial class RecoveryPlanner
             return Refuse(plan, topology, new(BlockerCode.AlreadyWritable, $"{primary} accepts writes already."));
         }
 
+        if (member.RestartedReadOnly && OlderState.HasLostTransactions(topology, member))
+        {
+            return Refuse(
+                plan,
+                topology,
+                new(BlockerCode.DataLoss, $"{primary} has restarted without transactions that its replicas have.")
+            );
+        }
+
         // A replica that is writable is no primary: no client is sent there. One that was cut off from the cluster may be one to its clients.
         var others = topology
             .Members.Values.Where(m =>
@@ -78,9 +88,10 @@ public static partial class RecoveryPlanner
         }
 
         var lost = member.AcknowledgersLostAtRestart;
-        var step = lost > 0
-            ? $"Enable semi-synchronous replication on {primary} again, and make it writable."
-            : $"Make {primary} writable.";
+        var step =
+            lost > 0
+                ? $"Enable semi-synchronous replication on {primary} again, and make it writable."
+                : $"Make {primary} writable.";
         return plan with
         {
             Candidate = primary,

@@ -77,6 +77,24 @@ internal sealed class ConnInfo
             : new ConnInfo(ParseList(trimmed));
     }
 
+    /// <summary>The same settings with <paramref name="sender"/> as the first of several hosts, if it is one of them.</summary>
+    public ConnInfo Preferring(InstanceKey? sender)
+    {
+        var hosts = RawHost.Split(',');
+        var ports = Get("port").Split(',');
+        var index = Enumerable
+            .Range(0, hosts.Length)
+            .FirstOrDefault(i => hosts[i] == sender?.Host && PortAt(i) == sender?.Port);
+        return index == 0
+            ? this
+            : MovedToFront("host", index).MovedToFront("port", index).MovedToFront("hostaddr", index);
+
+        int PortAt(int i) =>
+            int.TryParse(ports[Math.Min(i, ports.Length - 1)], CultureInfo.InvariantCulture, out var port)
+                ? port
+                : StandardPort;
+    }
+
     /// <summary>The same settings, towards another source; a stop and a detached mark are lifted.</summary>
     public ConnInfo To(InstanceKey source) =>
         With("host", source.Host).With("port", source.Port.ToString(CultureInfo.InvariantCulture)).Without("hostaddr");
@@ -144,6 +162,14 @@ internal sealed class ConnInfo
                 $"{s.Key}='{s.Value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal)}'"
             )
         );
+
+    private ConnInfo MovedToFront(string name, int index)
+    {
+        var values = Get(name).Split(',');
+        return index < values.Length
+            ? With(name, string.Join(',', values.Where((_, i) => i != index).Prepend(values[index])))
+            : this;
+    }
 
     private ConnInfo Without(string name) => new(_settings.Where(s => s.Key != name));
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Ham4Db.Core.Model;
 using Ham4Db.Engines.PostgreSql.Slots;
 
 namespace Ham4Db.Engines.PostgreSql.Probing;
@@ -17,6 +18,9 @@ internal sealed class InstanceMemory
     /// <summary>The name under which the server shows itself at a source; empty where it was not seen yet.</summary>
     public string StandbyName { get; private set; } = "";
 
+    /// <summary>The server that it last streamed from; null if it was not seen streaming.</summary>
+    public InstanceKey? Sender { get; private set; }
+
     /// <summary>The slot that it streams through; empty for none.</summary>
     public string SlotName { get; private set; } = "";
 
@@ -30,6 +34,7 @@ internal sealed class InstanceMemory
     public void See(ServerFacts facts, bool isStreaming, IReadOnlyList<SlotFacts> slots)
     {
         (StandbyName, SlotName) = (facts.StandbyName, facts.SlotName);
+        Sender = facts.Sender;
         IdleSlots = [.. slots.Where(s => s is { IsPhysical: true, IsActive: false, From: > 0 }).Select(s => s.Name)];
         // It has moved for good when it streams from its new source, or is a primary.
         if (isStreaming)

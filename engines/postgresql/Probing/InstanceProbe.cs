@@ -36,7 +36,7 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
                 cancellationToken
             );
             var seenAt = time.GetUtcNow();
-            var facts = new ServerFacts(answers[0][0]);
+            var facts = new ServerFacts(answers[0][0], memory.Sender);
             var receiver = answers[1] is [{ } row, ..] && row[0] is not null ? row : null;
             List<Sender> senders = [.. answers[2].Select(Sender.Of)];
             List<SlotFacts> slots = [.. answers[3].Select(SlotFacts.Of)];

@@ -26,7 +26,8 @@ internal static class ProbeStatements
           CASE WHEN pg_is_in_recovery() THEN to_char(pg_last_xact_replay_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') END,
           next_xid, redo_lsn::text, timeline_id::text,
           EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) setting
-            WHERE setting ~* '^synchronous_commit=(off|local|false|no|0)$')::text
+            WHERE setting ~* '^synchronous_commit=(off|local|false|no|0)$')::text,
+          (SELECT sender_host FROM pg_stat_wal_receiver), (SELECT sender_port::text FROM pg_stat_wal_receiver)
         FROM pg_control_checkpoint()
         """;
 

@@ -1,11 +1,14 @@
 using System.Globalization;
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Model;
 using Ham4Db.Engines.PostgreSql.Connections;
 
 namespace Ham4Db.Engines.PostgreSql.Probing;
 
 /// <summary>The answer to <see cref="ProbeStatements.Server"/>, by name.</summary>
-internal sealed class ServerFacts(string?[] row)
+/// <param name="row">The answer.</param>
+/// <param name="lastSender">The server that this standby streamed from when it was last seen streaming.</param>
+internal sealed class ServerFacts(string?[] row, InstanceKey? lastSender = null)
 {
     public string Version => Text(0);
     public string VersionComment => Text(1);
@@ -32,7 +35,14 @@ internal sealed class ServerFacts(string?[] row)
 
     public long? SecondsSinceReplayedCommit => Number(11);
     public bool IsReplayPaused => Text(12) is "true" or "t";
-    public ConnInfo PrimaryConnInfo => ConnInfo.Parse(Text(13));
+
+    /// <summary>The server that this standby streams from, or last did; null if unknown.</summary>
+    public InstanceKey? Sender =>
+        Number(28) is { } port ? new InstanceKey(DatabaseEngine.PostgreSql, Text(27), (int)port) : lastSender;
+
+    /// <summary>The setting. Of several hosts, the one that the standby really uses comes first.</summary>
+    public ConnInfo PrimaryConnInfo => ConnInfo.Parse(Text(13)).Preferring(Sender);
+
     public string PrimarySlotName => Text(14);
 
     /// <summary>The slot that a standby streams through; a primary keeps the setting of its days as one.</summary>

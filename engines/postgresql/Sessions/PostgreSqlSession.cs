@@ -67,7 +67,7 @@ internal sealed partial class PostgreSqlSession(
         await AskAsync(question, cancellationToken) is [[{ } value, ..], ..] ? value : "";
 
     private async Task<ServerFacts> ReadFactsAsync(CancellationToken cancellationToken) =>
-        new((await AskAsync(ProbeStatements.Server, cancellationToken))[0]);
+        new((await AskAsync(ProbeStatements.Server, cancellationToken))[0], memory.Sender);
 
     // The postmaster reads its files again and tells the others, this session too; until that is through the old value would be believed.
     private async Task SetAsync(string name, string value, CancellationToken cancellationToken)

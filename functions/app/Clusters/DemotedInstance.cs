@@ -54,6 +54,34 @@ public sealed record DemotedInstance : StoredRecord
             Key.Engine == DatabaseEngine.MySql && ServerId.Length > 0 && DirectoryEntry.IdentityOf(snapshot) == ServerId
         );
 
+    /// <summary>
+    /// Whether an unrelated server now answers at its address: one with another identity and none of the cluster's
+    /// history. A restored copy has that history. MariaDB, and MySQL without GTIDs, cannot be told from such a copy.
+    /// </summary>
+    public bool IsReplacedBy(InstanceSnapshot snapshot)
+    {
+        if (
+            snapshot.Key != Key
+            || snapshot.IsReplica
+            || ServerId.Length == 0
+            || snapshot.ServerId.Length == 0
+            || snapshot.ServerId == ServerId
+        )
+        {
+            return false;
+        }
+
+        var origins = PromotedAt
+            .Split(',')
+            .Select(part => part.Split(':')[0].Trim())
+            .Where(uuid => uuid.Length > 0)
+            .Append(ServerId);
+        var sharesHistory = origins.Any(uuid =>
+            snapshot.ExecutedGtidSet.Contains(uuid, StringComparison.OrdinalIgnoreCase)
+        );
+        return Key.Engine != DatabaseEngine.MySql || (snapshot.GtidKind == GtidKind.Oracle && !sharesHistory);
+    }
+
     /// <summary>The server that was to replace it; null in rows of releases that did not record it.</summary>
     public InstanceKey? Successor { get; init; }
 

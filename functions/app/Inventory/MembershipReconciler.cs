@@ -41,6 +41,7 @@ public sealed class MembershipReconciler(
         var directory = await store.Directory.GetAsync(cancellationToken);
         var own = members.Where(m => directory.Find(m.Key)?.ClusterId == clusterId).ToList();
         var known = own.ToDictionary(m => m.Key, m => directory.Find(m.Key)!);
+        await ForgetStrangersAsync(clusterId, own, known, cancellationToken);
         await RenewIdentitiesAsync(own, known, cancellationToken);
         await FollowMovedServersAsync(clusterId, own, known, client, cancellationToken);
         await ForgetAsync(clusterId, own, known, cancellationToken);
@@ -81,6 +82,32 @@ public sealed class MembershipReconciler(
             )
             || Neighbours(member.Snapshot).Any(key => !directory.Contains(key))
         );
+
+    // The demotion was of a server, not of its address.
+    private async Task ForgetStrangersAsync(
+        string clusterId,
+        List<ClusterMember> members,
+        Dictionary<InstanceKey, DirectoryEntry> known,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = await store.States.GetAsync(clusterId, cancellationToken);
+        foreach (
+            var stranger in members.FindAll(m =>
+                m.IsLastCheckValid && state.Demoted.Any(d => d.IsReplacedBy(m.Snapshot))
+            )
+        )
+        {
+            await store.Directory.RemoveAsync(known[stranger.Key], cancellationToken);
+            members.Remove(stranger);
+            await AuditAsync(
+                "forget",
+                known[stranger.Key],
+                $"An unrelated server answers at the former primary's address {stranger.Key}, which was therefore forgotten.",
+                cancellationToken
+            );
+        }
+    }
 
     // Another server at a known address: identity is what the server says, not where it is.
     private async Task RenewIdentitiesAsync(

@@ -132,13 +132,15 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
                 LastCheckError = "",
                 IsKnownDown = false,
                 RefusesConnections = false,
+                RanUnseen = false,
+                DiscardedGtidSet = DiscardedRelayLog.Find(member, snapshot),
                 IsUnseen = false,
                 LostAtRestart = snapshot.Replication is null ? member.LostAtRestart : "",
                 RestartedReadOnly =
                     snapshot is { IsReadOnly: true, Replication: null }
                     && (member.RestartedReadOnly || LostWritesAtRestart(member, snapshot)),
                 AcknowledgersLostAtRestart = LostAcknowledgers(member, snapshot),
-LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.LastReplicationTls,
+                LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.LastReplicationTls,
                 BinlogPositionUnchangedSince = StandsStill(member.Snapshot, snapshot)
                     ? member.BinlogPositionUnchangedSince ?? member.LastChecked
                     : null,
@@ -166,7 +168,14 @@ LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.
     // The manual recommends keeping the source side out of the configuration file, so a restart turns it off.
     private static int LostAcknowledgers(ClusterMember before, InstanceSnapshot now)
     {
-        if (now is not { Key.Engine: DatabaseEngine.MySql, Replication: null, SemiSync: { IsAvailable: true, SourceEnabled: false } })
+        if (
+            now
+            is not {
+                Key.Engine: DatabaseEngine.MySql,
+                Replication: null,
+                SemiSync: { IsAvailable: true, SourceEnabled: false }
+            }
+        )
         {
             return 0;
         }

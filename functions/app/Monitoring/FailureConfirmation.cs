@@ -84,7 +84,8 @@ public sealed class FailureConfirmation(
             return;
         }
 
-        probes.RecordFailure(source, failure with { IsPartial = answer.IsAlive });
+        var ranUnseen = outages.Describe(source) is { RanUnseen: true };
+        probes.RecordFailure(source, failure with { IsPartial = answer.IsAlive }, ranUnseen);
         await evaluation.RunAfterFailureAsync(silent, client, cancellationToken);
         if (silent.Count == 0 || await IsRecoveryOpenedAsync(cancellationToken))
         {

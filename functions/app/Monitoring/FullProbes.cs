@@ -88,10 +88,16 @@ public sealed class FullProbes(
     }
 
     /// <summary>Records that an instance did not answer a ping.</summary>
-    public void RecordFailure(InstanceProbeState instance, ProbeFailure failure) =>
-        Record(instance, new ProbeOutcome(null, failure), cluster.State, lost: "");
+    public void RecordFailure(InstanceProbeState instance, ProbeFailure failure, bool ranUnseen) =>
+        Record(instance, new ProbeOutcome(null, failure), cluster.State, lost: "", ranUnseen);
 
-    private void Record(InstanceProbeState instance, ProbeOutcome outcome, ClusterState state, string lost)
+    private void Record(
+        InstanceProbeState instance,
+        ProbeOutcome outcome,
+        ClusterState state,
+        string lost,
+        bool ranUnseen = false
+    )
     {
         var now = time.GetSteadyNow();
         // One that answers the short question all the time is not out of reach.
@@ -118,6 +124,10 @@ public sealed class FullProbes(
         if (lost.Length > 0)
         {
             member = member with { LostAtRestart = lost };
+        }
+        if (ranUnseen)
+        {
+            member = member with { RanUnseen = true };
         }
         instance.Record(member, outcome.Succeeded, now, Poll, MaxBackOff);
         cluster.MembersChanged();

@@ -41,6 +41,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>When it last said that it lives; null where it has not, or was not asked.</summary>
     public DateTimeOffset? AnsweredAt { get; private set; }
 
+    /// <summary>When its snapshot was last known to be current; null if nobody knows.</summary>
+    public DateTimeOffset? ConfirmedAt { get; set; }
+
     /// <summary>The present outage; null while it answers pings.</summary>
     public OutageState? Outage { get; private set; }
 
@@ -91,6 +94,7 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
         if (succeeded)
         {
             TroubleSince = null;
+            ConfirmedAt = now;
         }
         NextProbe = succeeded
             ? Regular(now, poll)

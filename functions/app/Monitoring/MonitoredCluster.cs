@@ -10,6 +10,9 @@ namespace Ham4Db.Functions.Monitoring;
 /// <summary>What the parts of a <see cref="ClusterMonitor"/> share: the cluster's instances as last probed, and the decisions about it as last read.</summary>
 public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, TopologyReader reader, TimeProvider time)
 {
+    // The time that another manager needs to take over from one that failed together with the primary.
+    private static readonly TimeSpan Handover = TimeSpan.FromSeconds(10);
+
     private Composed? _composed;
     private IReadOnlyList<DirectoryEntry>? _loaded;
     private long _stateReadAt;
@@ -73,11 +76,15 @@ public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, T
 
         if (directory.Any(d => !Instances.ContainsKey(d.Key)))
         {
+            var heartbeat = await store.Clusters.GetHeartbeatAsync(Id, cancellationToken);
             foreach (var member in await store.Members.ListAsync(Id, cancellationToken))
             {
                 if (directory.Any(d => d.Key == member.Key))
                 {
-                    Instances.TryAdd(member.Key, new InstanceProbeState(member, PollPhase));
+                    Instances.TryAdd(
+                        member.Key,
+                        new InstanceProbeState(member, PollPhase) { ConfirmedAt = Inherited(member, heartbeat) }
+                    );
                 }
                 MembersChanged();
             }
@@ -128,6 +135,18 @@ public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, T
             new AuditRecord(time.GetUtcNow(), type, Id, instance, RecoveryRequest.AutomaticActor, message),
             cancellationToken
         );
+
+    // Only the wall clock tells how old another process's knowledge is. It decides nothing but whether to doubt it.
+    private DateTimeOffset Inherited(ClusterMember member, Heartbeat? heartbeat)
+    {
+        var confirmed = member.Snapshot.SeenAt;
+        if (member.IsLastCheckValid && heartbeat is not null && heartbeat.At > confirmed)
+        {
+            confirmed = heartbeat.At + TimeSpan.FromSeconds(heartbeat.IntervalSeconds);
+        }
+
+        return time.GetSteadyNow() - (time.GetUtcNow() - confirmed) + Handover;
+    }
 
     private sealed record Composed(int MembersVersion, ClusterState State, ClusterTopology Topology);
 }

@@ -38,7 +38,7 @@ public static class RestartedPrimary
         }
         var lost = OlderState.Lost(
             now,
-            members.Where(m => IsFromBefore(m.Snapshot, now)).Select(m => m.Snapshot.ExecutedGtidSet)
+            members.Where(m => IsFromBefore(m.Snapshot, now)).SelectMany(m => OlderState.SetsOf(m.Snapshot))
         );
         if (lost.Length > 0 || now.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb))
         {

@@ -80,8 +80,17 @@ public sealed class AlertRuleTests
         var keys = await host.AddClusterAsync("db", replicas: 3);
 
         // No prober runs here to forecast the failover.
-        var cluster = Assert.Single(await host.Store.Clusters.ListAsync(Cancelled));
-        await host.Store.Clusters.SaveAsync(cluster with { Outlook = new(keys[^1], []) }, Cancelled);
+        var clusterId = (await host.Store.Directory.FindAsync(keys[0], Cancelled))!.ClusterId;
+        await host.Store.Clusters.SaveAsync(
+            new()
+            {
+                ClusterId = clusterId,
+                Alias = "db",
+                Primary = keys[0],
+                Outlook = new(keys[^1], []),
+            },
+            Cancelled
+        );
         if (fault == "semi-sync timed out")
         {
             host.Fleet[keys[0]].SemiSync = new()

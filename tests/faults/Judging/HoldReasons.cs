@@ -86,5 +86,18 @@ internal static class HoldReasons
             || LacksMember(facts, at)
             || facts.Round.Strangers.Count > 0
             || facts.Strikes.Any(strike => strike.IsSetback && strike.At <= at)
+            || FailedUnwatched(facts, at)
         );
+
+    // A manager that starts after the primary has failed cannot know whether its last commits waited for a replica.
+    private static bool FailedUnwatched(RoundFacts facts, TimeSpan at) =>
+        facts
+            .TroublesOf(facts.PrimaryAt(at), new Span(at, at))
+            .Any(trouble =>
+                facts.Strikes.Any(strike =>
+                    strike.Kind == FaultKind.ManagerKill
+                    && strike.At <= at
+                    && trouble.At <= strike.Span.To + Rules.ManagerStart
+                )
+            );
 }

@@ -62,6 +62,58 @@ public sealed class GuaranteeTests
     }
 
     [Fact]
+    public async Task A_standby_with_several_hosts_in_its_conninfo_belongs_to_the_one_that_it_streams_from()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(Servers, o => o with { InstancePollSeconds = 1 });
+        var standby = fleet.Topology.Nodes[2];
+        var account = $"user={PostgreSqlAccounts.ReplicationUser} password={PostgreSqlAccounts.ReplicationPassword}";
+        var hosts = $"host={fleet.Key(1).Host},{fleet.Key(0).Host} port={fleet.Key(1).Port},{fleet.Key(0).Port}";
+        await standby.ExecuteAsync(
+            $"ALTER SYSTEM SET primary_conninfo = '{hosts} {account} target_session_attrs=read-write'",
+            Cancelled
+        );
+        await standby.ExecuteAsync("SELECT pg_reload_conf()", Cancelled);
+        await Task.Delay(TimeSpan.FromSeconds(3), Cancelled);
+
+        await fleet.WaitForAsync("both stream from the primary", async () =>
+            (await fleet.MembersAsync()).Count(m =>
+                m.Snapshot.Replication is { IsConnected: true } channel && channel.Source == fleet.Key(0)
+            ) == 2
+        );
+        fleet.Topology.Primary.Kill();
+
+        var recovery = await fleet.WaitForRecoveryAsync();
+        Assert.True(recovery is { Successor: not null, Replicas.Count: 2 }, await fleet.DescribeAsync());
+    }
+
+    [Fact]
+    public async Task Require_waits_for_a_restarted_standby_that_has_not_replayed_what_it_acknowledged()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(Servers with { SynchronousStandbyNames = "n2" }, o =>
+            o with
+            {
+                DataLossPolicy = DataLossPolicy.Require,
+                InstancePollSeconds = 60,
+                HangToleranceMilliseconds = 10_000,
+            }
+        );
+        var delayed = fleet.Topology.Nodes[1];
+        await delayed.ExecuteAsync("ALTER SYSTEM SET recovery_min_apply_delay = '1h'", Cancelled);
+        await delayed.ExecuteAsync("SELECT pg_reload_conf()", Cancelled);
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancelled);
+        await fleet.Topology.Primary.ExecuteAsync("INSERT INTO writes VALUES (1, 'delayed')", Cancelled);
+
+        delayed.Hang();
+        fleet.Topology.Primary.Kill();
+        delayed.Kill();
+        await delayed.StartAsync(Cancelled);
+
+        var recovery = await fleet.WaitForRecoveryAsync();
+        Assert.Null(recovery.Successor);
+        Assert.Contains(recovery.Errors, error => error.Contains("has not replayed its WAL", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_crash_recovery_after_a_killed_backend_causes_no_failover()
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(Servers, o =>

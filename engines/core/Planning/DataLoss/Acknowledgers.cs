@@ -55,6 +55,25 @@ sealed class Acknowledgers
                 .Select(member => member.Key),
         ];
 
+    /// <summary>
+    /// The PostgreSQL acknowledgers that cannot tell what they have received. After a restart, a standby reports that
+    /// only when it has replayed all of its WAL.
+    /// </summary>
+    public IReadOnlyList<InstanceKey> FindUntold() =>
+        [
+            .. _direct
+                .Where(member =>
+                    member
+                        is {
+                            IsLastCheckValid: true,
+                            Key.Engine: DatabaseEngine.PostgreSql,
+                            Snapshot.Replication.Read.IsEmpty: true
+                        }
+                )
+                .Where(member => IsWaitedFor(member) && IsListed(member))
+                .Select(member => member.Key),
+        ];
+
     // The times only add suspects: a replica that ran after the primary's last report may have connected since.
     bool MayHaveAcknowledged(ClusterMember member) =>
         IsWaitedFor(member) && (IsListed(member) || member.Snapshot.SeenAt + ProbeRound >= _primary.SeenAt);

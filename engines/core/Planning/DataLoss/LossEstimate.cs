@@ -110,8 +110,13 @@ static class LossEstimate
             return $"{old.Key} waited for {waited} of its replicas, and {string.Join(", ", silent)}, which may hold the only copy, cannot be reached";
         }
         var restarted = acknowledgers.FindRestarted();
-        return silent.Count + restarted.Count >= waited
-            ? $"{string.Join(", ", restarted)} restarted after the last check of {old.Key}, and may have discarded relay logs"
+        if (silent.Count + restarted.Count >= waited)
+        {
+            return $"{string.Join(", ", restarted)} restarted after the last check of {old.Key}, and may have discarded relay logs";
+        }
+        var untold = acknowledgers.FindUntold().Except(restarted).ToList();
+        return silent.Count + restarted.Count + untold.Count >= waited
+            ? $"{string.Join(", ", untold)} has not replayed its WAL since it restarted, and may hold the only copy"
             : null;
     }
 
@@ -141,10 +146,10 @@ static class LossEstimate
         {
             return ($"{why}: acknowledged transactions may be lost.", false);
         }
-        if (context.Policy.OldPrimaryRanUnseen)
+        if (context.Policy.OldPrimaryRanUnseen || old.RanUnseen)
         {
             return (
-                $"{old.Key} kept running after its last check, and may have stopped waiting for replicas: acknowledged transactions may be lost.",
+                $"{old.Key} may have kept running after its last check, and may have stopped waiting for replicas: acknowledged transactions may be lost.",
                 false
             );
         }

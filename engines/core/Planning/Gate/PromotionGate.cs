@@ -1,3 +1,4 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
 
 namespace Ham4Db.Core.Planning;
@@ -23,6 +24,7 @@ public static class PromotionGate
         GatePolicy policy
     ) =>
         CheckWitnesses(topology, primary, policy)
+        ?? CheckWriters(topology, primary)
         ?? CheckStore(topology, primary, policy)
         ?? CheckFleet(primary, outage, policy)
         ?? CheckTolerance(primary, outage, policy)
@@ -73,7 +75,7 @@ public static class PromotionGate
             );
         }
 
-        return CheckStore(topology, primary, policy);
+        return CheckWriters(topology, primary) ?? CheckStore(topology, primary, policy);
     }
 
     private static PlanBlocker? CheckWitnesses(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
@@ -104,6 +106,33 @@ public static class PromotionGate
             $"{source} does not answer us, but none of its replicas says that it cannot reach it: their receivers are stopped. "
                 + "Start replication on one of them, or force a failover."
         );
+
+    // A hurried promotion by hand stops replication and clears read_only, and leaves the source configured. Where all
+    // replicas are writable, that describes a backup too, so only transactions of its own tell then.
+    private static PlanBlocker? CheckWriters(ClusterTopology topology, ClusterMember primary)
+    {
+        var replicas = topology
+            .DescendantsOf(primary.Key)
+            .Where(m => m is { IsLastCheckValid: true, IsDemoted: false })
+            .ToList();
+        var areReadOnlyAsARule = replicas.Exists(m => m.Snapshot.IsReadOnly);
+        var writer = replicas.Find(m =>
+            m.Snapshot
+                is {
+                    IsReadOnly: false,
+                    Replication: { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }
+                }
+            && !topology.IsCoPrimary(m.Key)
+            && (areReadOnlyAsARule || !string.IsNullOrEmpty(ErrantTransactions.Of(topology, m)))
+        );
+        return writer is null
+            ? null
+            : new(
+                BlockerCode.SeveralPrimaries,
+                $"{writer.Key} is writable and its replication is stopped, so somebody may have promoted it. "
+                    + "Finish that promotion, or make it read-only."
+            );
+    }
 
     private static PlanBlocker? CheckStore(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
     {

@@ -44,18 +44,21 @@ sealed record InstanceTransactions
         {
             Executed = executed,
             Held = held,
-            Sound = Without(held, stray),
+            Sound = Without(held, stray, received, snapshot.ServerNumber),
             Purged = ReplicationCompatibility.PurgedBy(snapshot),
             Errant = errant,
             ErrantCount = stray.CountBeyond(GtidSet.Empty(snapshot.GtidKind)),
         };
     }
 
-    // A MariaDB position hides what is before it: in a domain with errant transactions nothing is known to be sound.
-    static GtidSet Without(GtidSet held, GtidSet errant) =>
-        (held, errant) switch
+    // A MariaDB position hides what is before it. In a domain with errant transactions, only the position that was
+    // received from the source is known to be sound.
+    static GtidSet Without(GtidSet held, GtidSet errant, GtidSet received, long serverNumber) =>
+        (held, errant, received) switch
         {
-            (MariaDbGtidSet own, MariaDbGtidSet stray) => own.WithoutDomainsOf(stray),
+            (MariaDbGtidSet own, MariaDbGtidSet { IsEmpty: false } stray, MariaDbGtidSet fromSource) =>
+                own.WithoutDomainsOf(stray).Union(fromSource.WithoutServers(new HashSet<long> { serverNumber })),
+            (MariaDbGtidSet, _, _) => held,
             _ => held.Subtract(errant),
         };
 }

@@ -39,7 +39,8 @@ sealed class KnownTransactions
         }
 
         Reachable = context.Old.IsLastCheckValid ? _from[0].Union(SoundOf(context.Old)) : _from[0];
-        _lost.Add((DateTimeOffset.MinValue, none));
+        var discarded = context.Tree.Select(m => GtidSet.TryParse(kind, m.DiscardedGtidSet, out var set) ? set : none);
+        _lost.Add((DateTimeOffset.MinValue, discarded.Aggregate(none, (all, set) => all.Union(set))));
         foreach (
             var member in context
                 .Tree.Append(context.Old)

@@ -21,6 +21,9 @@ public sealed class OutageEvidence(
     // Primaries that go silent within this time of each other are taken for victims of one event.
     private static readonly TimeSpan SameEvent = TimeSpan.FromSeconds(10);
 
+    // How late a probe can be on a busy manager.
+    private static readonly TimeSpan ProbeDelay = TimeSpan.FromSeconds(5);
+
     // A manager that starts has pinged all of its primaries within this time.
     private static readonly TimeSpan FirstPings = TimeSpan.FromSeconds(10);
 
@@ -73,14 +76,15 @@ public sealed class OutageEvidence(
             ];
         }
 
+        var beganUnseen = instance.AnsweredAt is null && outage.Since - suspicions.WatchingSince < FirstPings;
         var isUnanswered = others.Exists(manager => !manager.Reaches.Contains(key) && !manager.Misses.Contains(key));
         return new PrimaryOutage
         {
             Duration = time.GetSteadyNow() - outage.QuietSince,
             IsProcessDown = outage.IsProcessDown,
             IsRestarting = outage.IsRestarting,
-            BeganUnseen = instance.AnsweredAt is null && outage.Since - suspicions.WatchingSince < FirstPings,
-            RanUnseen = outage.RanUnseen,
+            BeganUnseen = beganUnseen,
+            RanUnseen = outage.RanUnseen || beganUnseen || !WasProbedUntil(instance, outage.Since),
             FencesItself = selfFencing.AppliesTo(key),
             SilentPrimaries = silentPrimaries,
             ReachedBy = outage.ReachedBy,
@@ -96,6 +100,10 @@ public sealed class OutageEvidence(
         var tolerance = policy.ToleranceFor(outage with { IsProcessDown = false });
         return (instance.Outage?.QuietSince ?? time.GetSteadyNow()) + tolerance;
     }
+
+    // A primary's settings are known only if full probes succeeded until its outage began. One probe may be missing.
+    private bool WasProbedUntil(InstanceProbeState instance, DateTimeOffset outageBegan) =>
+        outageBegan - instance.ConfirmedAt <= TimeSpan.FromSeconds(2 * options.InstancePollSeconds) + ProbeDelay;
 
     private bool IsReplaceable(InstanceKey key)
     {

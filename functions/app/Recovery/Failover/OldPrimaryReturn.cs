@@ -69,16 +69,6 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
         return IsIntact(topology, input.Plan!.OldPrimary, away);
     }
 
-    /// <summary>Whether a primary is known to lack transactions of its own that it had before or that a replica has.</summary>
-    public static bool HasLostTransactions(ClusterTopology topology, ClusterMember old)
-    {
-        var replicas = topology.DescendantsOf(old.Key).Select(m => m.Snapshot).ToList();
-        var known = replicas.SelectMany(s => new[] { s.ExecutedGtidSet, s.Replication?.RetrievedGtidSet ?? "" });
-        return old.LostAtRestart.Length > 0
-            || OlderState.Lost(old.Snapshot, known).Length > 0
-            || replicas.Exists(replica => OlderState.LacksWhatHas(old.Snapshot, replica));
-    }
-
     private static bool IsIntact(ClusterTopology topology, InstanceKey key, TimeSpan? away)
     {
         if (topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true } old)
@@ -89,6 +79,6 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
         // Without GTIDs, only a server that has not restarted is known to have lost nothing.
         var isComparable =
             old.Snapshot.GtidKind != GtidKind.None || TimeSpan.FromSeconds(old.Snapshot.UptimeSeconds) > away;
-        return isComparable && !HasLostTransactions(topology, old);
+        return isComparable && !OlderState.HasLostTransactions(topology, old);
     }
 }

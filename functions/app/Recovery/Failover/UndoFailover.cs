@@ -1,3 +1,4 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -69,7 +70,7 @@ public sealed class UndoFailover(
         else if (
             primary.Snapshot.IsReadOnly
             && !input.Request.ReplacesLiving
-            && OldPrimaryReturn.HasLostTransactions(topology, primary)
+            && OlderState.HasLostTransactions(topology, primary)
         )
         {
             // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.
@@ -190,7 +191,10 @@ public sealed class UndoFailover(
                 async session =>
                 {
                     // A restart may have switched it off.
-                    if (input.Plan is { } plan && key.Engine == DatabaseEngine.MySql) { await PlannedDurability.ApplyAsync(session, plan, cancellationToken); }
+                    if (input.Plan is { } plan && key.Engine == DatabaseEngine.MySql)
+                    {
+                        await PlannedDurability.ApplyAsync(session, plan, cancellationToken);
+                    }
 
                     await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
                 },

@@ -20,6 +20,7 @@ public sealed class DemotedPrimaryFencer(
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LockWait = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeToInstallServer = TimeSpan.FromMinutes(1);
 
     /// <summary>Fences a demoted primary that a ping found writable, unless the facts show that it is the primary.</summary>
     /// <returns>Whether a fence was attempted.</returns>
@@ -103,6 +104,14 @@ public sealed class DemotedPrimaryFencer(
             return;
         }
 
+        // Checking the identity takes a probe, so a server that was only paused is fenced without that delay.
+        var identity = MayBeAnotherServer(snapshot.Key) ? await session.ProbeAsync(cancellationToken) : snapshot;
+        if (demoted.IsReplacedBy(identity))
+        {
+            cluster.Instances.GetValueOrDefault(snapshot.Key)?.ProbeSoon();
+            return;
+        }
+
         var left = await fence.CloseAsync(session, cancellationToken);
         var rest = left.Count == 0 ? "" : " " + WriteFence.Describe(snapshot.Key, left);
         await AuditAsync(
@@ -111,6 +120,10 @@ public sealed class DemotedPrimaryFencer(
             cancellationToken
         );
     }
+
+    private bool MayBeAnotherServer(InstanceKey key) =>
+        cluster.Instances.GetValueOrDefault(key)?.Member is { IsLastCheckValid: false } member
+        && (member.RefusesConnections || member.LastChecked - member.Snapshot.SeenAt > TimeToInstallServer);
 
     /// <summary>The demotion as the store has it now; null if there is none to enforce.</summary>
     private async Task<DemotedInstance?> FindDemotionAsync(

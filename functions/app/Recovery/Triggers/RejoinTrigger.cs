@@ -37,7 +37,7 @@ public sealed class RejoinTrigger(
         foreach (var demoted in state.Demoted.Where(d => d.Key != primary.Key))
         {
             var member = topology.Members.Values.FirstOrDefault(m => demoted.Matches(m.Snapshot));
-            if (member is null || !MayRejoin(demoted, member, primary))
+            if (member is null || demoted.IsReplacedBy(member.Snapshot) || !MayRejoin(demoted, member, primary))
             {
                 continue;
             }
