@@ -185,7 +185,7 @@ public sealed class RenderingTests
         [
             Samples.Cluster("deadPrimary"),
             Samples.Cluster(outlook: ready),
-            Samples.Cluster(outlook: blocked),
+            Samples.Cluster(outlook: blocked, health: "atRisk"),
         ];
         await using var api = await FakeApi.StartAsync("/api/v2/clusters", $"[{string.Join(',', clusters)}]");
 
@@ -193,7 +193,10 @@ public sealed class RenderingTests
 
         Assert.Matches(@"mysql-1 +shop +db1:3306 +3 +semi-synchronous +DeadPrimary\n", run.Output);
         Assert.Matches(@"mysql-1 +shop +db1:3306 +3 +semi-synchronous +db2:3306 +ok\n", run.Output);
-        Assert.Matches(@"mysql-1 +shop +db1:3306 +3 +semi-synchronous +blocked: no-candidate, lag +ok\n", run.Output);
+        Assert.Matches(
+            @"mysql-1 +shop +db1:3306 +3 +semi-synchronous +blocked: no-candidate, lag +at risk\n",
+            run.Output
+        );
     }
 
     [Fact]

@@ -33,9 +33,9 @@ internal static class Samples
             """;
     }
 
-    public static string Cluster(string code = "noProblem", string outlook = "null") =>
+    public static string Cluster(string code = "noProblem", string outlook = "null", string health = "healthy") =>
         $$"""
-            {"clusterId":"mysql-1","name":"db1:3306","alias":"shop","primary":{{Key(
+            {"clusterId":"mysql-1","health":{"state":"{{health}}","reasons":[]},"name":"db1:3306","alias":"shop","primary":{{Key(
                 "db1"
             )}},"durability":"semiSynchronous","instances":3,
              "instancesWithProblems":0,"isRecovering":false,"outlook":{{outlook}},"findings":[{"instance":{{Key(
