@@ -211,6 +211,29 @@ public sealed class SharedStoreTests
         Assert.Equal(1, house.MostWritable);
     }
 
+    [Fact]
+    public async Task A_zone_with_one_replica_and_one_manager_does_not_promote_itself()
+    {
+        Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));
+        await using var house = await House.StartApartAsync(isStoreOnCluster: true);
+        var network = house.Topology.Network!;
+        int[] zone = [2, house.HostOf(await house.FindProberAsync())];
+        foreach (var inside in zone)
+        {
+            foreach (var outside in Enumerable.Range(0, 6).Except(zone))
+            {
+                await network.CutAsync(inside, outside, Cancelled);
+            }
+        }
+
+        await Task.Delay(TimeSpan.FromSeconds(20), Cancelled);
+        await network.HealAsync(Cancelled);
+
+        await house.UntilWholeAsync();
+        Assert.Same(house.Topology.Primary, await house.PrimaryAsync());
+        Assert.Equal(1, house.MostWritable);
+    }
+
     // What scripts and load balancers ask, whichever manager they have.
     private static async Task AnswerAsOrchestratorAsync(House house)
     {

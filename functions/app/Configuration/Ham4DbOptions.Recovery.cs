@@ -29,7 +29,7 @@ public sealed partial record Ham4DbOptions
     public int MaxSimultaneousFailovers { get; init; } = 3;
 
     /// <summary>
-    /// Under <c>DataLossPolicy</c> <c>require</c>, replace a dead primary automatically even if it replicated asynchronously. The commits that reached no replica are then lost; a known loss is still refused. Default false.
+    /// Under <c>DataLossPolicy</c> <c>require</c>, replace a dead primary automatically even if it replicated asynchronously or its last settings are unknown. The commits that reached no replica are then lost; a known loss is still refused. Default false.
     /// </summary>
     public bool RequireAcceptsAsynchronousLoss { get; init; }
 

@@ -66,8 +66,9 @@ internal sealed class House : IAsyncDisposable
         }
     }
 
-    /// <summary>The same with each server and each of three managers on a host of its own, and the store on another.</summary>
-    public static async Task<House> StartApartAsync()
+    /// <summary>The same with each server and each of three managers on a host of its own.</summary>
+    /// <param name="isStoreOnCluster">The store is on the watched servers, rather than on another host.</param>
+    public static async Task<House> StartApartAsync(bool isStoreOnCluster = false)
     {
         var layout = TopologyLayout.ThreeNodes;
         var house = new House(
@@ -84,19 +85,7 @@ internal sealed class House : IAsyncDisposable
         try
         {
             var network = house.Topology.Network!;
-            house._hostStore = await Topology.StartAsync(
-                new TopologyOptions
-                {
-                    Layout = new([-1]),
-                    SemiSync = false,
-                    ExtraSettings = new Dictionary<int, IReadOnlyList<string>>
-                    {
-                        [0] = ["bind-address=" + network.HostAddress],
-                    },
-                }
-            );
-            await house._hostStore.Primary.ExecuteAsync(Account);
-            var address = $"mysql://store:secret@{network.HostAddress}:{house._hostStore.Primary.Port}/ham4db";
+            var address = await (isStoreOnCluster ? house.MakeStoreAsync() : house.MakeHostStoreAsync(network));
             for (var host = layout.SourceOf.Count; host < layout.SourceOf.Count + 3; host++)
             {
                 house.Managers.Add(
@@ -137,6 +126,23 @@ internal sealed class House : IAsyncDisposable
     {
         await Topology.Primary.ExecuteAsync(Account);
         return $"mysql://store:secret@{string.Join(',', Topology.Servers.Select(server => $"{server.Host}:{server.Port}"))}/ham4db";
+    }
+
+    private async Task<string> MakeHostStoreAsync(TopologyNetwork network)
+    {
+        _hostStore = await Topology.StartAsync(
+            new TopologyOptions
+            {
+                Layout = new([-1]),
+                SemiSync = false,
+                ExtraSettings = new Dictionary<int, IReadOnlyList<string>>
+                {
+                    [0] = ["bind-address=" + network.HostAddress],
+                },
+            }
+        );
+        await _hostStore.Primary.ExecuteAsync(Account);
+        return $"mysql://store:secret@{network.HostAddress}:{_hostStore.Primary.Port}/ham4db";
     }
 
     private Dictionary<string, object> Settings(string storage) =>
