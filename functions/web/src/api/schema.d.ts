@@ -369,6 +369,8 @@ export interface components {
             acknowledgersLostAtRestart?: number;
             /** @description Transactions of its own that it had as a primary before it restarted, and lacks since: it runs on an older state. Empty for none. */
             lostAtRestart?: string;
+            /** @description Transactions that it had received from its source, and dropped with its relay log; empty for none. */
+            discardedGtidSet?: string;
             /** @description Active downtime, if any. */
             downtime?: components["schemas"]["Downtime"] | null;
             /** @description The instance is under maintenance and left out of the analysis. */
@@ -390,6 +392,8 @@ export interface components {
             isDemoted?: boolean;
             /** @description It was demoted while it could not be reached, and nobody has seen it read-only since. */
             isUnfenced?: boolean;
+            /** @description It is unreachable, and may have run for a while after Snapshot with other settings. */
+            ranUnseen?: boolean;
             /** @description Its host refused the connection of the latest probe. */
             refusesConnections?: boolean;
             /** @description The epoch of the latest promotion that the manager knew of when it began the probe of Snapshot; null if that was not recorded. */
