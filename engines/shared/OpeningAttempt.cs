@@ -9,14 +9,21 @@ namespace Ham4Db.Engines.Shared;
 /// </summary>
 /// <typeparam name="T">The engine's connection.</typeparam>
 /// <param name="open">Connects within a time.</param>
+/// <param name="awaitRoute">Waits until packets reach the server, and says whether they do.</param>
 /// <param name="timedOut">Says that a time was not enough.</param>
 /// <param name="connectTimeout">The least time that an attempt gets.</param>
 internal sealed class OpeningAttempt<T>(
     Func<TimeSpan, Task<T>> open,
+    Func<TimeSpan, Task<bool>> awaitRoute,
     Func<TimeSpan, ProbeFailure> timedOut,
     TimeSpan connectTimeout
 )
 {
+    // After this many timeouts in a row, the attempts grow longer.
+    private const int ShortAttempts = 3;
+
+    private static readonly TimeSpan RouteWait = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan LongestAttempt = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(10);
 
@@ -87,8 +94,16 @@ internal sealed class OpeningAttempt<T>(
                 return _current;
             }
             _begun = Stopwatch.GetTimestamp();
-            return _current = open(Lifetime(timeout));
+            var lifetime = Lifetime(timeout);
+            return _current = _timeouts < ShortAttempts ? open(lifetime) : OpenWhenRoutedAsync(lifetime);
         }
+    }
+
+    private async Task<T> OpenWhenRoutedAsync(TimeSpan lifetime)
+    {
+        // A distant server may never answer within the short attempts of the wait, so a real attempt follows anyway.
+        var isRouted = await awaitRoute(RouteWait);
+        return await open(isRouted ? lifetime : connectTimeout);
     }
 
     private bool Take(Task<T> attempt)

@@ -16,6 +16,24 @@ public sealed class NightTests(Chromium chromium)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task The_cluster_page_shows_the_reasons_for_the_verdict_and_runs_the_check()
+    {
+        await using var fleet = await StillFleet.StartAsync();
+        await fleet.AddAsync("shop", "shop", 4, change: Broken);
+        await using var visit = await chromium.VisitAsync(fleet.Address);
+        await visit.OpenAsync("clusters/shop");
+
+        await visit.Page.Locator(".headline-links button").First.ClickAsync();
+        await Assertions.Expect(visit.Page.Locator("[data-verdict=down]")).ToContainTextAsync("ham4db analysis shop");
+        await visit.Page.Keyboard.PressAsync("Escape");
+
+        await visit.Button("Check").ClickAsync();
+        await Assertions
+            .Expect(visit.Page.Locator("[data-check=automatic][data-status=fail]"))
+            .ToContainTextAsync("RecoverMasterClusterFilters");
+    }
+
+    [Fact]
     public async Task Why_nothing_is_done_about_a_dead_primary_is_said_with_the_way_to_do_it()
     {
         await using var fleet = await StillFleet.StartAsync(o =>

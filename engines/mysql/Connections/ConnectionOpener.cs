@@ -6,6 +6,7 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.MySql.Dialects;
 using Ham4Db.Engines.MySql.Probing;
+using Ham4Db.Engines.Shared;
 using MySqlConnector;
 
 namespace Ham4Db.Engines.MySql.Connections;
@@ -161,6 +162,22 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
             return new(ProbeFailureKind.UnknownHost, $"{FailureClassifier.Clean(key.ToString())} is not an address");
         }
         return options.RefusalFor?.Invoke(key) is { } reason ? new(ProbeFailureKind.NotAllowed, reason) : null;
+    }
+
+    /// <summary>Waits until packets reach an allowed address of the server, and says whether they do.</summary>
+    public async Task<bool> AwaitRouteAsync(InstanceKey key, TimeSpan limit)
+    {
+        if (RefusalOf(key) is { } refusal)
+        {
+            throw new InstanceUnreachableException(refusal);
+        }
+
+        var addresses = await FindAsync(key, limit, CancellationToken.None);
+        return await TcpRoute.WaitAsync(
+            addresses is null ? [key.Host] : [.. addresses.Select(address => address.ToString())],
+            key.Port,
+            limit
+        );
     }
 
     // A name server may answer otherwise the next time: what was checked is connected to, and not the name.

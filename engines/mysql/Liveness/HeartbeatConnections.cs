@@ -29,6 +29,7 @@ internal sealed class HeartbeatConnections(
     );
     private readonly OpeningAttempt<ServerConnection> _opening = new(
         timeout => carriers.OpenAsync(timeout, CancellationToken.None),
+        limit => opener.AwaitRouteAsync(key, limit),
         timeout => FailureClassifier.Timeout(key, timeout),
         options.ConnectTimeout
     );

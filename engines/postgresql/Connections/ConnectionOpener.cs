@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Engines.Shared;
 using Npgsql;
 using Npgsql.Replication;
 
@@ -74,6 +75,18 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
         {
             throw FailureClassifier.Unreachable(key, exception, timeout);
         }
+    }
+
+    /// <summary>Waits until packets reach an allowed address of the server, and says whether they do.</summary>
+    public async Task<bool> AwaitRouteAsync(InstanceKey key, TimeSpan limit)
+    {
+        if (RefusalOf(key) is { } refusal)
+        {
+            throw new InstanceUnreachableException(refusal);
+        }
+
+        var addresses = await FindAsync(key, limit, CancellationToken.None);
+        return await TcpRoute.WaitAsync(addresses, key.Port, limit);
     }
 
     // A name server may answer otherwise the next time: what was checked is connected to, and not the name, unless the certificate has to name the host.

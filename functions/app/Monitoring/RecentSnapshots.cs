@@ -6,8 +6,8 @@ namespace Ham4Db.Functions.Monitoring;
 /// </summary>
 internal sealed class RecentSnapshots
 {
-    // The last before it died, the last while it was away, and one that came while it did.
-    private const int Most = 3;
+    // The last before it died, two while it died, and the last while it was away.
+    private const int Most = 4;
 
     private readonly Dictionary<InstanceKey, List<ClusterMember>> _looks = [];
     private readonly Lock _lock = new();
@@ -31,7 +31,7 @@ internal sealed class RecentSnapshots
                 }
                 if (
                     looks.Count < Most
-                    && !looks.Exists(look => look.Snapshot.ExecutedGtidSet == member.Snapshot.ExecutedGtidSet)
+                    && !looks.Exists(look => IsSame(look.Snapshot, member.Snapshot))
                 )
                 {
                     looks.Add(member);
@@ -41,4 +41,7 @@ internal sealed class RecentSnapshots
             return [.. _looks.Values.SelectMany(looks => looks)];
         }
     }
+
+    private static bool IsSame(InstanceSnapshot one, InstanceSnapshot other) =>
+        one.ExecutedGtidSet == other.ExecutedGtidSet && one.Replication?.IsConnected == other.Replication?.IsConnected;
 }

@@ -45,7 +45,11 @@ public static class RestartedPrimary
             return lost;
         }
         // It may have taken writes since, under the GTIDs of what it lost: its log tells with what it started.
-        var known = members.Where(m => IsSurelyFromBefore(m, now)).Select(m => m.Snapshot.ExecutedGtidSet).ToList();
+        var known = members
+            .Where(m => IsSurelyFromBefore(m, now))
+            .Select(m => m.Snapshot.ExecutedGtidSet)
+            .Concat(members.Where(m => WasSeenDuringOutage(m, before)).SelectMany(m => OlderState.SetsOf(m.Snapshot)))
+            .ToList();
         // Only of one that has been a primary ever since: as a replica it may have fetched what it had lost.
         if (known.Count == 0 || !now.HasRestartedSince(before.Snapshot))
         {
@@ -58,6 +62,12 @@ public static class RestartedPrimary
     // What a replica has of it, and cannot have got since.
     private static bool IsFromBefore(InstanceSnapshot replica, InstanceSnapshot primary) =>
         replica.SeenAt < primary.FindStart() || primary.IsReadOnly || replica.Replication is { IsConnected: false };
+
+    // This needs no uptime, whose whole seconds cannot tell what came before a quick restart.
+    private static bool WasSeenDuringOutage(ClusterMember replica, ClusterMember primary) =>
+        primary is { IsLastCheckValid: false, RefusesConnections: true }
+        && replica.Snapshot.Replication is { IsConnected: false }
+        && replica.Snapshot.SeenAt <= primary.LastChecked;
 
     // Of a replica that logs what it applies, what its log has held since before the start; of the primary itself, how it was in its earlier life.
     private static bool IsSurelyFromBefore(ClusterMember member, InstanceSnapshot primary)

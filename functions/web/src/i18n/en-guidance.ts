@@ -20,7 +20,7 @@ export const guidance = {
   'verdict.atRisk': 'At risk',
   'verdict.degraded': 'Degraded',
   'verdict.down': 'Down',
-  'check.open': 'Check readiness',
+  'check.open': 'Check',
   'check.title': 'Would a failover work now?',
   'check.pass': 'Pass',
   'check.warn': 'Warning',

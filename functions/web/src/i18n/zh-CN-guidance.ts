@@ -21,7 +21,7 @@ export const guidanceZhCN: Record<keyof typeof guidance, string> = {
   'verdict.atRisk': '有风险',
   'verdict.degraded': '已降级',
   'verdict.down': '不可用',
-  'check.open': '检查就绪状态',
+  'check.open': '检查',
   'check.title': '现在能否完成故障切换？',
   'check.pass': '通过',
   'check.warn': '警告',
