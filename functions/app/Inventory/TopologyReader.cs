@@ -108,7 +108,15 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     )
     {
         var clock = time.GetClockMark();
-        return Apply(clock.Align(member), outcome, time.GetUtcNow()) with
+        var before = clock.Align(member);
+
+        // A new primary can restart before its first probe as one, and has then lost what its promotion gave it.
+        if (outcome.Succeeded)
+        {
+            before = before with { Snapshot = Promoted(before, state) };
+        }
+
+        return Apply(before, outcome, time.GetUtcNow()) with
         {
             Clock = clock,
             ProbedAfterEpoch = outcome.Succeeded ? state.LatestPromotion?.Epoch ?? 0 : member.ProbedAfterEpoch,

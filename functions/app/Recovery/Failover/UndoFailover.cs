@@ -90,8 +90,9 @@ public sealed class UndoFailover(
             );
         }
 
+        // A replica whose probe merely timed out is tried too, because nothing else would ever start it again.
         var replicas = stopped.Where(key =>
-            topology.Members.TryGetValue(key, out var m) && m is { IsLastCheckValid: true, Snapshot.IsReplica: true }
+            topology.Members.TryGetValue(key, out var m) && m is { RefusesConnections: false, Snapshot.IsReplica: true }
         );
         problems.AddRange(await restarter.RestartAsync(input.Ticket, replicas, cancellationToken));
         List<InstanceKey> stranded =
