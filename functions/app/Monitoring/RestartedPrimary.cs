@@ -48,7 +48,9 @@ public static class RestartedPrimary
         var known = members
             .Where(m => IsSurelyFromBefore(m, now))
             .Select(m => m.Snapshot.ExecutedGtidSet)
-            .Concat(members.Where(m => WasSeenDuringOutage(m, before)).SelectMany(m => OlderState.SetsOf(m.Snapshot)))
+            .Concat(
+                members.Where(m => WasSeenDuringOutage(m, before, now)).SelectMany(m => OlderState.SetsOf(m.Snapshot))
+            )
             .ToList();
         // Only of one that has been a primary ever since: as a replica it may have fetched what it had lost.
         if (known.Count == 0 || !now.HasRestartedSince(before.Snapshot))
@@ -63,11 +65,12 @@ public static class RestartedPrimary
     private static bool IsFromBefore(InstanceSnapshot replica, InstanceSnapshot primary) =>
         replica.SeenAt < primary.FindStart() || primary.IsReadOnly || replica.Replication is { IsConnected: false };
 
-    // This needs no uptime, whose whole seconds cannot tell what came before a quick restart.
-    private static bool WasSeenDuringOutage(ClusterMember replica, ClusterMember primary) =>
-        primary is { IsLastCheckValid: false, RefusesConnections: true }
+    // Uptime comes in whole seconds, so a quick restart needs the outage as further evidence of what came before it.
+    private static bool WasSeenDuringOutage(ClusterMember replica, ClusterMember before, InstanceSnapshot now) =>
+        before is { IsLastCheckValid: false, RefusesConnections: true }
         && replica.Snapshot.Replication is { IsConnected: false }
-        && replica.Snapshot.SeenAt <= primary.LastChecked;
+        && replica.Snapshot.SeenAt <= before.LastChecked
+        && replica.Snapshot.SeenAt < now.FindStart() + Inexact;
 
     // Of a replica that logs what it applies, what its log has held since before the start; of the primary itself, how it was in its earlier life.
     private static bool IsSurelyFromBefore(ClusterMember member, InstanceSnapshot primary)

@@ -137,6 +137,9 @@ public sealed class AgentDirectoryTests : IDisposable
             _directory.Find(Key with { Host = "db1" })
         );
         _time.Advance(TimeSpan.FromMinutes(1));
+
+        // Otherwise Find starts a refresh in the background, which races with forgetting.
+        await _directory.RefreshAsync(Cancellation);
         Assert.False(_directory.Find(Key)!.IsLive);
         await _directory.ForgetAsync("10.0.0.1:16000", Cancellation);
         Assert.Equal(15000, _directory.Find(Key)!.Port);
