@@ -29,10 +29,7 @@ internal sealed class RecentSnapshots
                 {
                     _looks[member.Key] = looks = [];
                 }
-                if (
-                    looks.Count < Most
-                    && !looks.Exists(look => IsSame(look.Snapshot, member.Snapshot))
-                )
+                if (looks.Count < Most && !looks.Exists(look => IsSame(look.Snapshot, member.Snapshot)))
                 {
                     looks.Add(member);
                 }

@@ -7,7 +7,11 @@ namespace Ham4Db.Functions.Recovery;
 internal static class PlannedDurability
 {
     /// <summary>Makes the server's commits wait for replicas, if the plan says that the primary's commits do.</summary>
-    public static async Task ApplyAsync(IInstanceSession session, RecoveryPlan plan, CancellationToken cancellationToken)
+    public static async Task ApplyAsync(
+        IInstanceSession session,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    )
     {
         if (plan.SemiSyncWaitCount is { } count)
         {

@@ -31,7 +31,7 @@ public static class PromotionSequence
             ]);
             await PlannedDurability.ApplyAsync(session, plan, cancellationToken);
 
-// Last: should this process die now, whoever comes next finds a candidate without a source.
+            // Last: should this process die now, whoever comes next finds a candidate without a source.
             await session.ResetReplicationAsync(cancellationToken);
             await claim.EnsureAsync(cancellationToken);
             await session.SetReadOnlyAsync(readOnly: false, cancellationToken);

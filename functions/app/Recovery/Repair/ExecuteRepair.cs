@@ -122,7 +122,12 @@ public sealed class ExecuteRepair(
         }
     }
 
-    private async Task ChangeAsync(IInstanceSession session, RecoveryPlan plan, PlanStep step, CancellationToken cancellationToken)
+    private async Task ChangeAsync(
+        IInstanceSession session,
+        RecoveryPlan plan,
+        PlanStep step,
+        CancellationToken cancellationToken
+    )
     {
         switch (step.Kind)
         {
@@ -147,8 +152,8 @@ public sealed class ExecuteRepair(
                 await session.ReconnectReceiverAsync(cancellationToken);
                 break;
             case PlanStepKind.MakeWritable:
-await PlannedDurability.ApplyAsync(session, plan, cancellationToken);
-await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
+                await PlannedDurability.ApplyAsync(session, plan, cancellationToken);
+                await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
                 break;
             default:
                 throw new NotSupportedException($"A step {step.Kind} belongs to a change of the primary.");
