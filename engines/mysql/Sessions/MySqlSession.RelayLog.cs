@@ -15,6 +15,7 @@ internal sealed partial class MySqlSession
     private static readonly TimeSpan CopyPatience = TimeSpan.FromSeconds(5);
 
     private bool _mayDiscardRelayLog;
+    private bool _hasDiscardedRelayLog;
     private (BinlogCoordinates Applier, BinlogCoordinates Receiver)? _knownUnapplied;
 
     /// <inheritdoc/>
@@ -46,6 +47,7 @@ internal sealed partial class MySqlSession
         }
 
         await RunAsync(what, sql, cancellationToken);
+        _hasDiscardedRelayLog = true;
     }
 
     /// <summary>Starts replication threads. With GTIDs, MariaDB deletes its relay log if neither thread was running.</summary>
@@ -87,7 +89,9 @@ internal sealed partial class MySqlSession
                 Receiver: ReplicationThreadState.Stopped,
                 RelayLog.IsEmpty: false
             };
-        if (!hasForgotten)
+
+        // A restart ends the session, so none can have happened since this session deleted the relay log.
+        if (!hasForgotten || _hasDiscardedRelayLog)
         {
             return channel;
         }
