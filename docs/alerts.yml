@@ -32,7 +32,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Commits in {{ $labels.alias }} no longer wait for a replica.'
+          summary: 'Commits in {{ $labels.alias }} do not wait for a replica.'
           command: 'ham4db status'
       - alert: Ham4DbFailoverNotReady
         expr: ham4db_cluster_failover_ready == 0

@@ -10,7 +10,7 @@ public sealed partial record Ham4DbOptions
     /// <summary>Clusters whose dead intermediate primaries, and dead members of groups, are replaced as sources without being asked; same form. Default none.</summary>
     public IReadOnlyList<string> RecoverIntermediateMasterClusterFilters { get; init; } = [];
 
-    /// <summary>What a failover may lose: <c>none</c> promotes the best instance whatever is lost, <c>prefer</c> prefers one that has everything, <c>require</c> refuses a known loss and leaves a possible one to an operator. Default <c>prefer</c>.</summary>
+    /// <summary>What a failover may lose: <c>none</c> promotes the best instance whatever is lost, <c>prefer</c> prefers one that has everything, <c>require</c> refuses a known loss, and waits for an operator if replication was asynchronous or an acknowledger is unreachable. Default <c>prefer</c>.</summary>
     public DataLossPolicy DataLossPolicy { get; init; } = DataLossPolicy.Prefer;
 
     /// <summary>The same for single clusters: a filter as in <see cref="RecoverMasterClusterFilters"/>, to <c>none</c>, <c>prefer</c> or <c>require</c>. The first filter that fits counts. Default none.</summary>
@@ -29,7 +29,7 @@ public sealed partial record Ham4DbOptions
     public int MaxSimultaneousFailovers { get; init; } = 3;
 
     /// <summary>
-    /// Under <c>DataLossPolicy</c> <c>require</c>, replace a dead primary automatically even if it replicated asynchronously or its last settings are unknown. The commits that reached no replica are then lost; a known loss is still refused. Default false.
+    /// Under <c>DataLossPolicy: require</c>, replace a dead primary automatically even if it replicated asynchronously or its last settings are unknown. The commits that reached no replica are then lost; a known loss is still refused, and so is a primary that cannot be fenced and may still acknowledge writes. Default false.
     /// </summary>
     public bool RequireAcceptsAsynchronousLoss { get; init; }
 

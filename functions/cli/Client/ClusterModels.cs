@@ -1,5 +1,3 @@
-using Ham4Db.Functions.Recovery.Triggers;
-
 namespace Ham4Db.Cli.Client;
 
 /// <summary>A cluster as a whole; only what is shown.</summary>
@@ -17,11 +15,7 @@ internal sealed record ClusterModel
 
     public int Instances { get; init; }
 
-    public int InstancesWithProblems { get; init; }
-
     public bool IsStale { get; init; }
-
-    public HoldModel? FailoverHold { get; init; }
 
     public bool IsRecovering { get; init; }
 
@@ -59,9 +53,6 @@ internal sealed record FreshnessModel(bool IsLastCheckValid, bool IsRecentlyChec
 /// <param name="Candidate">Who would take over; null when nobody may.</param>
 /// <param name="Blockers">What would forbid it.</param>
 internal sealed record OutlookModel(InstanceAddress? Candidate, IReadOnlyList<BlockerModel> Blockers);
-
-/// <summary>What keeps a recovery from starting automatically.</summary>
-internal sealed record HoldModel(HoldCause Cause, DateTimeOffset? Until, string RecoveryUid, string Advice);
 
 /// <summary>A recovery that is wanted and refused.</summary>
 internal sealed record BlockModel(InstanceAddress Instance, string Reason);

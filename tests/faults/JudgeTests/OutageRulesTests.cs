@@ -40,6 +40,18 @@ public sealed class OutageRulesTests
         );
     }
 
+    [Theory]
+    [InlineData(1, 12, "")]
+    [InlineData(1, 2, "SlowFailover")]
+    [InlineData(2, 12, "SlowFailover")]
+    public void Require_may_refuse_only_if_no_manager_watched_the_failure(int managers, double restart, string expected)
+    {
+        var placement = Placement.Simple(4) with { Managers = [.. Enumerable.Repeat(2, managers)] };
+        var settings = new Settings { LossPolicy = "require", Waiting = Waiting.OneReplica };
+        var facts = Killed with { Strikes = [Hit(FaultKind.ManagerKill, Boss, 1, restart), .. Killed.Strikes] };
+        Assert.Equal(expected, Judge(facts.With(placement).With(settings).Saying(Said("DataLossPolicy is require"))));
+    }
+
     [Fact]
     public void A_fence_that_outlasts_its_cause_breaks_G4()
     {

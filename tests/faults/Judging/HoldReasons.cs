@@ -1,4 +1,5 @@
 using Ham4Db.Faults.Tests.Drawing;
+using Ham4Db.Faults.Tests.Faults;
 using Ham4Db.Faults.Tests.Manager;
 using Ham4Db.Faults.Tests.Network;
 
@@ -90,14 +91,21 @@ internal static class HoldReasons
         );
 
     // A manager that starts after the primary has failed cannot know whether its last commits waited for a replica.
+    // Managers with a shared store divide the clusters among them; managers with their own stores all watch.
     private static bool FailedUnwatched(RoundFacts facts, TimeSpan at) =>
         facts
             .TroublesOf(facts.PrimaryAt(at), new Span(at, at))
             .Any(trouble =>
-                facts.Strikes.Any(strike =>
-                    strike.Kind == FaultKind.ManagerKill
-                    && strike.At <= at
-                    && trouble.At <= strike.Span.To + Rules.ManagerStart
-                )
+                facts.Round.Placement.Store is null
+                    ? facts.Managers.All(manager => Missed(facts, manager, trouble, at))
+                    : facts.Managers.Any(manager => Missed(facts, manager, trouble, at))
             );
+
+    private static bool Missed(RoundFacts facts, string manager, Strike trouble, TimeSpan at) =>
+        facts.Strikes.Any(strike =>
+            strike.Kind == FaultKind.ManagerKill
+            && strike.Host == manager
+            && strike.At <= at
+            && trouble.At <= strike.Span.To + Rules.ManagerStart
+        );
 }

@@ -20,7 +20,7 @@ public sealed record PrimaryOutage : StoredRecord
     /// <summary>The outage began before this manager started, so the manager may have missed such an announcement.</summary>
     public bool BeganUnseen { get; init; }
 
-    /// <summary>It kept serving its replicas long after its last probe, so its settings may have changed since.</summary>
+    /// <summary>It may have run long after its last probe, so its settings may have changed since.</summary>
     public bool RanUnseen { get; init; }
 
     /// <summary>An agent stops the server when it is cut off, and the failover waits for that.</summary>

@@ -19,6 +19,7 @@ public sealed class DemotedPrimaryFencer(
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdentityTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LockWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TimeToInstallServer = TimeSpan.FromMinutes(1);
 
@@ -90,6 +91,7 @@ public sealed class DemotedPrimaryFencer(
         CancellationToken cancellationToken
     )
     {
+        var identity = await IdentifyAsync(engine, snapshot, cancellationToken);
         await using var session = await engine.OpenSessionAsync(snapshot.Key, ConnectTimeout, cancellationToken);
 
         // If this process is suspended after the last check below, the server closes the session before a late fence.
@@ -104,8 +106,6 @@ public sealed class DemotedPrimaryFencer(
             return;
         }
 
-        // Checking the identity takes a probe, so a server that was only paused is fenced without that delay.
-        var identity = MayBeAnotherServer(snapshot.Key) ? await session.ProbeAsync(cancellationToken) : snapshot;
         if (demoted.IsReplacedBy(identity))
         {
             cluster.Instances.GetValueOrDefault(snapshot.Key)?.ProbeSoon();
@@ -119,6 +119,24 @@ public sealed class DemotedPrimaryFencer(
             $"{snapshot.Key} came back writable after it was demoted and was made read-only.{rest}",
             cancellationToken
         );
+    }
+
+    /// <summary>The server that answers at the address. Without a timely answer it counts as the demoted one.</summary>
+    private async Task<InstanceSnapshot> IdentifyAsync(
+        IDatabaseEngine engine,
+        InstanceSnapshot snapshot,
+        CancellationToken cancellationToken
+    )
+    {
+        // The probe delays the fence, so it is skipped where it could not show another server.
+        var hasIdentity = snapshot.Key.Engine != DatabaseEngine.MySql || snapshot.GtidKind == GtidKind.Oracle;
+        if (!hasIdentity || !MayBeAnotherServer(snapshot.Key))
+        {
+            return snapshot;
+        }
+
+        var outcome = await engine.ProbeAsync(snapshot.Key, IdentityTimeout, cancellationToken);
+        return outcome.Snapshot ?? snapshot;
     }
 
     private bool MayBeAnotherServer(InstanceKey key) =>
