@@ -30,6 +30,14 @@ public sealed record MySqlEngineOptions
     /// <summary>Gives the address under which replicas are to find a source; null, where it is their own. Throws <see cref="Core.Ports.InstanceOperationException"/> for one that leads elsewhere.</summary>
     public Func<InstanceKey, CancellationToken, ValueTask<InstanceKey>>? ReplicationAddress { get; init; }
 
+    /// <summary>Picks the channel on which an instance follows its cluster, or null if all lead elsewhere. Without it, the default channel is taken.</summary>
+    public Func<
+        InstanceKey,
+        IReadOnlyList<ReplicationStatus>,
+        CancellationToken,
+        ValueTask<ReplicationStatus?>
+    >? ChooseChannel { get; init; }
+
     /// <summary>Bound for connecting and logging in.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(2);
 

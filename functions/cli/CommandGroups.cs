@@ -23,6 +23,7 @@ internal static class CommandGroups
             [
                 "clusters",
                 "check",
+                "desired",
                 "problems",
                 "history",
                 "snapshot-topologies",

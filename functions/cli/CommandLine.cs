@@ -128,6 +128,7 @@ internal static class CommandLine
             RejoinCommand.Create(environment),
             AcceptPrimaryCommand.Create(environment),
             CheckCommand.Create(environment),
+            DesiredCommand.Create(environment),
             ReplicaLinesCommand.Locate(environment),
             ReplicaLinesCommand.Statements(environment),
         };

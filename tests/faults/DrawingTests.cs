@@ -50,6 +50,10 @@ public sealed class DrawingTests
         Assert.Equal([1, 2, 3], Many.Select(round => round.Placement.Managers.Count).Distinct().Order());
         Assert.Equal([0, 1, 2, 3], Many.Select(round => round.Placement.Neighbors).Distinct().Order());
         Assert.Equal(Enum.GetValues<Trait>(), Many.SelectMany(round => round.Traits).Distinct().Order());
+        Assert.Equal(
+            Enum.GetValues<Drift>(),
+            Many.SelectMany(round => round.Faults).Select(fault => fault.Drift).Distinct().Order()
+        );
         Assert.Contains(Many, round => round.Traits.Count >= 4);
     }
 

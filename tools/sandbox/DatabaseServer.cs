@@ -100,6 +100,10 @@ public sealed class DatabaseServer : IDatabaseServer
         await LaunchAsync(readOnly, cancellationToken);
     }
 
+    /// <summary>Adds lines to its configuration file; they take effect at its next start.</summary>
+    public Task AddSettingsAsync(IEnumerable<string> lines, CancellationToken cancellationToken = default) =>
+        File.AppendAllLinesAsync(Path.Combine(_folder, "my.cnf"), ["", .. lines], cancellationToken);
+
     /// <summary>Starts it again on the same data and another port, as a container that is scheduled anew; shuts it down first if it is running.</summary>
     /// <param name="readOnly">As in <see cref="RestartAsync"/>.</param>
     /// <param name="cancellationToken">Gives up waiting.</param>

@@ -119,4 +119,13 @@ public enum AnalysisCode
 
     /// <summary>A primary came back from a restart with an older state: replicas have transactions of its own that it lacks.</summary>
     OutdatedPrimary,
+
+    /// <summary>A primary that was replaced cannot be reached.</summary>
+    FormerPrimaryDown,
+
+    /// <summary>A primary that was replaced may still accept writes.</summary>
+    FormerPrimaryNotFenced,
+
+    /// <summary>A primary that was replaced has transactions that its successor lacks.</summary>
+    FormerPrimaryDiverged,
 }

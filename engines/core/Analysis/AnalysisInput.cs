@@ -15,6 +15,11 @@ sealed record AnalysisInput
     /// <summary>It was demoted, and its fence is not confirmed.</summary>
     public bool IsUnfenced { get; init; }
 
+    /// <summary>It was demoted, and has transactions that its successor lacks.</summary>
+    public bool IsDiverged { get; init; }
+
+    public bool RefusesNewConnections { get; init; }
+
     /// <summary>It is the cluster's primary, and not another root beside it.</summary>
     public required bool IsInCharge { get; init; }
     public required bool RestartedReadOnly { get; init; }

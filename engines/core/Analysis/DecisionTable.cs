@@ -21,11 +21,25 @@ static class DecisionTable
             Detect
         ),
         new(
-            UnreachablePrimary,
-            "UnreachableMaster",
+            FormerPrimaryNotFenced,
+            "FormerPrimaryNotFenced",
             i => i.MayWriteUnseen,
             "The former primary is not fenced and may still accept writes: stop it, or keep clients away from it.",
             Detect
+        ),
+        new(
+            FormerPrimaryDiverged,
+            "FormerPrimaryDiverged",
+            i => i.IsDiverged && !i.IsInCharge,
+            "The former primary has diverged and may hold the only copy of committed transactions.",
+            Detect
+        ),
+        new(
+            FormerPrimaryDown,
+            "FormerPrimaryDown",
+            i => i.IsDemoted && !i.IsInCharge && i.Lost && i.Replicas == 0,
+            "The former primary is down. It has been replaced.",
+            None
         ),
         new(
             DeadPrimaryWithoutReplicas,
@@ -197,6 +211,13 @@ static class DecisionTable
             "NoWriteableMasterStructureWarning",
             i => i.IsDemotedAndInCharge,
             "The primary was demoted and has no successor: nobody takes writes. 'ham4db accept-primary' ends the demotion.",
+            Detect
+        ),
+        new(
+            UnreachablePrimary,
+            "UnreachableMaster",
+            i => i.IsPrimary && i.IsInCharge && i.Seen && i.RefusesNewConnections,
+            "The primary answers on open connections but accepts no new ones.",
             Detect
         ),
         new(

@@ -76,14 +76,21 @@ public static class FailureAnalysis
             AreReplicasDowntimed = areReplicasDowntimed,
             // It may as well be a source of another house, whose replicas here are not to become primaries because a line was cut.
             IsGuessed = member is { IsUnseen: true, IsExpected: false },
-            IsSkippable = (isDowntimed || areReplicasDowntimed) && !IsHiddenByRecovery(member, input),
+            IsSkippable = (isDowntimed || areReplicasDowntimed) && !IsHiddenByRecovery(member, input, row.Code),
             Action = ActionFor(row, topology, member),
         };
     }
 
-    /// <summary>The downtime that a recovery set must hide neither a second writer nor a cluster without any.</summary>
-    static bool IsHiddenByRecovery(ClusterMember member, AnalysisInput input) =>
-        member.Downtime?.Reason == Downtime.LostInRecovery && (input.MayWriteUnseen || input.IsDemotedAndInCharge);
+    /// <summary>The downtime that a recovery set hides neither a former primary's state nor a cluster without a writer.</summary>
+    static bool IsHiddenByRecovery(ClusterMember member, AnalysisInput input, AnalysisCode code) =>
+        member.Downtime?.Reason == Downtime.LostInRecovery
+        && (
+            input.IsDemotedAndInCharge
+            || code
+                is AnalysisCode.FormerPrimaryDown
+                    or AnalysisCode.FormerPrimaryNotFenced
+                    or AnalysisCode.FormerPrimaryDiverged
+        );
 
     /// <summary>A root that is not in charge gets no successor and is never made writable: the cluster has its primary elsewhere.</summary>
     static FindingAction ActionFor(DecisionRow row, ClusterTopology topology, ClusterMember member) =>
@@ -99,15 +106,6 @@ public static class FailureAnalysis
 
     static string Describe(DecisionRow row, ClusterMember member, ClusterTopology topology)
     {
-        if (
-            row.Code == AnalysisCode.DeadPrimaryWithoutReplicas
-            && member.IsDemoted
-            && topology.Primary is { IsDemoted: false }
-        )
-        {
-            return "The former primary is down. It has been replaced.";
-        }
-
         var words =
             row.Code == AnalysisCode.NeedRepair && member.Snapshot.Condition is { } condition
                 ? $" It says: {condition.Words}."
@@ -165,6 +163,8 @@ public static class FailureAnalysis
             IsCoPrimary = topology.IsCoPrimary(member.Key),
             IsDemoted = member.IsDemoted,
             IsUnfenced = member.IsUnfenced,
+            IsDiverged = member.IsDiverged,
+            RefusesNewConnections = member.RefusesNewConnections,
             IsInCharge = topology.Primary?.Key == member.Key,
             RestartedReadOnly = member.RestartedReadOnly,
             IsOutdated = OlderState.IsSeen(member, replicas),

@@ -37,7 +37,7 @@ public static class FailoverReadiness
             OfPrimary(topology, primary),
             OfHold(hold),
             OfGate(topology, primary, gate),
-            .. OfPlan(topology, primary, plan),
+            .. OfPlan(topology, plan),
             .. OfSettings(topology),
         ];
     }
@@ -73,7 +73,7 @@ public static class FailoverReadiness
             ? new(CheckTopic.Gate, CheckStatus.Fail, blocker.Reason)
             : new(CheckTopic.Gate, CheckStatus.Pass, "The quorum and the data loss policy allow a failover.");
 
-    private static IEnumerable<CheckLine> OfPlan(ClusterTopology topology, ClusterMember primary, RecoveryPlan plan)
+    private static IEnumerable<CheckLine> OfPlan(ClusterTopology topology, RecoveryPlan plan)
     {
         var show = $"ham4db plan {topology.ClusterId}";
         if (!plan.IsExecutable)
@@ -102,45 +102,27 @@ public static class FailoverReadiness
 
         var status = plan.Loss.Verdict == LossVerdict.None ? CheckStatus.Pass : CheckStatus.Warn;
         yield return new(CheckTopic.DataLoss, status, plan.Loss.Description);
-        if (plan.UsesSemiSync)
+        if (plan.Commits is { } commits)
         {
-            yield return OfAcknowledgers(topology, primary, plan);
+            yield return OfAcknowledgers(commits);
+        }
+
+        foreach (var omission in plan.Omissions)
+        {
+            yield return new(CheckTopic.Candidate, CheckStatus.Warn, omission);
         }
     }
 
-    private static CheckLine OfAcknowledgers(ClusterTopology topology, ClusterMember primary, RecoveryPlan plan)
+    private static CheckLine OfAcknowledgers(CommitForecast commits)
     {
-        var candidate = topology.Members[plan.Candidate!.Value];
-        var settings = candidate.Snapshot.SemiSync;
-        var needed = Math.Max(1, plan.SemiSyncWaitCount ?? settings.WaitForReplicaCount);
-        var available = topology
-            .ReplicasOf(primary.Key)
-            .Concat(topology.ReplicasOf(candidate.Key))
-            .Where(member => member.Key != candidate.Key && member.Key != primary.Key)
-            .Where(member => plan.LostReplicas.All(lost => lost.Instance != member.Key))
-            .Count(CanAcknowledge);
-        if (available >= needed)
+        if (commits.Outcome == CommitOutcome.Acknowledged)
         {
-            return new(
-                CheckTopic.Acknowledgers,
-                CheckStatus.Pass,
-                $"Enough replicas would acknowledge the commits of {candidate.Key}."
-            );
+            return new(CheckTopic.Acknowledgers, CheckStatus.Pass, commits.Description);
         }
 
-        var stopsWaiting =
-            settings.GoesOnAlone || settings.TimeoutMilliseconds is > 0 and < LossEstimate.ShortestSafeTimeout;
-        return new(
-            CheckTopic.Acknowledgers,
-            stopsWaiting ? CheckStatus.Warn : CheckStatus.Fail,
-            $"After a failover, commits on {candidate.Key} would wait for {needed} of its replicas, and {available} could acknowledge them.",
-            "Add a replica that acknowledges commits."
-        );
+        var status = commits.Outcome == CommitOutcome.Blocked ? CheckStatus.Fail : CheckStatus.Warn;
+        return new(CheckTopic.Acknowledgers, status, commits.Description, "Add a replica that acknowledges commits.");
     }
-
-    private static bool CanAcknowledge(ClusterMember member) =>
-        member.IsLastCheckValid
-        && (member.Key.Engine != DatabaseEngine.MySql || member.Snapshot.SemiSync.ReplicaEnabled);
 
     private static IEnumerable<CheckLine> OfSettings(ClusterTopology topology) =>
         topology

@@ -21,5 +21,7 @@ internal static class HealthCode
     public const string FailoverNotAutomatic = "failover-not-automatic";
     public const string FailoverBlocked = "failover-blocked";
     public const string CheckFailed = "check-failed";
+    public const string FailoverBlocksCommits = "failover-blocks-commits";
+    public const string Drift = "drift";
     public const string TopologyWarning = "topology-warning";
 }

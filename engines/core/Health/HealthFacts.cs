@@ -1,6 +1,7 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Reconciliation;
 
 namespace Ham4Db.Core.Health;
 
@@ -27,9 +28,12 @@ public sealed record HealthFacts(ClusterTopology Topology, IReadOnlyList<Finding
     /// <summary>What keeps it from starting automatically; null for nothing.</summary>
     public FailoverHold? Hold { get; init; }
 
-    /// <summary>The former primaries that have transactions which the cluster lacks.</summary>
-    public IReadOnlyList<InstanceKey> Diverged { get; init; } = [];
-
     /// <summary>The periodic checks that failed.</summary>
     public IReadOnlyList<CheckLine> FailedChecks { get; init; } = [];
+
+    /// <summary>After that failover, commits would wait for replicas that are not there.</summary>
+    public bool FailoverBlocksCommits { get; init; }
+
+    /// <summary>The differences from the desired state.</summary>
+    public IReadOnlyList<Difference> Differences { get; init; } = [];
 }

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Reconciliation;
 
 namespace Ham4Db.Core.Health;
 
@@ -15,6 +16,7 @@ public static class HealthVerdict
             .Concat(OfPrimary(facts))
             .Concat(OfFindings(facts))
             .Concat(MemberHealth.Of(facts))
+            .Concat(OfDrift(facts))
             .Concat(failover)
             .OrderByDescending(reason => reason.State)
             .ToList();
@@ -63,7 +65,7 @@ public static class HealthVerdict
                 ? new(
                     HealthCode.NoPrimary,
                     HealthState.Degraded,
-                    "The writable server has a source outside the cluster, so it cannot be failed over.",
+                    "The writable server has a source outside the cluster, and is not recognized as the primary.",
                     analysis
                 )
                 : new(HealthCode.NoWritablePrimary, HealthState.Down, "The cluster has no primary.", analysis);
@@ -91,14 +93,9 @@ public static class HealthVerdict
             );
         }
 
-        if (primary.AcknowledgersLostAtRestart > 0)
+        if (facts.Differences.FirstOrDefault(difference => difference.Kind == DifferenceKind.Durability) is { } lost)
         {
-            yield return new(
-                HealthCode.DurabilityLost,
-                HealthState.Degraded,
-                $"A restart turned semi-synchronous replication off on {primary.Key}.",
-                $"ham4db enable-semi-sync-master {primary.Key}"
-            );
+            yield return new(HealthCode.DurabilityLost, HealthState.Degraded, lost.Description, ShowDesired(facts));
         }
         else if (
             primary.Snapshot.SemiSync is { SourceEnabled: true, WaitForReplicaCount: > 0 }
@@ -123,6 +120,27 @@ public static class HealthVerdict
             );
         }
     }
+
+    // The other kinds of differences have reasons of their own.
+    private static IEnumerable<HealthReason> OfDrift(HealthFacts facts) =>
+        facts
+            .Differences.Where(difference =>
+                difference.Kind
+                    is DifferenceKind.Writable
+                        or DifferenceKind.NotAcknowledging
+                        or DifferenceKind.WaitsForReplicas
+                        or DifferenceKind.FormerSource
+            )
+            .Where(difference => !MemberHealth.IsExcused(facts.Topology.Members[difference.Instance]))
+            .DistinctBy(difference => difference.Kind)
+            .Select(difference => new HealthReason(
+                HealthCode.Drift,
+                HealthState.AtRisk,
+                difference.Description,
+                ShowDesired(facts)
+            ));
+
+    private static string ShowDesired(HealthFacts facts) => $"ham4db desired {facts.Topology.ClusterId}";
 
     private static bool RefusesClients(CheckLine line, ClusterMember primary) =>
         line.Topic == CheckTopic.Connection && line.Instance == primary.Key;
@@ -187,6 +205,16 @@ public static class HealthVerdict
                 HealthCode.FailoverBlocked,
                 HealthState.AtRisk,
                 $"If {primary.Key} failed now, it would not be replaced.",
+                check
+            );
+        }
+
+        if (facts.FailoverBlocksCommits)
+        {
+            yield return new(
+                HealthCode.FailoverBlocksCommits,
+                HealthState.AtRisk,
+                $"If {primary.Key} failed now, too few replicas would be left to acknowledge commits.",
                 check
             );
         }

@@ -22,7 +22,7 @@ internal static class MemberHealth
         new(
             HealthCode.FormerPrimaryDiverged,
             HealthState.Degraded,
-            (facts, member) => facts.Diverged.Contains(member.Key),
+            (_, member) => member.IsDiverged,
             names => $"The former primary {names} has diverged and may hold the only copy of committed transactions.",
             (_, member) => $"ham4db errant {member.Key}"
         ),
@@ -85,8 +85,8 @@ internal static class MemberHealth
         return new(rule.Code, rule.State, rule.Describe(names + more), rule.Command(facts, members[0]));
     }
 
-    // Only an operator can excuse a member. The downtime that a recovery sets hides nothing.
-    private static bool IsExcused(ClusterMember member) =>
+    /// <summary>Only an operator can excuse a member. The downtime that a recovery sets hides nothing.</summary>
+    public static bool IsExcused(ClusterMember member) =>
         member.InMaintenance || member.Downtime is { Reason: not Downtime.LostInRecovery };
 
     private static bool Replicates(ClusterTopology topology, ClusterMember member)

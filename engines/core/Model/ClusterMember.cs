@@ -30,11 +30,8 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>It took writes as a primary until it restarted, and has been read-only since: its own configuration says so, and nobody who would.</summary>
     public bool RestartedReadOnly { get; init; }
 
-    /// <summary>
-    /// How many acknowledgements its commits waited for until a restart turned semi-synchronous replication off; 0 if that
-    /// has not happened. An operator who turns it off on a running server has decided so, and that is not recorded.
-    /// </summary>
-    public int AcknowledgersLostAtRestart { get; init; }
+    /// <summary>How many restarts were noticed. A setting that changed without one was changed by an operator.</summary>
+    public int Restarts { get; init; }
 
     /// <summary>Transactions of its own that it had as a primary before it restarted, and lacks since: it runs on an older state. Empty for none.</summary>
     public string LostAtRestart { get; init; } = "";
@@ -69,6 +66,15 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>It was demoted while it could not be reached, and nobody has seen it read-only since.</summary>
     public bool IsUnfenced { get; init; }
 
+    /// <summary>It was demoted, and has transactions that its successor lacks.</summary>
+    public bool IsDiverged { get; init; }
+
+    /// <summary>It answers on open connections, and the periodic check could not open a new one.</summary>
+    public bool RefusesNewConnections { get; init; }
+
+    /// <summary>The timeout that a distant server needs; zero if the usual timeouts suffice.</summary>
+    public TimeSpan Patience { get; init; }
+
     /// <summary>It is unreachable, and may have run for a while after <see cref="Snapshot"/> with other settings.</summary>
     public bool RanUnseen { get; init; }
 
@@ -86,6 +92,9 @@ public sealed record ClusterMember : StoredRecord
 
     /// <summary>Address.</summary>
     public InstanceKey Key => Snapshot.Key;
+
+    /// <summary>A usual timeout, or the longer one that this server needs.</summary>
+    public TimeSpan Allow(TimeSpan usual) => Patience > usual ? Patience : usual;
 
     /// <summary>The replica as it would report itself once it noticed that its source is gone.</summary>
     public ClusterMember AsDisconnected()

@@ -27,6 +27,9 @@ public sealed partial class ClusterTopology
     /// <summary>Alias that the configuration gave the cluster under the name of an earlier primary; empty for none.</summary>
     public string FormerAlias { get; init; } = "";
 
+    /// <summary>The desired state, including what these members teach and the store does not have yet.</summary>
+    public DesiredState Desired { get; init; } = new();
+
     /// <summary>All known instances, by address, in the order of their keys.</summary>
     public IReadOnlyDictionary<InstanceKey, ClusterMember> Members { get; }
 }

@@ -69,7 +69,7 @@ public sealed record InstanceSnapshot
     /// <summary>Pseudo-GTID entries are written in its cluster: DetectPseudoGTIDQuery says so, or we write them ourselves.</summary>
     public bool UsesPseudoGtid { get; init; }
 
-    /// <summary>The default replication channel; null when the instance does not replicate.</summary>
+    /// <summary>The channel on which it follows its cluster, or else its default channel; null if it has neither.</summary>
     public ReplicationStatus? Replication { get; init; }
 
     /// <summary>Further channels of a multi-source replica; shown, never touched.</summary>
@@ -167,8 +167,8 @@ public sealed record InstanceSnapshot
     /// <summary>A server that only relays binary logs.</summary>
     public bool IsBinlogServer => Flavor == ServerFlavor.MaxScale;
 
-    /// <summary>It replicates over named channels, or over several: its sources are shown and nobody changes them.</summary>
-    public bool IsMultiSource => OtherChannels.Count > 0 || Replication is { Channel.Length: > 0 };
+    /// <summary>It has channels other than the one on which it follows its cluster.</summary>
+    public bool IsMultiSource => OtherChannels.Count > 0;
 
     /// <summary>The instance replicates from a source.</summary>
     public bool IsReplica => Replication is { } status && (status.Source.IsValid || status.IsDetached);

@@ -75,6 +75,9 @@ public sealed record ReplicationStatus
     /// <summary>How the connection to the source is encrypted; null where TLS is off.</summary>
     public ReplicationTls? Tls { get; init; }
 
+    /// <summary>The options that a promotion erases; null if they are unknown.</summary>
+    public ChannelOptions? Options { get; init; }
+
     /// <summary>Whether it is physical replication, where the position in the write-ahead log says everything.</summary>
     public bool UsesWal { get; init; }
 

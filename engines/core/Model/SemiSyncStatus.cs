@@ -44,4 +44,7 @@ public sealed record SemiSyncStatus
 
     /// <summary>synchronous_standby_names of a PostgreSQL primary; empty elsewhere.</summary>
     public string SynchronousStandbyNames { get; init; } = "";
+
+    /// <summary>The number of acknowledgements that the settings ask for; 0 if the source side is off.</summary>
+    public int CountRequired() => SourceEnabled ? Math.Max(1, WaitForReplicaCount) : 0;
 }

@@ -29,6 +29,7 @@ public static class EngineOperations
         "fence-writes",
         "unfence-writes",
         "kill-query",
+        OperationKind.Reconcile,
         "start",
         "stop",
         "restart",

@@ -8,4 +8,7 @@ public static class OperationKind
 
     /// <summary>Replace everything on an instance by a copy of another one.</summary>
     public const string Reclone = "reclone";
+
+    /// <summary>Repair the differences between a member and the desired state.</summary>
+    public const string Reconcile = "reconcile";
 }

@@ -77,4 +77,13 @@ public static partial class StepAction
 
     /// <summary>The step's value for off.</summary>
     public const string Off = "off";
+
+    /// <summary>Let commits wait for as many replicas as the step's value says.</summary>
+    public const string SemiSyncCount = "semi-sync-count";
+
+    /// <summary>Set synchronous_standby_names to the step's value.</summary>
+    public const string StandbyNames = "standby-names";
+
+    /// <summary>Give a replica the cluster's replication account, if its source accepts that account.</summary>
+    public const string RenewCredentials = "renew-credentials";
 }

@@ -24,16 +24,17 @@ sealed class FailoverContext
                 m => m.Key,
                 m =>
                 {
+                    var snapshot = m.Key == old.Key ? m.Snapshot : OtherSources.Exclude(m.Snapshot, old.Snapshot);
                     var key = (
-                        m.Snapshot.GtidKind,
-                        m.Snapshot.ExecutedGtidSet,
-                        m.Snapshot.Replication?.RetrievedGtidSet,
-                        m.Snapshot.PurgedGtidSet,
+                        snapshot.GtidKind,
+                        snapshot.ExecutedGtidSet,
+                        snapshot.Replication?.RetrievedGtidSet,
+                        snapshot.PurgedGtidSet,
                         Errant: ErrantTransactions.Of(topology, m)
                     );
                     return distinct.TryGetValue(key, out var known)
                         ? known
-                        : distinct[key] = InstanceTransactions.Of(m.Snapshot, key.Errant);
+                        : distinct[key] = InstanceTransactions.Of(snapshot, key.Errant);
                 }
             );
         _isOldOutdated = old.Snapshot.XidMark is not null && OlderState.IsSeen(old, Tree);
@@ -79,17 +80,20 @@ sealed class FailoverContext
             ),
         ];
 
-    /// <summary>How many acknowledgements a successor is told to wait for; null where what it has suffices, or losses are put up with.</summary>
+    /// <summary>Whether the commits of a successor are to wait for replicas.</summary>
+    public bool UsesSemiSync => Acknowledgers > 0;
+
+    int Acknowledgers => Math.Max(Old.Snapshot.SemiSync.CountRequired(), Topology.Desired.Durability.Acknowledgers);
+
+    /// <summary>
+    /// How many acknowledgements a successor is told to wait for; null if its own setting suffices. Unless the policy is
+    /// <c>require</c>, the reconciler raises a lower setting later, when enough replicas follow.
+    /// </summary>
     public int? SemiSyncWaitCountFor(ClusterMember candidate)
     {
-        var (old, own) = (Old.Snapshot.SemiSync, candidate.Snapshot.SemiSync);
-        return
-            Policy.DataLoss == DataLossPolicy.Require
-            && old.SourceEnabled
-            && own.IsAvailable
-            && old.WaitForReplicaCount > own.WaitForReplicaCount
-            ? old.WaitForReplicaCount
-            : null;
+        var own = candidate.Snapshot.SemiSync;
+        var isTooLow = own.IsAvailable && Acknowledgers > own.WaitForReplicaCount;
+        return Policy.DataLoss == DataLossPolicy.Require && isTooLow ? Acknowledgers : null;
     }
 
     /// <summary>What the instances have together, as sets of one kind.</summary>
@@ -115,7 +119,8 @@ sealed class FailoverContext
                     m
                         is {
                             IsLastCheckValid: true,
-                            Snapshot: { LogBin: true, LogReplicaUpdates: true, IsBinlogServer: false }
+                            Snapshot:
+                            { LogBin: true, LogReplicaUpdates: true, IsBinlogServer: false, IsMultiSource: false }
                         }
                     && (AcceptsErrant || !TransactionsOf(m).HasErrant)
                 )

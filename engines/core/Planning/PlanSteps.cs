@@ -16,7 +16,7 @@ static class PlanSteps
         [
             .. Fences(context),
             .. context
-                .Tree.Where(m => context.IsDirect(m) && m is { IsLastCheckValid: true, Snapshot.IsMultiSource: false })
+                .Tree.Where(m => context.IsDirect(m) && m.IsLastCheckValid)
                 .OrderBy(m => m.Key)
                 .Select(m => new PlanStep(
                     1,

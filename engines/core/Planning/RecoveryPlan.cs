@@ -47,6 +47,12 @@ public sealed record RecoveryPlan : StoredRecord
     /// <summary>How many acknowledgements commits of the new primary wait for, where nothing may be lost and it would wait for fewer than the old one; null leaves it as it is.</summary>
     public int? SemiSyncWaitCount { get; init; }
 
+    /// <summary>Whether the new primary's commits would be acknowledged; null if they would not wait for replicas.</summary>
+    public CommitForecast? Commits { get; init; }
+
+    /// <summary>What an operator must do afterwards, because the recovery cannot; a sentence each.</summary>
+    public IReadOnlyList<string> Omissions { get; init; } = [];
+
     /// <summary>The candidate replicates by file and position, so that the others find their places by positions too.</summary>
     public bool UsesPositions { get; init; }
 

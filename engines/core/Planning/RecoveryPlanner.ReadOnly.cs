@@ -87,7 +87,8 @@ public static partial class RecoveryPlanner
             );
         }
 
-        var lost = member.AcknowledgersLostAtRestart;
+        var wanted = topology.Desired.Durability.Acknowledgers;
+        var lost = wanted > member.Snapshot.SemiSync.CountRequired() ? wanted : 0;
         var step =
             lost > 0
                 ? $"Enable semi-synchronous replication on {primary} again, and make it writable."

@@ -100,7 +100,9 @@ public static partial class RecoveryPlanner
         {
             Candidate = chosen.Key,
             UsesPositions = chosen.UsesPositions,
-            UsesSemiSync = context.Old.Snapshot.SemiSync.SourceEnabled || context.Old.AcknowledgersLostAtRestart > 0,
+            UsesSemiSync = context.UsesSemiSync,
+            Commits = CommitForecast.Of(chosen),
+            Omissions = [.. OutsideChannels(chosen)],
             SemiSyncWaitCount = context.SemiSyncWaitCountFor(chosen.Member),
             Blockers = [.. plan.Blockers, .. chosen.Objections],
             Loss = LossEstimate.Of(chosen),
@@ -176,6 +178,14 @@ public static partial class RecoveryPlanner
             ? $"{why}. It first fetches what it lacks from {string.Join(" and ", stops.Select(s => s.Source))}.{errant}"
             : $"{why}.{errant}";
     }
+
+    // A stopped channel is a leftover that nobody misses.
+    static IEnumerable<string> OutsideChannels(CandidateAssessment chosen) =>
+        chosen
+            .Context.Old.Snapshot.OtherChannels.Where(channel => channel.Receiver != ReplicationThreadState.Stopped)
+            .Select(channel =>
+                $"The channel from {channel.Source} is not moved to {chosen.Key}, because Ham4Db does not store its password. Create it there with SQL."
+            );
 
     static IEnumerable<CandidateVerdict> OldPrimaryLeftBehind(CandidateAssessment chosen)
     {

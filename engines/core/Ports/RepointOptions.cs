@@ -16,4 +16,10 @@ public sealed record RepointOptions(
 {
     /// <summary>Where to start in the source's binary log; null positions the instance by GTID.</summary>
     public BinlogCoordinates? Position { get; init; }
+
+    /// <summary>The name of the channel to create on a server that has none in its cluster; empty for the default channel.</summary>
+    public string Channel { get; init; } = "";
+
+    /// <summary>The options of that channel; null leaves the server's defaults.</summary>
+    public ChannelOptions? ChannelOptions { get; init; }
 }

@@ -31,7 +31,7 @@ internal static class DialectTable
                 HasSuperReadOnly = true,
                 HasOfflineMode = true,
                 ChangesApplierAlone = true,
-                DefaultChannel = " FOR CHANNEL ''",
+                ForChannel = " FOR CHANNEL ''",
                 StatementLimit = "max_execution_time",
                 GtidWait = GtidWaitFunction.WaitForExecutedGtidSet,
             },
@@ -63,6 +63,7 @@ internal static class DialectTable
                 Until = "SOURCE",
                 SkipCounter = "sql_replica_skip_counter",
             },
+        row => row with { Name = "MySQL 8.0.27", Since = new(8, 0, 27), HasChannelOptions = true },
         row =>
             row with
             {

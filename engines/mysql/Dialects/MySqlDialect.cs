@@ -70,8 +70,11 @@ internal sealed record MySqlDialect
     /// <summary>SOURCE or MASTER, the first word of the positions of START REPLICA UNTIL.</summary>
     public string Until { get; init; } = "MASTER";
 
-    /// <summary>Clause that limits a statement to the default channel; empty where statements mean only that one.</summary>
-    public string DefaultChannel { get; init; } = "";
+    /// <summary>The clause that limits a statement to one channel, the default one unless a session has chosen another. Empty on servers without it.</summary>
+    public string ForChannel { get; init; } = "";
+
+    /// <summary>Whether a channel has all of <see cref="Core.Model.ChannelOptions"/>.</summary>
+    public bool HasChannelOptions { get; init; }
 
     /// <summary>Whether a replica can ask its source for its public key (caching_sha2_password without TLS).</summary>
     public bool HasGetPublicKey { get; init; }
@@ -82,28 +85,28 @@ internal sealed record MySqlDialect
     /// <summary>Function that waits for transactions.</summary>
     public required GtidWaitFunction GtidWait { get; init; }
 
-    /// <summary>Stops both threads of the default channel.</summary>
-    public string Stop => $"STOP {Replica}{DefaultChannel}";
+    /// <summary>Stops both threads of the channel.</summary>
+    public string Stop => $"STOP {Replica}{ForChannel}";
 
-    /// <summary>Starts both threads of the default channel.</summary>
-    public string Start => $"START {Replica}{DefaultChannel}";
+    /// <summary>Starts both threads of the channel.</summary>
+    public string Start => $"START {Replica}{ForChannel}";
 
-    /// <summary>Starts both threads of the default channel; the applier stops at a position of the source's binary log.</summary>
+    /// <summary>Starts both threads of the channel; the applier stops at a position of the source's binary log.</summary>
     public string StartUntil(string fileLiteral, long position) =>
-        $"START {Replica} UNTIL {Until}_LOG_FILE = {fileLiteral}, {Until}_LOG_POS = {position}{DefaultChannel}";
+        $"START {Replica} UNTIL {Until}_LOG_FILE = {fileLiteral}, {Until}_LOG_POS = {position}{ForChannel}";
 
-    /// <summary>Stops the receiver of the default channel.</summary>
-    public string StopReceiver => $"STOP {Replica} IO_THREAD{DefaultChannel}";
+    /// <summary>Stops the receiver of the channel.</summary>
+    public string StopReceiver => $"STOP {Replica} IO_THREAD{ForChannel}";
 
-    /// <summary>Starts the receiver of the default channel.</summary>
-    public string StartReceiver => $"START {Replica} IO_THREAD{DefaultChannel}";
+    /// <summary>Starts the receiver of the channel.</summary>
+    public string StartReceiver => $"START {Replica} IO_THREAD{ForChannel}";
 
-    /// <summary>Stops the applier of the default channel.</summary>
-    public string StopApplier => $"STOP {Replica} SQL_THREAD{DefaultChannel}";
+    /// <summary>Stops the applier of the channel.</summary>
+    public string StopApplier => $"STOP {Replica} SQL_THREAD{ForChannel}";
 
-    /// <summary>Starts the applier of the default channel.</summary>
-    public string StartApplier => $"START {Replica} SQL_THREAD{DefaultChannel}";
+    /// <summary>Starts the applier of the channel.</summary>
+    public string StartApplier => $"START {Replica} SQL_THREAD{ForChannel}";
 
-    /// <summary>Forgets the source of the default channel.</summary>
-    public string ResetAll => $"RESET {Replica} ALL{DefaultChannel}";
+    /// <summary>Forgets the source of the channel.</summary>
+    public string ResetAll => $"RESET {Replica} ALL{ForChannel}";
 }

@@ -27,6 +27,10 @@ internal static class ChannelReader
         return channels;
     }
 
+    /// <summary>The name of the channel in a row; empty for the default channel.</summary>
+    public static string NameOf(ResultTable table, int row) =>
+        table.Find(row, "Channel_Name") ?? table.Find(row, "Connection_name") ?? "";
+
     private static ReplicationStatus ReadRow(ResultTable table, int row)
     {
         string Text(params ReadOnlySpan<string> names)
@@ -46,7 +50,7 @@ internal static class ChannelReader
         var usingGtid = Text("Using_Gtid");
         return new()
         {
-            Channel = Text("Channel_Name", "Connection_name"),
+            Channel = NameOf(table, row),
             Source = new(
                 DatabaseEngine.MySql,
                 Text("Source_Host", "Master_Host"),
@@ -77,6 +81,9 @@ internal static class ChannelReader
             LagSeconds = ServerValues.ParseNumber(Text("Seconds_Behind_Source", "Seconds_Behind_Master")),
             DelaySeconds = Number("SQL_Delay"),
             HasFilters = HasFilters(table, row),
+            Options = ChannelOptionReader.Seconds(Text("Slave_heartbeat_period")) is { } heartbeat
+                ? new ChannelOptions { HeartbeatSeconds = heartbeat }
+                : null,
             UsesTls = IsYes(Text("Source_SSL_Allowed", "Master_SSL_Allowed")),
             Tls = IsYes(Text("Source_SSL_Allowed", "Master_SSL_Allowed"))
                 ? new()

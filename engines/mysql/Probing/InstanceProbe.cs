@@ -70,11 +70,20 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
         {
             Events.Learn(events);
         }
+        var channels = ChannelReader.Read(first.Channels);
+        memory.MustForgetSource = channels.RemoveAll(channel => channel.Source.Host == ChannelReader.NoSource) > 0;
+        var own = await ClusterChannel.FindAsync(options, key, channels, cancellationToken);
         if (isLearning)
         {
-            connection.Facts = Complete(connection.Facts!, answers);
+            connection.Facts = Complete(connection.Facts!, answers) with
+            {
+                ChannelOptions = ChannelOptionReader.Read(
+                    own?.Channel ?? channels.FirstOrDefault()?.Channel ?? "",
+                    answers
+                ),
+            };
         }
-        return _builder.Build(key, connection, first, answers, memory, timeProvider.GetUtcNow()) with
+        return _builder.Build(key, connection, first, (own, channels), answers, memory, timeProvider.GetUtcNow()) with
         {
             ProbeDuration = Stopwatch.GetElapsedTime(started),
         };

@@ -53,4 +53,13 @@ internal enum Question
 
     /// <summary>What the scheduler of a primary waits for.</summary>
     EventScheduler,
+
+    /// <summary>Options of the receivers.</summary>
+    ReceiverOptions,
+
+    /// <summary>The accounts as which the appliers run.</summary>
+    ApplierAccounts,
+
+    /// <summary>Options of the appliers.</summary>
+    ApplierOptions,
 }

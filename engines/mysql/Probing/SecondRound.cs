@@ -82,6 +82,7 @@ internal sealed class SecondRound(MySqlEngineOptions options, InstanceKey key, I
     {
         var values = first.Values;
         var isReplica = first.Channels.Count > 0;
+        var readsOptions = isLearning && isReplica && connection.Dialect.HasChannelOptions;
         (Question Question, string Sql, bool Applies)[] all =
         [
             (Question.Lag, options.ReplicationLagQuery, true),
@@ -121,6 +122,9 @@ internal sealed class SecondRound(MySqlEngineOptions options, InstanceKey key, I
             ),
             (Question.Events, ScheduledEvents.List, isLearning && !isReplica),
             (Question.EventScheduler, ScheduledEvents.Scheduler, isLearning && !isReplica),
+            (Question.ReceiverOptions, ChannelOptionReader.Receivers, readsOptions),
+            (Question.ApplierAccounts, ChannelOptionReader.ApplierAccounts, readsOptions),
+            (Question.ApplierOptions, ChannelOptionReader.Appliers, readsOptions),
         ];
         foreach (var (question, sql, applies) in all)
         {

@@ -1,3 +1,5 @@
+using Ham4Db.Core.Model;
+
 namespace Ham4Db.Engines.MySql.Probing;
 
 /// <summary>
@@ -38,6 +40,9 @@ internal sealed record ServerFacts
 
     /// <summary>Whether the server's own record of replication credentials can be read.</summary>
     public bool CanReadCredentials { get; init; }
+
+    /// <summary>The options of the channel on which it follows its cluster; null if they are unknown.</summary>
+    public ChannelOptions? ChannelOptions { get; init; }
 
     /// <summary>The first round trip of probes, which follows from the above; null until one was made.</summary>
     public Connections.RepeatedBatch? FirstBatch { get; set; }

@@ -17,6 +17,7 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
         InstanceKey key,
         ServerConnection connection,
         FirstRound first,
+        (ReplicationStatus? Own, List<ReplicationStatus> All) channels,
         IReadOnlyDictionary<Question, ResultTable> answers,
         InstanceMemory memory,
         DateTimeOffset now
@@ -25,10 +26,14 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
         var values = first.Values;
         var facts = connection.Facts!;
         var isMariaDb = connection.Dialect.IsMariaDb;
-        var channels = ChannelReader.Read(first.Channels);
-        memory.MustForgetSource = channels.RemoveAll(channel => channel.Source.Host == ChannelReader.NoSource) > 0;
         var number = memory.OwnNumber(values.Number(0, "server_id"));
-        var replication = channels.Find(channel => channel.Channel.Length == 0);
+        var replication =
+            channels.Own is { Options: null } && facts.ChannelOptions is { } learned
+                ? channels.Own with
+                {
+                    Options = learned,
+                }
+                : channels.Own;
         var logBin = values.Flag("log_bin");
         var reportedHost = ReportedHost(key, values);
         var gtidMode = values.Text("gtid_mode");
@@ -68,7 +73,7 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
                         AppliedGtidSet = MariaDbGtid.Union(values.Text("gtid_slave_pos")),
                     }
                     : replication,
-            OtherChannels = [.. channels.Where(channel => channel != replication)],
+            OtherChannels = [.. channels.All.Where(channel => channel != channels.Own)],
             Replicas = Replicas(key, first, answers),
             ReplicationClients = ReplicaList.Clients(first.Replicas),
             SemiSync = SemiSyncReader.Read(values, (int)Math.Clamp(semiSyncPriority, 0, int.MaxValue)),

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.MySql.Connections;
+using Ham4Db.Engines.MySql.Probing;
 using MySqlConnector;
 
 namespace Ham4Db.Engines.MySql.Sessions;
@@ -13,10 +14,11 @@ internal static class ClientConnections
     private const int UnknownThread = 1094;
     private const int BatchSize = 100;
 
-    private const string ListClients = """
+    private const string ListClients = $"""
         SELECT ID, USER, HOST FROM information_schema.PROCESSLIST
         WHERE ID <> CONNECTION_ID() AND COMMAND NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Register Slave', 'Register Replica', 'Slave_IO', 'Slave_SQL', 'Slave_worker', 'Killed')
         AND USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user', 'mysql.session', 'mysql.sys', 'mysql.infoschema', 'mariadb.sys', SUBSTRING_INDEX(USER(), '@', 1))
+        AND USER NOT IN (SELECT USER FROM information_schema.PROCESSLIST WHERE {ChannelOptionReader.IsApplierThread})
         """;
 
     /// <summary>Ends them all, each on its own.</summary>

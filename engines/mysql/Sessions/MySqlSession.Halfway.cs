@@ -16,6 +16,7 @@ internal sealed partial class MySqlSession
     private const int LongestBacklog = 200_000;
     private const int KillDenied = 1095;
     private const int StopIncomplete = 1875;
+    private const int LockedForBackup = 3857;
 
     private static readonly string[] StopTimeouts = ["rpl_stop_replica_timeout", "rpl_stop_slave_timeout"];
     private static readonly TimeSpan HalfwayPatience = TimeSpan.FromSeconds(90);
@@ -46,14 +47,28 @@ internal sealed partial class MySqlSession
         {
             return;
         }
-        if (!await IsHalfwayAsync(channel, cancellationToken))
+        if (!await IsHalfwayAsync(channel, cancellationToken) && await TryStopAsync(channel, cancellationToken))
         {
-            await StopAsync("stopping replication", Dialect.Stop, cancellationToken);
             return;
         }
 
         await RunAsync("stopping the receiver", Dialect.StopReceiver, cancellationToken);
         _isHalfway = true;
+    }
+
+    /// <summary>Stops both threads, unless a backup lock forbids it. With GTIDs the applier can then go on, like one that is halfway.</summary>
+    private async Task<bool> TryStopAsync(ReplicationStatus channel, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await StopAsync("stopping replication", Dialect.Stop, cancellationToken);
+            return true;
+        }
+        catch (InstanceOperationException exception)
+            when (channel.UsesOracleGtid && exception.InnerException is MySqlException { Number: LockedForBackup })
+        {
+            return false;
+        }
     }
 
     /// <summary>Tells the applier to stop, and waits no longer than a server can be told to: two seconds, which it may do twice.</summary>

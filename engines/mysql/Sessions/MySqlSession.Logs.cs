@@ -43,7 +43,7 @@ internal sealed partial class MySqlSession
         var start = from.Position > 0 ? string.Create(CultureInfo.InvariantCulture, $" FROM {from.Position}") : "";
         var statement = string.Create(
             CultureInfo.InvariantCulture,
-            $"{ShowEvents(kind)} IN {SqlText.Quote(from.File)}{start} LIMIT {limit}{(kind == LogKind.Relay ? Dialect.DefaultChannel : "")}"
+            $"{ShowEvents(kind)} IN {SqlText.Quote(from.File)}{start} LIMIT {limit}{(kind == LogKind.Relay ? Dialect.ForChannel : "")}"
         );
         var read = (await RunAsync($"reading {from}", statement, cancellationToken)).Tables[0];
         if (read.Count == 0 && kind == LogKind.Binary && from.Position > 0)
@@ -146,7 +146,7 @@ internal sealed partial class MySqlSession
         var first = (
             await RunAsync(
                 "reading the oldest relay log",
-                $"{ShowEvents(LogKind.Relay)} LIMIT 1{Dialect.DefaultChannel}",
+                $"{ShowEvents(LogKind.Relay)} LIMIT 1{Dialect.ForChannel}",
                 cancellationToken
             )
         ).Tables[0];

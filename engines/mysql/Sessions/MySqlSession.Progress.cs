@@ -17,6 +17,7 @@ internal sealed partial class MySqlSession
         {
             return null;
         }
+        await UseChannelAsync(channel.Channel, cancellationToken);
         var count = status.Find(0, "Slave_received_heartbeats");
         if (
             !Dialect.IsMariaDb
@@ -31,7 +32,8 @@ internal sealed partial class MySqlSession
             "to send event",
             StringComparison.Ordinal
         );
-        var period = isListening && count is not null ? await ReadHeartbeatAsync(status, cancellationToken) : null;
+        var period =
+            isListening && count is not null ? await ReadHeartbeatAsync(status, row: 0, cancellationToken) : null;
         return new(
             Key,
             $"{channel.Source} {channel.Read} {count}",

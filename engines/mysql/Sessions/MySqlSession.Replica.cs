@@ -95,7 +95,7 @@ internal sealed partial class MySqlSession
         }
         var events = await RunAsync(
             "reading the relay log",
-            $"SHOW RELAYLOG EVENTS IN {SqlText.Quote(channel.RelayLog.File)} FROM {channel.RelayLog.Position} LIMIT {EventsToFindTransaction}{Dialect.DefaultChannel}",
+            $"SHOW RELAYLOG EVENTS IN {SqlText.Quote(channel.RelayLog.File)} FROM {channel.RelayLog.Position} LIMIT {EventsToFindTransaction}{Dialect.ForChannel}",
             cancellationToken
         );
         for (var row = 0; row < events.Tables[0].Count; row++)

@@ -5,7 +5,7 @@ using Ham4Db.Engines.MySql.Probing;
 
 namespace Ham4Db.Engines.MySql.Sessions;
 
-/// <content>Starting and stopping replication. Only the default channel is touched.</content>
+/// <content>Starting and stopping replication. Only the cluster's channel is touched.</content>
 internal sealed partial class MySqlSession
 {
     // A source nearby is connected to within a few milliseconds.
@@ -116,7 +116,7 @@ internal sealed partial class MySqlSession
     /// <inheritdoc/>
     public async Task ResetReplicationAsync(CancellationToken cancellationToken)
     {
-        if (await ReadOnlyChannelAsync(cancellationToken) is not { } channel)
+        if (await ReadChannelAsync(cancellationToken) is not { } channel)
         {
             return;
         }
@@ -159,28 +159,6 @@ internal sealed partial class MySqlSession
             ).Error
                 is null;
     }
-
-    private async Task<ReplicationStatus?> ReadChannelAsync(CancellationToken cancellationToken) =>
-        (await ReadChannelsAsync(cancellationToken)).Find(channel => channel.Channel.Length == 0);
-
-    /// <summary>The default channel, before its source is changed.</summary>
-    /// <exception cref="InstanceOperationException">There are others.</exception>
-    private async Task<ReplicationStatus?> ReadOnlyChannelAsync(CancellationToken cancellationToken)
-    {
-        var channels = await ReadChannelsAsync(cancellationToken);
-        return channels.Find(channel => channel.Channel.Length > 0) is { } named
-            ? throw new InstanceOperationException(
-                $"{Key} replicates over the named channel '{named.Channel}' from {named.Source}: the sources of such an instance are not changed."
-            )
-            : channels.SingleOrDefault();
-    }
-
-    private async Task<List<ReplicationStatus>> ReadChannelsAsync(CancellationToken cancellationToken) =>
-        ChannelReader.Read((await RunAsync("reading replication", Dialect.ChannelStatus, cancellationToken)).Tables[0]);
-
-    private async Task<ReplicationStatus> RequireChannelAsync(CancellationToken cancellationToken) =>
-        await ReadChannelAsync(cancellationToken)
-        ?? throw new InstanceOperationException($"{Key} has no source to replicate from");
 
     private InstanceOperationException NotStarted(string thread, int number, string error) =>
         new(

@@ -22,7 +22,12 @@ internal sealed partial class MySqlSession
         {
             source = await addressOf(source, cancellationToken);
         }
-        var channel = await ReadOnlyChannelAsync(cancellationToken);
+        var channel = await ReadChannelAsync(cancellationToken);
+        if (channel is null)
+        {
+            await UseNewChannelAsync(how.Channel, cancellationToken);
+        }
+
         if (channel is null || how.WasPrimary)
         {
             await withdrawFence(connection, cancellationToken);
@@ -40,6 +45,10 @@ internal sealed partial class MySqlSession
             ]);
         }
         settings.AddRange(TlsSettings(how.Tls, useTls));
+        if (channel is null && how.ChannelOptions is { } wanted)
+        {
+            settings.AddRange(OptionSettings(wanted, isByGtid: how.Position is null));
+        }
 
         if (channel is not null)
         {
@@ -94,29 +103,29 @@ internal sealed partial class MySqlSession
     /// <summary>What a server forgets, or has too small a preset for, whenever it is given another source: how often it tries again, and how often it wants a sign of life.</summary>
     private async Task<IReadOnlyList<string>> LastingSettingsAsync(CancellationToken cancellationToken)
     {
-        var (word, status) = (
-            Dialect.Source,
-            (await RunAsync("reading replication", Dialect.ChannelStatus, cancellationToken)).Tables[0]
-        );
+        var word = Dialect.Source;
+        var status = (await RunAsync("reading replication", Dialect.ChannelStatus, cancellationToken)).Tables[0];
+        var row = Enumerable
+            .Range(0, status.Count)
+            .FirstOrDefault(index => ChannelReader.NameOf(status, index) == _channel, -1);
+        var isNew = row < 0;
         List<string> settings = [];
         // A server that never was a replica would wait a minute after each failed attempt, and commits that need its acknowledgement with it.
-        if (status.Count == 0)
+        if (isNew)
         {
             settings.Add($"{word}_CONNECT_RETRY = 1");
         }
         if (!Dialect.IsMariaDb)
         {
-            var attempts =
-                status.Count == 0
-                    ? 1
-                    : ServerValues.ParseNumber(
-                        status.Find(0, "Source_Retry_Count") ?? status.Find(0, "Master_Retry_Count")
-                    ) ?? 1;
+            var attempts = isNew
+                ? 1
+                : ServerValues.ParseNumber(
+                    status.Find(row, "Source_Retry_Count") ?? status.Find(row, "Master_Retry_Count")
+                ) ?? 1;
             // 0 is for ever.
             settings.Add($"{word}_RETRY_COUNT = {(attempts == 0 ? 0 : Math.Max(attempts, ManyAttempts))}");
         }
-
-        if (status.Count > 0 && await ReadHeartbeatAsync(status, cancellationToken) is { } period)
+        if (!isNew && await ReadHeartbeatAsync(status, row, cancellationToken) is { } period)
         {
             settings.Add(string.Create(CultureInfo.InvariantCulture, $"{word}_HEARTBEAT_PERIOD = {period}"));
         }
@@ -124,22 +133,22 @@ internal sealed partial class MySqlSession
     }
 
     /// <summary>Seconds between signs of life of a silent source; null where the server does not tell.</summary>
-    private async Task<decimal?> ReadHeartbeatAsync(ResultTable status, CancellationToken cancellationToken)
+    private async Task<decimal?> ReadHeartbeatAsync(ResultTable status, int row, CancellationToken cancellationToken)
     {
-        var text = status.Find(0, "Slave_heartbeat_period");
+        var text = status.Find(row, "Slave_heartbeat_period");
         if (!Dialect.IsMariaDb)
         {
+            var ofChannel =
+                Dialect.ForChannel.Length == 0 ? "" : $" AND Channel_name = {SqlText.Quote(_channel ?? "")}";
             var told = await connection.QueryAsync(
-                "SELECT Heartbeat FROM mysql.slave_master_info WHERE Host <> ''",
+                $"SELECT Heartbeat FROM mysql.slave_master_info WHERE Host <> ''{ofChannel}",
                 options.OperationTimeout,
                 cancellationToken
             );
             text = told is { Error: null, Tables: [{ Count: 1 }] } ? told.Scalar : null;
         }
 
-        return decimal.TryParse(text, NumberStyles.Number, CultureInfo.InvariantCulture, out var period)
-            ? period
-            : null;
+        return ChannelOptionReader.Seconds(text);
     }
 
     private IEnumerable<string> Positioning(BinlogCoordinates? position)
@@ -199,5 +208,5 @@ internal sealed partial class MySqlSession
     ) => DiscardRelayLogAsync("changing the source", ChangeSource(settings), source, cancellationToken);
 
     private string ChangeSource(IEnumerable<string> settings) =>
-        $"{Dialect.ChangeSource} {string.Join(", ", settings)}{Dialect.DefaultChannel}";
+        $"{Dialect.ChangeSource} {string.Join(", ", settings)}{Dialect.ForChannel}";
 }

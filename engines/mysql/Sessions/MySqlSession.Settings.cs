@@ -51,12 +51,17 @@ internal sealed partial class MySqlSession
         {
             return await ReadCredentialsAsync(query, cancellationToken);
         }
-        return Dialect.IsMariaDb
-            ? null
-            : await ReadCredentialsAsync(
-                "SELECT User_name, User_password FROM mysql.slave_master_info WHERE User_name <> '' LIMIT 1",
-                cancellationToken
-            );
+        // Another channel's account belongs to a server outside the cluster.
+        if (Dialect.IsMariaDb || await ReadChannelAsync(cancellationToken) is not { } channel)
+        {
+            return null;
+        }
+
+        var ofChannel = Dialect.ForChannel.Length == 0 ? "" : $" AND Channel_name = {SqlText.Quote(channel.Channel)}";
+        return await ReadCredentialsAsync(
+            $"SELECT User_name, User_password FROM mysql.slave_master_info WHERE User_name <> ''{ofChannel} LIMIT 1",
+            cancellationToken
+        );
     }
 
     private async Task<ReplicationCredentials?> ReadCredentialsAsync(string query, CancellationToken cancellationToken)

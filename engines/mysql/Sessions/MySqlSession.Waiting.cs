@@ -101,7 +101,7 @@ internal sealed partial class MySqlSession
             {
                 await RunAsync(
                     "waiting for a position",
-                    $"SELECT {Dialect.PositionWait}({literal}, {position.Position}, {seconds})",
+                    $"SELECT {Dialect.PositionWait}({literal}, {position.Position}, {seconds}{ChannelArgument()})",
                     cancellationToken,
                     TimeSpan.FromSeconds(seconds)
                 );
@@ -215,4 +215,6 @@ internal sealed partial class MySqlSession
                 ? $"SELECT IF(WAIT_FOR_EXECUTED_GTID_SET({literal}, {seconds}) = 0, 1, 0)"
                 : $"SELECT GTID_SUBSET({literal}, @@global.gtid_executed)",
         };
+
+    private string ChannelArgument() => Dialect.ForChannel.Length == 0 ? "" : $", {SqlText.Quote(_channel ?? "")}";
 }

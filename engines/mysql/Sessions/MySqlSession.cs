@@ -23,7 +23,7 @@ internal sealed partial class MySqlSession(
 
     private readonly LifeSigns _lifeSigns = new(opener, key);
 
-    private MySqlDialect Dialect => connection.Dialect;
+    private MySqlDialect Dialect => _channelDialect ?? connection.Dialect;
 
     /// <summary>Makes string literals mean the same on every server, and lets waits for locks end within the bound of an operation.</summary>
     public async Task PrepareAsync(CancellationToken cancellationToken)
@@ -48,11 +48,19 @@ internal sealed partial class MySqlSession(
     }
 
     /// <inheritdoc/>
-    public Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken) =>
-        _lifeSigns.WhileAliveAsync(
+    public async Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken)
+    {
+        var snapshot = await _lifeSigns.WhileAliveAsync(
             ending => probe.RunAsync(connection, Key, memory, options.OperationTimeout, ending),
             cancellationToken
         );
+        if (_channel is null && snapshot.Replication is { } channel)
+        {
+            await UseChannelAsync(channel.Channel, cancellationToken);
+        }
+
+        return snapshot;
+    }
 
     /// <inheritdoc/>
     public async Task SetReadOnlyAsync(bool readOnly, CancellationToken cancellationToken)

@@ -58,6 +58,10 @@ internal sealed partial class PostgreSqlSession
         return SetSemiSyncSourceAsync(enabled: true, cancellationToken);
     }
 
+    /// <inheritdoc/>
+    public Task SetStandbyNamesAsync(string names, CancellationToken cancellationToken) =>
+        SetAsync("synchronous_standby_names", names, cancellationToken);
+
     /// <summary>Lets a standby that is about to come acknowledge too, where no more are there than commits wait for: it may have another name than it was expected under.</summary>
     public async Task AdmitAsync(string standby, CancellationToken cancellationToken)
     {

@@ -143,6 +143,8 @@ public static class ApiRegistration
             .AddEndpoints<RejoinEndpoints>()
             .AddEndpoints<AcceptPrimaryEndpoints>()
             .AddEndpoints<CheckEndpoints>()
+            .AddEndpoints<DesiredStateEndpoints>()
+            .AddEndpoints<SeedEndpoints>()
             .AddEndpoints<MeasurementEndpoints>()
             .AddEndpoints<WorkEndpoints>();
 

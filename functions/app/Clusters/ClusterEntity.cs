@@ -147,6 +147,18 @@ public sealed class ClusterEntity(
         if (ended is not null && ended.ClusterId != StartupSelfTest.ClusterId)
         {
             OutcomeLog.Write(logger, ended);
+            var message = $"Recovery {ended.Uid} {OutcomeLog.Describe(ended)}";
+            await store.Audit.AddAsync(
+                new AuditRecord(
+                    ended.EndedAt!.Value,
+                    "recovery-ended",
+                    ended.ClusterId,
+                    ended.Failed,
+                    ended.Actor,
+                    message
+                ),
+                CancellationToken.None
+            );
         }
 
         if (ended is not null && RecoverySpans.AreWanted(ended))
@@ -286,6 +298,27 @@ public sealed class ClusterEntity(
         );
         return ClusterSettings.Of(decided) == change.Settings;
     }
+
+    /// <summary>Replaces the desired state.</summary>
+    /// <returns>False if the cluster or its desired state has changed since it was observed.</returns>
+    public Task<bool> SetDesiredState(SetDesiredState change) =>
+        ApplyAsync(state =>
+            change.AppliesTo(state)
+                ? (state with { Desired = change.Desired with { Revision = change.Desired.Revision + 1 } }, true)
+                : (state, false)
+        );
+
+    /// <summary>Tells webhooks of a verdict, unless it is the one that they were last told of.</summary>
+    public async Task AnnounceHealth(HealthAnnouncement announcement) =>
+        await DecideAsync(state =>
+            state.AnnouncedHealth == announcement.State
+                ? state
+                : state with
+                {
+                    AnnouncedHealth = announcement.State,
+                    Outbox = [.. state.Outbox, announcement.Event],
+                }
+        );
 
     /// <summary>Registers a promotion rule.</summary>
     public async Task RegisterPromotionRule(RegisterPromotionRule register) =>

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Health;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Webhooks.Events;
@@ -30,6 +31,12 @@ public sealed record ClusterState : StoredRecord
 
     /// <summary>Who became the primary last; null when nobody has.</summary>
     public LatestPromotion? LatestPromotion { get; init; }
+
+    /// <summary>What the cluster should look like.</summary>
+    public DesiredState Desired { get; init; } = new();
+
+    /// <summary>The verdict that webhooks were last told of; null if none was.</summary>
+    public HealthState? AnnouncedHealth { get; init; }
 
     /// <summary>Demoted primaries that have not rejoined.</summary>
     public IReadOnlyList<DemotedInstance> Demoted { get; init; } = [];

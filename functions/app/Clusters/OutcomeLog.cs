@@ -9,8 +9,7 @@ internal static partial class OutcomeLog
 {
     public static void Write(ILogger logger, RecoveryRecord ended)
     {
-        var isClean = ended is { Status: RecoveryStatus.Succeeded, Errors.Count: 0, LostReplicas.Count: 0 };
-        var level = isClean ? LogLevel.Information : LogLevel.Warning;
+        var level = ended.Result == RecoveryResult.Succeeded ? LogLevel.Information : LogLevel.Warning;
         if (logger.IsEnabled(level))
         {
             var outcome = Describe(ended);
@@ -24,12 +23,8 @@ internal static partial class OutcomeLog
             "0.00",
             CultureInfo.InvariantCulture
         );
-        var result = ended switch
-        {
-            { Status: RecoveryStatus.Succeeded, Errors.Count: 0, LostReplicas.Count: 0 } => "succeeded",
-            { Status: RecoveryStatus.Succeeded } => "succeeded with problems",
-            _ => "failed",
-        };
+        var result =
+            ended.Result == RecoveryResult.Degraded ? "ended degraded" : ended.Result.ToString().ToLowerInvariant();
         List<string> sentences = [$"{result} after {seconds} s."];
         if (
             ended is

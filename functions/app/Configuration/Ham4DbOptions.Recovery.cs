@@ -10,6 +10,9 @@ public sealed partial record Ham4DbOptions
     /// <summary>Clusters whose dead intermediate primaries, and dead members of groups, are replaced as sources without being asked; same form. Default none.</summary>
     public IReadOnlyList<string> RecoverIntermediateMasterClusterFilters { get; init; } = [];
 
+    /// <summary>Clusters that are only observed, in the form of <see cref="RecoverMasterClusterFilters"/>. Ham4Db changes nothing on their servers, not even on command, and records in the audit what it would have done. Default none.</summary>
+    public IReadOnlyList<string> ObserveOnlyClusterFilters { get; init; } = [];
+
     /// <summary>What a failover may lose: <c>none</c> promotes the best instance whatever is lost, <c>prefer</c> prefers one that has everything, <c>require</c> refuses a known loss, and waits for an operator if replication was asynchronous or an acknowledger is unreachable. Default <c>prefer</c>.</summary>
     public DataLossPolicy DataLossPolicy { get; init; } = DataLossPolicy.Prefer;
 

@@ -8,6 +8,7 @@ public static class ClusterOperations
     public const string AbandonRecovery = "AbandonRecovery";
     public const string AcceptPrimary = "AcceptPrimary";
     public const string Acknowledge = "Acknowledge";
+    public const string AnnounceHealth = "AnnounceHealth";
     public const string ApproveRejoin = "ApproveRejoin";
     public const string BeginDowntime = "BeginDowntime";
     public const string BeginMaintenance = "BeginMaintenance";
@@ -31,6 +32,7 @@ public static class ClusterOperations
     public const string ReportRejoin = "ReportRejoin";
     public const string ReturnRole = "ReturnRole";
     public const string SetAlias = "SetAlias";
+    public const string SetDesiredState = "SetDesiredState";
     public const string SetRecoveriesDisabled = "SetRecoveriesDisabled";
     public const string SettleLost = "SettleLost";
 #pragma warning restore CS1591

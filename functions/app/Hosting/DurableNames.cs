@@ -14,6 +14,7 @@ public static class DurableNames
     public const string OperateCluster = "OperateCluster";
     public const string PrepareFailover = "PrepareFailover";
     public const string PrepareOperation = "PrepareOperation";
+    public const string VerifyCommit = "VerifyCommit";
     public const string PrepareRepair = "PrepareRepair";
     public const string PrepareTakeover = "PrepareTakeover";
     public const string PromoteCandidate = "PromoteCandidate";

@@ -56,6 +56,8 @@ public static class ServiceRegistration
             {
                 ReplicationAddress = (source, cancellationToken) =>
                     provider.GetRequiredService<ReplicationNames>().ForReplicasAsync(source, cancellationToken),
+                ChooseChannel = (key, channels, cancellationToken) =>
+                    provider.GetRequiredService<ClusterChannels>().ChooseAsync(key, channels, cancellationToken),
             }
         );
         services.AddSingleton<IDatabaseEngine, MySqlEngine>();
@@ -99,6 +101,7 @@ public static class ServiceRegistration
         services.AddSingleton<OwnMachine>();
         services.AddSingleton<HostNames>();
         services.AddSingleton<ReplicationNames>();
+        services.AddSingleton<ClusterChannels>();
         services.AddSingleton<ProbeLimit>();
         services.AddSingleton<PingInterval>();
         services.AddSingleton<RoundLimit>();
@@ -144,6 +147,7 @@ public static class ServiceRegistration
         services.AddSingleton<RejoinOldPrimary>();
         services.AddSingleton<RejoinReplica>();
         services.AddSingleton<ReplicaMover>();
+        services.AddSingleton<AcknowledgerRescue>();
         services.AddSingleton<InstanceRepair>();
         services.AddSingleton<LostReplicaDetacher>();
         services.AddSingleton<RepointReplicas>();

@@ -196,6 +196,7 @@ public sealed class Discovery(
                 Snapshot = snapshot,
                 LastChecked = time.GetUtcNow(),
                 LastReplicationTls = snapshot.Replication?.Tls,
+                Clock = time.GetClockMark(),
             },
             clusterId,
             directory,

@@ -414,8 +414,10 @@ public sealed class MembershipReconciler(
 
     private IEnumerable<InstanceKey> Neighbours(InstanceSnapshot snapshot)
     {
+        // A source that counts as outside the cluster may only have been out of reach so far.
+        var channel = snapshot.Replication ?? snapshot.OtherChannels.FirstOrDefault(other => other.Channel.Length == 0);
         IEnumerable<InstanceKey> sources =
-            snapshot.Replication is { Source: { IsValid: true } source }
+            channel is { Source: { IsValid: true } source }
             && !HostFilters.Matches(options.DiscoveryIgnoreMasterHostnameFilters, source.Host, source.Port)
                 ? [source]
                 : [];

@@ -1,5 +1,7 @@
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
+using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Store;
 
@@ -55,7 +57,9 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
                 {
                     return member with { IsLastCheckValid = false };
                 }
-                var outcome = await engines.For(member.Key).ProbeAsync(member.Key, timeout, cancellationToken);
+                var outcome = await engines
+                    .For(member.Key)
+                    .ProbeAsync(member.Key, member.Allow(timeout), cancellationToken);
                 return Record(member, outcome, state, time);
             })
         );
@@ -82,7 +86,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
                 asked.Contains(member.Key)
                     ? Record(
                         member,
-                        await engines.For(member.Key).ProbeAsync(member.Key, timeout, cancellationToken),
+                        await engines.For(member.Key).ProbeAsync(member.Key, member.Allow(timeout), cancellationToken),
                         state,
                         time
                     )
@@ -147,7 +151,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
                 RestartedReadOnly =
                     snapshot is { IsReadOnly: true, Replication: null }
                     && (member.RestartedReadOnly || LostWritesAtRestart(member, snapshot)),
-                AcknowledgersLostAtRestart = LostAcknowledgers(member, snapshot),
+                Restarts = member.Restarts + (HasRestarted(member, snapshot) ? 1 : 0),
                 LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.LastReplicationTls,
                 BinlogPositionUnchangedSince = StandsStill(member.Snapshot, snapshot)
                     ? member.BinlogPositionUnchangedSince ?? member.LastChecked
@@ -173,26 +177,9 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
         before is { IsUnseen: false, Snapshot: { IsReadOnly: false, Replication: null } }
         && now.HasRestartedSince(before.Snapshot);
 
-    // The manual recommends keeping the source side out of the configuration file, so a restart turns it off.
-    private static int LostAcknowledgers(ClusterMember before, InstanceSnapshot now)
-    {
-        if (
-            now
-            is not {
-                Key.Engine: DatabaseEngine.MySql,
-                Replication: null,
-                SemiSync: { IsAvailable: true, SourceEnabled: false }
-            }
-        )
-        {
-            return 0;
-        }
-
-        var wasWaiting = before.Snapshot is { Replication: null, SemiSync.SourceEnabled: true };
-        return wasWaiting && now.HasRestartedSince(before.Snapshot)
-            ? before.Snapshot.SemiSync.WaitForReplicaCount
-            : before.AcknowledgersLostAtRestart;
-    }
+    // The uptime cannot tell the restart of a server that had only just started, but its closed port does.
+    private static bool HasRestarted(ClusterMember before, InstanceSnapshot now) =>
+        !before.IsUnseen && (before.RefusesConnections || now.HasRestartedSince(before.Snapshot));
 
     // Further commits may still enter MySQL's binary log while all of them wait; none of them counts as executed.
     private static bool StandsStill(InstanceSnapshot before, InstanceSnapshot now) =>
@@ -213,6 +200,10 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
         return new ClusterTopology(clusterId, errant, ClusterAlias.Suggested(topology, state))
         {
             FormerAlias = state.FormerAlias,
+            // Once a recovery has a plan, the cluster's settings are that plan's work in progress.
+            Desired = state.ActiveRecovery?.Plan is null
+                ? DesiredStateLearner.Learn(state.Desired, topology, state.LatestPromotion?.Key)
+                : state.Desired,
         };
     }
 
@@ -240,6 +231,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
             VirtualHost = state.VirtualNames.GetValueOrDefault(row, ""),
             IsDemoted = state.Demoted.Any(d => d.Matches(member.Snapshot)),
             IsUnfenced = state.Demoted.Any(d => d.IsUnfenced && d.Matches(member.Snapshot)),
+            IsDiverged = state.Demoted.Any(d => (d.IsInvalidated || d.AwaitsDecision) && d.Matches(member.Snapshot)),
         };
     }
 
@@ -253,7 +245,9 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
         }
         // Its successor is to wait for replicas as it was made to.
         var semiSync =
-            state.LastRecovery is { Plan: { UsesSemiSync: true } plan } last && last.Successor == snapshot.Key
+            state.LastRecovery is { Plan: { UsesSemiSync: true } plan } last
+            && plan.Commits?.Outcome != CommitOutcome.Degraded
+            && last.Successor == snapshot.Key
                 ? snapshot.SemiSync with
                 {
                     SourceEnabled = true,

@@ -3,6 +3,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Reconciliation;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Store;
@@ -15,7 +16,8 @@ public sealed class ClusterEvaluation(
     FullProbes probes,
     RecoveryTrigger trigger,
     OrphanedWork orphans,
-    RejoinTrigger rejoins,
+    Reconciler reconciler,
+    HealthAnnouncer health,
     DemotionReview demotions,
     WriteFence fence,
     DetectionTrigger detections,
@@ -120,7 +122,8 @@ public sealed class ClusterEvaluation(
         await writer.WriteAsync(record, topology, cancellationToken);
         await detections.SignalAsync(record, topology, client, cancellationToken);
         await demotions.ReviewAsync(topology, client, cancellationToken);
-        await rejoins.StartAsync(topology, cluster.State, client, cancellationToken);
+        await reconciler.RunAsync(topology, client, cancellationToken);
+        await health.RunAsync(record, topology, client, cancellationToken);
     }
 
     private ClusterTopology Compose(Func<ClusterMember, ClusterMember> change) =>

@@ -1,6 +1,7 @@
 using Ham4Db.Functions.Monitoring.Outages;
 using Ham4Db.Functions.PseudoGtid;
 using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.Reconciliation;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Triggers;
 using Microsoft.Extensions.DependencyInjection;
@@ -23,7 +24,9 @@ public static class ClusterScope
             .AddScoped<ClusterEvaluation>()
             .AddScoped<RecoveryTrigger>()
             .AddScoped<OrphanedWork>()
-            .AddScoped<RejoinTrigger>()
+            .AddScoped<Rejoins>()
+            .AddScoped<Reconciler>()
+            .AddScoped<HealthAnnouncer>()
             .AddScoped<DetectionTrigger>()
             .AddScoped<DemotedPrimaryFencer>()
             .AddScoped<ReturnedReplicas>()

@@ -47,7 +47,10 @@ public sealed class FailoverForecast(
         return new FailoverOutlook(
             plan.IsExecutable ? plan.Candidate : null,
             refusal is null ? blockers : [new(BlockerCode.NotAutomatic, refusal), .. blockers]
-        );
+        )
+        {
+            BlocksCommits = plan.Commits?.Outcome == CommitOutcome.Blocked,
+        };
     }
 
     private RecoveryPlan Plan(ClusterTopology topology, InstanceKey primary)

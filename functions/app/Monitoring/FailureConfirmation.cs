@@ -42,7 +42,7 @@ public sealed class FailureConfirmation(
         }
         await cluster.ReloadAsync(cancellationToken);
         var replicas = cluster.Topology.ReplicasOf(source.Key).Select(r => cluster.Instances[r.Key]).ToList();
-        var again = PingAsync(source, PingTimeout, cancellationToken);
+        var again = PingAsync(source, source.Member.Allow(PingTimeout), cancellationToken);
         await probes.ProbeAsync(replicas, cancellationToken);
         source.Outage?.NoteReceived(replicas.Select(r => r.Member), time.GetSteadyNow());
         var areConnected =

@@ -12,6 +12,7 @@ namespace Ham4Db.Functions.Monitoring;
 public sealed class FullProbes(
     MonitoredCluster cluster,
     PseudoGtidInjector pseudoGtid,
+    PeriodicAccessCheck access,
     EngineRegistry engines,
     ProbeLimit limit,
     PingInterval pings,
@@ -33,6 +34,8 @@ public sealed class FullProbes(
     private readonly RecentSnapshots _earlier = new();
 
     private TimeSpan Poll => TimeSpan.FromSeconds(options.InstancePollSeconds);
+
+    private TimeSpan LongestTimeout => TimeSpan.FromSeconds(options.MySQLDiscoveryReadTimeoutSeconds);
 
     private TimeSpan SinceAnswer => pings.Current * 2 < LongestSinceAnswer ? pings.Current * 2 : LongestSinceAnswer;
 
@@ -56,25 +59,27 @@ public sealed class FullProbes(
         return Task.WhenAll(
             instances.Select(async instance =>
             {
+                var timeout = instance.Latency.Patience > ProbeTimeout ? instance.Latency.Patience : ProbeTimeout;
                 var (outcome, took) = await limit.RunAsync(
                     async () =>
                     {
                         var started = time.GetTimestamp();
                         var ended = await engines
                             .For(instance.Key)
-                            .ProbeAsync(instance.Key, ProbeTimeout, cancellationToken);
+                            .ProbeAsync(instance.Key, timeout, cancellationToken);
                         return (ended, time.GetElapsedTime(started));
                     },
                     cancellationToken
                 );
                 measurements.Add(instance.Key, took, outcome.Failure?.Message ?? "", outcome.Snapshot?.LagSeconds);
                 metrics.Probed(outcome.Succeeded, took);
+                NoteLatency(instance, outcome, took, cancellationToken);
                 if (outcome.Failure is { } failure)
                 {
                     ProbeSpans.Failed(instance.Key, failure.Message, time.GetUtcNow(), took);
                 }
                 // A manager that has too little of the processor would take the whole fleet for dead, look closer everywhere, and so have less of it still.
-                if (outcome.Failure is { Kind: ProbeFailureKind.Timeout } && instance.IsLocalStall(took, ProbeTimeout))
+                if (outcome.Failure is { Kind: ProbeFailureKind.Timeout } && instance.IsLocalStall(took, timeout))
                 {
                     instance.Skip(time.GetSteadyNow(), Poll);
                 }
@@ -113,7 +118,11 @@ public sealed class FullProbes(
         {
             Log.ProbeFailed(logger, instance.Key, failure.Message);
         }
-        var member = TopologyReader.Record(instance.Member, outcome, state, time);
+        var member = TopologyReader.Record(instance.Member, outcome, state, time) with
+        {
+            Patience = instance.Latency.Patience,
+            RefusesNewConnections = access.RefusesConnections(instance.Key),
+        };
         if (outcome.Snapshot is { } seen)
         {
             member = member with
@@ -131,6 +140,42 @@ public sealed class FullProbes(
         }
         instance.Record(member, outcome.Succeeded, now, Poll, MaxBackOff);
         cluster.MembersChanged();
+    }
+
+    private void NoteLatency(
+        InstanceProbeState instance,
+        ProbeOutcome outcome,
+        TimeSpan took,
+        CancellationToken cancellationToken
+    )
+    {
+        var latency = instance.Latency;
+        if (outcome.Succeeded)
+        {
+            latency.Note(took, LongestTimeout);
+        }
+        else if (outcome.Failure is { Kind: ProbeFailureKind.Timeout } && latency.Measuring.IsCompleted)
+        {
+            latency.Measuring = MeasureAsync(instance, cancellationToken);
+        }
+    }
+
+    // Nobody waits for this: it only tells a distant server from one that hangs.
+    private async Task MeasureAsync(InstanceProbeState instance, CancellationToken cancellationToken)
+    {
+        for (var sample = 0; sample < 2 && cluster.Instances.ContainsKey(instance.Key); sample++)
+        {
+            var started = time.GetTimestamp();
+            var outcome = await engines.For(instance.Key).ProbeAsync(instance.Key, LongestTimeout, cancellationToken);
+            if (!outcome.Succeeded)
+            {
+                return;
+            }
+
+            instance.Latency.Note(time.GetElapsedTime(started), LongestTimeout);
+        }
+
+        instance.ProbeSoon();
     }
 
     private bool IsPrimaryAway(InstanceProbeState instance) =>

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Monitoring;
 
@@ -10,6 +11,7 @@ public sealed class HangCheck(
     MonitoredCluster cluster,
     FullProbes probes,
     EngineRegistry engines,
+    Ham4DbOptions options,
     TimeProvider time,
     ILogger<HangCheck> logger
 )
@@ -106,6 +108,11 @@ public sealed class HangCheck(
         CancellationToken cancellationToken
     )
     {
+        if (ObserveOnly.Applies(options, cluster.Topology))
+        {
+            return;
+        }
+
         Log.Reconnecting(logger, source.Key);
         source.NextHangCheck = time.GetSteadyNow() + AgainAfterReconnect;
         var windowEnds = await Task.WhenAll(
@@ -149,7 +156,7 @@ public sealed class HangCheck(
                         { Receiver: ReplicationThreadState.Other, Applier: ReplicationThreadState.Running }
                     }
             )
-            .Where(m => SaysFarewell(m.Snapshot));
+            .Where(m => SaysFarewell(m.Snapshot) && !ObserveOnly.Applies(options, cluster.Topology));
         return Task.WhenAll(timedOut.Select(m => ReconnectAsync(m.Snapshot, cancellationToken)));
     }
 

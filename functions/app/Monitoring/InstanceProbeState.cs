@@ -41,6 +41,12 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>When it last said that it lives; null where it has not, or was not asked.</summary>
     public DateTimeOffset? AnsweredAt { get; private set; }
 
+    /// <summary>This process has discovered it or probed it successfully.</summary>
+    public bool WasProbed { get; set; }
+
+    /// <summary>How far away it is.</summary>
+    public ProbeLatency Latency { get; } = new(member.Patience);
+
     /// <summary>When its snapshot was last known to be current; null if nobody knows.</summary>
     public DateTimeOffset? ConfirmedAt { get; set; }
 
@@ -95,6 +101,7 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
         {
             TroubleSince = null;
             ConfirmedAt = now;
+            WasProbed = true;
         }
         NextProbe = succeeded
             ? Regular(now, poll)

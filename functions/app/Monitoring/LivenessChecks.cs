@@ -73,13 +73,11 @@ public sealed class LivenessChecks(
         while (true)
         {
             var (asked, since) = (time.GetSteadyNow(), time.GetUtcNow());
-            var answer = await engine.PingAsync(instance.Key, FailureConfirmation.PingTimeout, cancellationToken);
+            var timeout = instance.Member.Allow(FailureConfirmation.PingTimeout);
+            var answer = await engine.PingAsync(instance.Key, timeout, cancellationToken);
             var took = time.GetSteadyNow() - asked;
             metrics.Asked(answer.IsAlive, took);
-            if (
-                answer.Failure is { Kind: ProbeFailureKind.Timeout }
-                && instance.IsLocalStall(took, FailureConfirmation.PingTimeout)
-            )
+            if (answer.Failure is { Kind: ProbeFailureKind.Timeout } && instance.IsLocalStall(took, timeout))
             {
                 continue;
             }

@@ -83,7 +83,11 @@ public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, T
                 {
                     Instances.TryAdd(
                         member.Key,
-                        new InstanceProbeState(member, PollPhase) { ConfirmedAt = Inherited(member, heartbeat) }
+                        new InstanceProbeState(member, PollPhase)
+                        {
+                            ConfirmedAt = Inherited(member, heartbeat),
+                            WasProbed = member.IsLastCheckValid && member.Clock?.Process == time.GetClockMark().Process,
+                        }
                     );
                 }
                 MembersChanged();

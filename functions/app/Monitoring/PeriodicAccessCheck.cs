@@ -29,6 +29,10 @@ public sealed class PeriodicAccessCheck(AccessChecks checks, TimeProvider time)
                 .Select(result => result!.Line!),
         ];
 
+    /// <summary>Whether the last two attempts to open a new connection to a member failed.</summary>
+    public bool RefusesConnections(InstanceKey key) =>
+        _results.GetValueOrDefault(key) is { Failures: >= 2, Line.Topic: CheckTopic.Connection };
+
     /// <summary>Starts the checks that are due, without waiting for them.</summary>
     public void Begin(ClusterTopology topology, CancellationToken cancellationToken)
     {

@@ -166,7 +166,16 @@ public sealed class Prober(
             if (failure is not null)
             {
                 Log.SeedNotDiscovered(logger, seed.ToString(), failure.Message);
+                await store.FailedSeeds.SaveAsync(
+                    new FailedSeed(seed, failure.Message, time.GetUtcNow()),
+                    cancellationToken
+                );
             }
+            else
+            {
+                await store.FailedSeeds.RemoveAsync(seed, cancellationToken);
+            }
+
             if (failure is null or { Kind: ProbeFailureKind.NotAllowed })
             {
                 lock (_seeds)

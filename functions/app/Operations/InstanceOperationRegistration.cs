@@ -17,6 +17,7 @@ public static class InstanceOperationRegistration
             .AddSingleton<OperationPrechecks>()
             .AddSingleton<ControlInstance>()
             .AddSingleton<IOperationStep, ForgetTransactionsStep>()
+            .AddSingleton<IOperationStep, RenewCredentialsStep>()
             .AddSingleton<IOperationStep, CloneStep>();
     }
 }

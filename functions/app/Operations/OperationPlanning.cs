@@ -22,10 +22,17 @@ public sealed class OperationPlanning(
         {
             Equivalences = await store.Equivalences.ListAsync(request.ClusterId, cancellationToken),
         };
-        return OperationPlanner.Plan(
+        var plan = OperationPlanner.Plan(
             topology,
             request,
             await facts.AddAsync(policy, topology, request, cancellationToken)
         );
+        return ObserveOnly.Applies(options, topology)
+            ? plan with
+            {
+                Refusals = [ObserveOnly.Reason, .. plan.Refusals],
+                Steps = [],
+            }
+            : plan;
     }
 }

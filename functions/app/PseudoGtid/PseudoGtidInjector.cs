@@ -57,7 +57,7 @@ public sealed class PseudoGtidInjector(
         {
             return;
         }
-        if (PseudoGtidTarget.Find(topology) is not { } primary)
+        if (ObserveOnly.Applies(options, topology) || PseudoGtidTarget.Find(topology) is not { } primary)
         {
             return;
         }

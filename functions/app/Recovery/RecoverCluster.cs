@@ -30,7 +30,13 @@ public static class RecoverCluster
         }
 
         var input = new RecoveryStepInput(new FencingToken(request.ClusterId, uid, opened.Epoch), request);
-        var outcome = await ExecuteAsync(new RecoveryRun(context, cluster), input, opened);
+        var run = new RecoveryRun(context, cluster);
+        var outcome = await ExecuteAsync(run, input, opened);
+        if (outcome.IsSuccessful)
+        {
+            outcome = await run.VerifyAsync(input, outcome);
+        }
+
         await cluster.CallAsync(ClusterOperations.CloseRecovery, outcome);
         return outcome;
     }

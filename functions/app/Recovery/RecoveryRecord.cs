@@ -58,6 +58,15 @@ public sealed record RecoveryRecord : StoredRecord
     /// <summary>Where it stands.</summary>
     public RecoveryStatus Status { get; init; } = RecoveryStatus.Running;
 
+    /// <summary>How it ended. Unlike <see cref="Status"/>, this tells a full success from a degraded one.</summary>
+    public RecoveryResult Result =>
+        Status switch
+        {
+            RecoveryStatus.Running => RecoveryResult.Running,
+            RecoveryStatus.Failed => RecoveryResult.Failed,
+            _ => Errors.Count + LostReplicas.Count == 0 ? RecoveryResult.Succeeded : RecoveryResult.Degraded,
+        };
+
     /// <summary>Nobody is promoted, and what was begun is undone.</summary>
     public bool IsBeingUndone { get; init; }
 

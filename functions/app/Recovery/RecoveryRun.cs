@@ -1,6 +1,7 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Recovery.Verification;
 using Ham4Db.Functions.Webhooks;
 
 namespace Ham4Db.Functions.Recovery;
@@ -74,5 +75,14 @@ internal sealed class RecoveryRun(TaskOrchestrationContext context, ClusterCalls
             LostReplicas = [.. plan.LostReplicas.Select(v => v.Instance), .. repointed.Lost],
             Errors = [.. outcome.Errors, .. repointed.Errors],
         };
+    }
+
+    /// <summary>Adds to the outcome whatever keeps clients from committing on the primary as desired.</summary>
+    public async Task<RecoveryOutcome> VerifyAsync(RecoveryStepInput input, RecoveryOutcome outcome)
+    {
+        var step = input with { Plan = outcome.Plan };
+        var (result, verified) = await StepAsync<VerificationResult>(DurableNames.VerifyCommit, step);
+        var missing = verified?.Missing ?? [$"No commit could be verified: {result.Reason}"];
+        return outcome with { Errors = [.. outcome.Errors, .. missing] };
     }
 }

@@ -53,12 +53,19 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
         );
     }
 
-    /// <summary>Records something that went wrong and stops nothing.</summary>
-    public Task RecordAsync(FencingToken ticket, string step, InstanceKey target, string message, string error)
+    /// <summary>Records a step that has ended, and whose error stops nothing.</summary>
+    public Task RecordAsync(
+        FencingToken ticket,
+        string step,
+        InstanceKey target,
+        string message,
+        string error,
+        DateTimeOffset? startedAt = null
+    )
     {
         var now = time.GetUtcNow();
         return store.Steps.SaveAsync(
-            new RecoveryStepRecord(ticket.Uid, step, target, message, now, now, error),
+            new RecoveryStepRecord(ticket.Uid, step, target, message, startedAt ?? now, now, error),
             CancellationToken.None
         );
     }

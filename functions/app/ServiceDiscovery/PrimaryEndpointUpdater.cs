@@ -32,6 +32,12 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
         CancellationToken cancellationToken
     )
     {
+        // The manager that is in charge may write the same keys.
+        if (ObserveOnly.Applies(options, cluster.Name, cluster.Alias))
+        {
+            return null;
+        }
+
         var key = PrimaryEndpoint.Of(cluster, options.KVClusterMasterPrefix);
         if (key.Sum(c => char.IsAscii(c) ? PlainLength : ForeignLength) > MaxKeyLength || key.Any(char.IsControl))
         {

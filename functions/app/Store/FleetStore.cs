@@ -37,6 +37,7 @@ public sealed class FleetStore
         Detections = new(store);
         HostNames = new(store);
         Forgotten = new(store);
+        FailedSeeds = new(store);
         Maintenance = new(store);
         Managers = new(store);
         ShardLeases = new(store);
@@ -110,6 +111,9 @@ public sealed class FleetStore
 
     /// <inheritdoc cref="ForgottenInstanceRepository"/>
     public ForgottenInstanceRepository Forgotten { get; }
+
+    /// <inheritdoc cref="FailedSeedRepository"/>
+    public FailedSeedRepository FailedSeeds { get; }
 
     /// <inheritdoc cref="MaintenanceRepository"/>
     public MaintenanceRepository Maintenance { get; }

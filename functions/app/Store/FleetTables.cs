@@ -127,6 +127,9 @@ public static class FleetTables
     /// <summary>Instances that were forgotten on request: partition <see cref="Forgotten"/>, row the instance.</summary>
     public const string Forgotten = "forgotten";
 
+    /// <summary>Seeds that could not be discovered: partition <see cref="FailedSeeds"/>, row the instance.</summary>
+    public const string FailedSeeds = "failedseeds";
+
     /// <summary>Row of an instance: engine and address.</summary>
     public static string RowKey(InstanceKey key) => $"{key.Engine}:{key}";
 

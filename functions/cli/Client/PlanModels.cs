@@ -21,8 +21,15 @@ internal sealed record PlanModel
 
     public IReadOnlyList<InstanceRiskModel> Risks { get; init; } = [];
 
+    public CommitForecastModel? Commits { get; init; }
+
+    public IReadOnlyList<string> Omissions { get; init; } = [];
+
     public bool IsExecutable { get; init; }
 }
+
+/// <summary>Whether the commits of a new primary would be acknowledged.</summary>
+internal sealed record CommitForecastModel(string Outcome, string Description);
 
 /// <summary>A step of a plan.</summary>
 internal sealed record PlanStepModel(int Stage, InstanceAddress Target, string Description);

@@ -25,6 +25,13 @@ internal sealed record RecoveryModel
 
     public string Status { get; init; } = "";
 
+    /// <summary>Like the status, or <c>degraded</c>. An older service does not send it.</summary>
+    public string Result
+    {
+        get => field ?? Status;
+        init;
+    }
+
     public IReadOnlyList<InstanceAddress> LostReplicas { get; init; } = [];
 
     public IReadOnlyList<string> Errors { get; init; } = [];

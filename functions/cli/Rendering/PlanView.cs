@@ -14,6 +14,14 @@ internal static class PlanView
             : "[red]to nobody[/]";
         screen.Line($"{what} [bold]{SafeText.Markup(plan.OldPrimary.ToString())}[/] {outcome}");
         screen.Line($"Loss: {SafeText.Markup(plan.Loss.Description)}");
+        if (plan.Commits is { Outcome: not "acknowledged" } commits)
+        {
+            screen.Line(SafeText.Markup(commits.Description, "yellow"));
+        }
+        foreach (var omission in plan.Omissions)
+        {
+            screen.Line(SafeText.Markup(omission, "yellow"));
+        }
         foreach (var blocker in plan.Blockers)
         {
             screen.Line($"[red]Blocked ({SafeText.Markup(blocker.Code)}):[/] {SafeText.Markup(blocker.Reason)}");

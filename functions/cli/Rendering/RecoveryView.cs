@@ -41,11 +41,11 @@ internal static class RecoveryView
         recovery.Kind == "plannedTakeover" ? "planned" : SafeText.Markup(Words.Code(recovery.Code));
 
     public static string Status(RecoveryModel recovery) =>
-        recovery.Status switch
+        recovery.Result switch
         {
             "succeeded" => "[green]succeeded[/]",
             "failed" => "[red]failed[/]",
-            _ => $"[yellow]{SafeText.Markup(recovery.Status)}[/]",
+            _ => $"[yellow]{SafeText.Markup(recovery.Result)}[/]",
         };
 
     private static Table Timeline(RecoveryDetailModel detail)

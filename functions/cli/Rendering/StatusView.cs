@@ -38,6 +38,21 @@ internal static class StatusView
         }
     }
 
+    public static void ShowSeeds(Screen screen, IReadOnlyList<FailedSeedModel> seeds)
+    {
+        if (seeds.Count == 0)
+        {
+            return;
+        }
+
+        screen.Line();
+        screen.Line($"[bold]{Count(seeds.Count, "seed")} could not be discovered[/]");
+        foreach (var seed in seeds.Take(Most))
+        {
+            screen.Line("  " + SafeText.Markup($"{seed.Key}: {seed.Error}", "yellow"));
+        }
+    }
+
     public static void ShowRecoveries(Screen screen, IReadOnlyList<RecoveryModel> open)
     {
         if (open.Count == 0)
@@ -60,7 +75,7 @@ internal static class StatusView
             screen.Line(
                 "  "
                     + SafeText.Markup(
-                        $"{r.StartedAt:u} {r.Failed} -> {r.Successor?.ToString() ?? "nobody"}, {r.Status}{loss}: ham4db recoveries {r.Uid}"
+                        $"{r.StartedAt:u} {r.Failed} -> {r.Successor?.ToString() ?? "nobody"}, {r.Result}{loss}: ham4db recoveries {r.Uid}"
                     )
             );
         }

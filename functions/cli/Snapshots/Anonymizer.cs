@@ -122,6 +122,7 @@ internal static partial class Anonymizer
         channel with
         {
             User = Free(channel.User),
+            Options = null,
             ApplierError = Free(channel.ApplierError),
             ReceiverError = channel.IsFailingToConnect ? CannotConnect : Free(channel.ReceiverError),
         };

@@ -76,7 +76,7 @@ public sealed class ApplierWaitTests
         };
         await new ApplierWait(options, _time).ForReceivedAsync(
             new ScriptedSession(server, fleet),
-            new WaitConditions(isAnotherReady),
+            new WaitConditions(() => Task.FromResult(isAnotherReady)),
             Cancelled
         );
         return fleet.Operations.Count(o => o.Operation == nameof(IInstanceSession.KillClientConnectionsAsync));

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Reconciliation;
 
 namespace Ham4Db.Core.Tests.Fixtures;
 
@@ -33,7 +34,9 @@ sealed class TestFleet
 
     public IReadOnlyList<ClusterMember> Members => [.. _members.Values];
 
-    public ClusterTopology Topology => new("c1", _members.Values);
+    public ClusterTopology Topology => new("c1", _members.Values) { Desired = Desired };
+
+    public DesiredState Desired { get; set; } = new();
 
     public ClusterMember this[int port] => _members[port];
 
@@ -136,6 +139,15 @@ sealed class TestFleet
 
     public TestFleet Replication(int[] ports, Func<ReplicationStatus, ReplicationStatus> change) =>
         Snapshot(ports, s => s with { Replication = change(s.Replication!) });
+
+    /// <summary>Learns the desired state from the cluster as it is now.</summary>
+    public TestFleet Learn(int? promoted = null)
+    {
+        Desired = DesiredStateLearner.Learn(Desired, Topology, promoted is { } port ? Key(port) : null);
+        return this;
+    }
+
+    public TestFleet Restarted(params int[] ports) => Member(ports, m => m with { Restarts = m.Restarts + 1 });
 
     /// <summary>The latest check failed.</summary>
     public TestFleet Invalid(params int[] ports) =>

@@ -2,6 +2,7 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Reconciliation;
 using Ham4Db.Core.Tests.Fixtures;
 
 namespace Ham4Db.Core.Tests.Health;
@@ -33,9 +34,19 @@ public sealed class HealthVerdictTests
             "durability-lost"
         ),
         ["semi-sync lost at a restart"] = (
-            fleet => fleet.Member([1], m => m with { AcknowledgersLostAtRestart = 1 }),
+            fleet =>
+                fleet
+                    .SemiSync(1, active: true, wait: 1, clients: 1)
+                    .Learn()
+                    .Restarted(1)
+                    .Snapshot([1], s => s with { SemiSync = new() }),
             HealthState.Degraded,
             "durability-lost"
+        ),
+        ["replica writable after a restart"] = (
+            fleet => fleet.Learn().Restarted(2).Snapshot([2], s => s with { IsReadOnly = false }),
+            HealthState.AtRisk,
+            "drift"
         ),
         ["unreachable replica"] = (fleet => fleet.Invalid(3), HealthState.Degraded, "replica-unreachable"),
         ["stopped applier"] = (fleet => fleet.NoApplier(3), HealthState.Degraded, "replica-not-replicating"),
@@ -85,7 +96,9 @@ public sealed class HealthVerdictTests
     [Fact]
     public void No_downtime_hides_a_diverged_former_primary()
     {
-        var facts = Facts(WithFormerPrimary(TestFleet.Oracle()).Downtimed(4)) with { Diverged = [TestFleet.Key(4)] };
+        var facts = Facts(
+            WithFormerPrimary(TestFleet.Oracle()).Downtimed(4).Member([4], m => m with { IsDiverged = true })
+        );
 
         var reason = Assert.Single(HealthVerdict.Judge(facts).Reasons);
 
@@ -113,6 +126,10 @@ public sealed class HealthVerdictTests
             facts with
             {
                 IsStale = true,
+            },
+            facts with
+            {
+                FailoverBlocksCommits = true,
             },
             facts with
             {
@@ -171,5 +188,6 @@ public sealed class HealthVerdictTests
         new(fleet.Topology, FailureAnalysis.Analyze(fleet.Topology, new AnalysisPolicy(), TestFleet.Now))
         {
             Candidate = TestFleet.Key(2),
+            Differences = Differences.Find(fleet.Topology, new RecoveryPolicy()),
         };
 }

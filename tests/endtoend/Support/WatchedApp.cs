@@ -244,4 +244,33 @@ public abstract class WatchedApp : IAsyncDisposable
             return false;
         }
     }
+
+    /// <summary>Changes the desired state through the API, once the app has learned it.</summary>
+    public async Task SetDesiredAsync(string json)
+    {
+        await WaitForDesiredAsync("it is learned", desired => desired.Primary is not null);
+        using var http = new HttpClient();
+        using var body = new StringContent(json, System.Text.Encoding.UTF8, "application/json");
+        using var answer = await http.PostAsync(
+            $"http://{Options.ListenAddress}/api/v2/clusters/{ClusterId}/desired",
+            body
+        );
+        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+    }
+
+    public Task WaitForDesiredAsync(string what, Func<DesiredState, bool> holds) =>
+        WaitForAsync($"of the desired state, {what}", async () => holds((await StateAsync()).Desired));
+
+    /// <summary>Waits for an entry of the audit, and returns its message.</summary>
+    public async Task<string> WaitForAuditAsync(string type)
+    {
+        string? message = null;
+        await WaitForAsync($"the audit has '{type}'", async () =>
+        {
+            var entries = Store.Audit.ListAsync(instance: null, CancellationToken.None);
+            message = (await entries.FirstOrDefaultAsync(entry => entry.Type == type))?.Message;
+            return message is not null;
+        });
+        return message!;
+    }
 }

@@ -18,6 +18,22 @@ internal sealed record Fault(FaultKind Kind, FaultTarget Target, int AfterMillis
 
     /// <summary>For <see cref="FaultKind.ClockStep"/>: the size of the step; negative for backward.</summary>
     public int StepSeconds { get; init; }
+
+    /// <summary>For <see cref="FaultKind.Restart"/> of a MySQL or MariaDB replica: what is different afterwards.</summary>
+    public Drift Drift { get; init; }
+}
+
+/// <summary>What a server's configuration file changes at a restart.</summary>
+internal enum Drift
+{
+    /// <summary>Nothing.</summary>
+    None,
+
+    /// <summary>The replica side of semi-synchronous replication is off.</summary>
+    OldSettings,
+
+    /// <summary>It has another replica's server_id, as a clone does.</summary>
+    Clone,
 }
 
 /// <summary>What a network fault does to packets.</summary>
@@ -105,4 +121,7 @@ internal enum FaultKind
 
     /// <summary>After a failover, an operator makes the old primary the primary again with SQL.</summary>
     SqlFailback,
+
+    /// <summary>A replica is left with an outdated replication password.</summary>
+    ChangedAccount,
 }

@@ -5,6 +5,11 @@ internal static class FaultDrawer
 {
     public static List<Fault> Draw(Draws draws, Round round)
     {
+        if (DrawDrift(draws, round) is { } drift)
+        {
+            return drift;
+        }
+
         var first = DrawFirst(draws, round);
         List<Fault> faults = [first];
         // These are scripts of several steps, which another fault would only cut short.
@@ -20,6 +25,26 @@ internal static class FaultDrawer
             faults.Add(DrawNext(draws, round));
         }
         return faults;
+    }
+
+    /// <summary>A replica drifts. The primary may fail after the manager has had two polls to repair that.</summary>
+    private static List<Fault>? DrawDrift(Draws draws, Round round)
+    {
+        var isPossible =
+            round.Engine != LabEngine.PostgreSql && round.Strangers.Count == 0 && round.Placement.Neighbors == 0;
+        if (!isPossible || draws.Below(4) > 0)
+        {
+            return null;
+        }
+
+        var restart = new Fault(FaultKind.Restart, FaultTarget.Replica, 0, draws.Below(3000));
+        var drift = draws.Of(
+            (round.Settings.Waiting == Waiting.Nobody ? 0 : 3, restart with { Drift = Drift.OldSettings }),
+            (round.SourceOf.Count(source => source == 0) >= 3 ? 1 : 0, restart with { Drift = Drift.Clone }),
+            (2, new Fault(FaultKind.ChangedAccount, FaultTarget.Replica, 0, null))
+        );
+        var kill = new Fault(FaultKind.Kill, FaultTarget.Primary, draws.Between(20_000, 25_000), DrawReturn(draws));
+        return drift.Drift != Drift.Clone && draws.Below(2) == 0 ? [drift, kill] : [drift];
     }
 
     private static Fault DrawFirst(Draws draws, Round round)

@@ -71,6 +71,8 @@ internal static class RoundStory
             FaultKind.ManagerKill => "the manager is killed",
             FaultKind.Partition => $"side {string.Join(" and ", fault.Sides!)} is cut off ({fault.Mode})",
             FaultKind.Pause => $"{whom} is paused",
+            FaultKind.Restart when fault.Drift != Drift.None => $"{whom} restarts with drift ({fault.Drift})",
+            FaultKind.ChangedAccount => $"{whom} has an outdated password",
             FaultKind.Restart => $"{whom} is shut down",
             FaultKind.StoreLoss => "the store is killed",
             FaultKind.ClockStep => $"the manager's clock is set by {fault.StepSeconds} s",
@@ -87,6 +89,7 @@ internal static class RoundStory
                         or FaultKind.ClockStep
                         or FaultKind.ManagerRestore
                         or FaultKind.SqlFailback
+                        or FaultKind.ChangedAccount
                     ? ""
                 : fault.BackAfterMilliseconds is { } back ? $", back after {back} ms"
                 : ", for good"

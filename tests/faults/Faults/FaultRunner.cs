@@ -59,6 +59,13 @@ internal sealed class FaultRunner(LabCluster cluster, ManagerGroup managers, Lab
             case FaultKind.Takeover:
                 _returns.Add(script.TakeOverAsync(isToFirstPrimary: false));
                 break;
+            case FaultKind.ChangedAccount when await FindAsync(fault.Target) is MySqlLabServer replica:
+                await replica.SpoilPasswordAsync();
+                Log.Add(
+                    new Strike(fault.Kind, replica.Host, RunClock.Now) { BackAt = RunClock.Now },
+                    RoundStory.Text(fault)
+                );
+                break;
             case FaultKind.SqlFailback:
                 await script.FailBackAsync();
                 break;

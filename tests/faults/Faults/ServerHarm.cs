@@ -79,6 +79,7 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
                 break;
             case FaultKind.Restart:
                 await _shutdown;
+                await DriftAsync(fault.Drift);
                 await StartAsync(story);
                 break;
             case FaultKind.Hang or FaultKind.Pause:
@@ -102,6 +103,20 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
                 fleet.LogDisk!.Free();
                 break;
         }
+    }
+
+    private async Task DriftAsync(Drift drift)
+    {
+        if (drift == Drift.None)
+        {
+            return;
+        }
+
+        string[] lines =
+            drift == Drift.Clone
+                ? [$"server-id={fleet.Servers.Last(other => round.SourceOf[other.Index] == 0).Host.Split('.')[^1]}"]
+                : ["loose-rpl-semi-sync-slave-enabled=OFF", "loose-rpl-semi-sync-replica-enabled=OFF"];
+        await ((MySqlLabServer)server).Server.AddSettingsAsync(lines);
     }
 
     private async Task StartAsync(Story story)

@@ -29,6 +29,7 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
         {
             wrongs.AddRange(FindWrongPrimary(primary));
             wrongs.AddRange(await CompareAsync(primary));
+            wrongs.AddRange(await FindDriftAsync(primary));
         }
         wrongs.AddRange(await FindAbsentAsync());
         var facts = await ReadFactsAsync(end);
@@ -243,6 +244,40 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
             }
         }
         return differing;
+    }
+
+    /// <summary>In a semi-synchronous cluster every replica was set up to acknowledge.</summary>
+    private async Task<IEnumerable<Wrong>> FindDriftAsync(LabServer primary)
+    {
+        if (cluster.Round.Settings.Waiting == Waiting.Nobody)
+        {
+            return [];
+        }
+
+        List<string> drifted = [];
+        await Waits.ForAsync(
+            async () =>
+            {
+                drifted.Clear();
+                foreach (var replica in Fleet.Servers.OfType<MySqlLabServer>().Where(s => s != primary && s.IsWell))
+                {
+                    var isNamed = cluster.Watch.Now.Any(said =>
+                        said.Verdict.Contains(replica.Address, StringComparison.Ordinal)
+                    );
+                    if (!isNamed && !await replica.AcknowledgesAsync())
+                    {
+                        drifted.Add(replica.Host);
+                    }
+                }
+
+                return drifted.Count == 0;
+            },
+            _report
+        );
+        return drifted.Select(host => new Wrong(
+            WrongKind.SilentDrift,
+            $"{host} does not acknowledge commits, and the verdict does not name it."
+        ));
     }
 
     private async Task<IEnumerable<Wrong>> FindAbsentAsync()

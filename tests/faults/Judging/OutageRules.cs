@@ -1,4 +1,5 @@
 using Ham4Db.Faults.Tests.Drawing;
+using Ham4Db.Faults.Tests.Manager;
 
 namespace Ham4Db.Faults.Tests.Judging;
 
@@ -7,6 +8,14 @@ internal static class OutageRules
 {
     public static IEnumerable<Wrong> Judge(RoundFacts facts)
     {
+        if (FindFalseSuccess(facts) is { } success)
+        {
+            yield return new Wrong(
+                WrongKind.FalseSuccess,
+                $"No commit was acknowledged after this success: {success}."
+            );
+        }
+
         var excused = HoldReasons.Excused(facts).ToList();
         foreach (var outage in facts.Outages)
         {
@@ -35,6 +44,23 @@ internal static class OutageRules
                 );
             }
         }
+    }
+
+    // A fault that begins around the promotion or later may be what stopped the commits.
+    private static RecoveryReport? FindFalseSuccess(RoundFacts facts)
+    {
+        if (
+            facts.Promotions is not [.., { IsByOperator: false } last]
+            || facts.Acknowledged.Any(row => row.Server == last.To && row.At > last.At)
+            || facts.Strikes.Skip(1).Any(strike => strike.At > last.At - Rules.InFlight)
+        )
+        {
+            return null;
+        }
+
+        return facts.Recoveries.FirstOrDefault(recovery =>
+            recovery is { Result: "succeeded" } && recovery.Successor == last.To
+        );
     }
 
     private static TimeSpan LimitOf(RoundFacts facts, Span outage)

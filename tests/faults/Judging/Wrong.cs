@@ -13,8 +13,8 @@ internal sealed record Wrong(WrongKind Kind, string Text)
                 Guarantee.G2,
             WrongKind.NeedlessFailover or WrongKind.SlowFailover => Guarantee.G3,
             WrongKind.StaleDecision => Guarantee.G4,
-            WrongKind.NoCommitAfterPromotion => Guarantee.G5,
-            WrongKind.LongOutage or WrongKind.SilentDifference => Guarantee.G7,
+            WrongKind.NoCommitAfterPromotion or WrongKind.FalseSuccess => Guarantee.G5,
+            WrongKind.LongOutage or WrongKind.SilentDifference or WrongKind.SilentDrift => Guarantee.G7,
             WrongKind.FalseHealth or WrongKind.WrongPrimary or WrongKind.SilentAbsence or WrongKind.NotFound =>
                 Guarantee.G8,
             _ => Guarantee.Lab,
@@ -86,6 +86,12 @@ internal enum WrongKind
 
     /// <summary>A replica was promoted, and clients still could not commit.</summary>
     NoCommitAfterPromotion,
+
+    /// <summary>A recovery succeeded, and its successor never acknowledged a commit although nothing else went wrong.</summary>
+    FalseSuccess,
+
+    /// <summary>A replica has lost a setting, and the verdict does not name it.</summary>
+    SilentDrift,
 
     /// <summary>Nobody could commit for too long, and no true reason was given.</summary>
     LongOutage,

@@ -12,6 +12,9 @@ internal sealed record RecoveryReport(string Kind, string Failed, string Success
 {
     public string Uid { get; init; } = "";
 
+    /// <summary>succeeded, degraded or failed; empty for a build that does not tell.</summary>
+    public string Result { get; init; } = "";
+
     public static RecoveryReport Of(JsonElement recovery) =>
         new(
             recovery.Text("kind"),
@@ -22,6 +25,7 @@ internal sealed record RecoveryReport(string Kind, string Failed, string Success
         )
         {
             Uid = recovery.Text("uid"),
+            Result = recovery.Text("result"),
         };
 
     public override string ToString() =>

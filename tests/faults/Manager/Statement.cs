@@ -16,8 +16,11 @@ internal sealed record Statement(
 {
     private const string UnfencedWords = "may still accept writes";
 
-    /// <summary>It shows no finding, no problem and no recovery.</summary>
+    /// <summary>Its verdict is healthy, or it shows no finding, no problem and no recovery.</summary>
     public bool IsHealthy { get; init; }
+
+    /// <summary>The reasons of its verdict, as JSON.</summary>
+    public string Verdict { get; init; } = "";
 
     /// <summary>It warns that a former primary may still accept writes.</summary>
     public bool WarnsOfUnfenced { get; init; }
@@ -35,13 +38,15 @@ internal sealed record Statement(
         var state = detail.GetProperty("state");
         var isRecovering = cluster.GetProperty("isRecovering").GetBoolean();
         List<string> findings = [.. cluster.Items("findings").SelectMany(Describe)];
+        var showsNothing =
+            !isRecovering
+            && findings.Count == 0
+            && cluster.GetProperty("instancesWithProblems").GetInt32() == 0
+            && !cluster.GetProperty("isStale").GetBoolean();
         return new Statement(cluster.Host("primary"), isRecovering, findings, [.. ReasonsOf(cluster, state).Distinct()])
         {
-            IsHealthy =
-                !isRecovering
-                && findings.Count == 0
-                && cluster.GetProperty("instancesWithProblems").GetInt32() == 0
-                && !cluster.GetProperty("isStale").GetBoolean(),
+            IsHealthy = cluster.Child("health").Text("state") == "healthy" || showsNothing,
+            Verdict = cluster.Child("health").Text("reasons"),
             WarnsOfUnfenced = cluster.Text("findings").Contains(UnfencedWords, StringComparison.Ordinal),
             Troubled = [.. TroubledOf(detail).Distinct().Order()],
             Diverged = [.. DivergedOf(detail).Distinct().Order()],
@@ -56,6 +61,7 @@ internal sealed record Statement(
             IsHealthy ? "healthy" : "",
             IsRecovering ? "recovering" : "",
             WarnsOfUnfenced ? $"a former primary {UnfencedWords}" : "",
+            Verdict.Contains("\"drift\"", StringComparison.Ordinal) ? "drift" : "",
             .. Findings,
             Troubled.Count > 0 ? $"problems on {string.Join(' ', Troubled)}" : "",
             Diverged.Count > 0 ? $"diverged {string.Join(' ', Diverged)}" : "",

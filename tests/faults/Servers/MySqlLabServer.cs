@@ -50,6 +50,22 @@ internal sealed class MySqlLabServer(int index, DatabaseServer server) : LabServ
                 : $"STOP REPLICA; RESET REPLICA ALL; SET GLOBAL rpl_semi_sync_source_enabled={isSemiSync}; SET GLOBAL read_only=OFF"
         );
 
+    /// <summary>Leaves it with a replication password that its source refuses.</summary>
+    public Task SpoilPasswordAsync() =>
+        ExecuteAsync(
+            IsMariaDb
+                ? "STOP SLAVE; CHANGE MASTER TO MASTER_PASSWORD='outdated'; START SLAVE"
+                : "STOP REPLICA IO_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD='outdated'; START REPLICA IO_THREAD"
+        );
+
+    /// <summary>Whether the replica side of semi-synchronous replication is on.</summary>
+    public async Task<bool> AcknowledgesAsync()
+    {
+        await using var connection = await ConnectAsync();
+        var settings = await ReadPairsAsync(connection, "SHOW GLOBAL VARIABLES LIKE 'rpl_semi_sync%enabled'");
+        return settings.GetValueOrDefault($"rpl_semi_sync_{(IsMariaDb ? "slave" : "replica")}_enabled") == "ON";
+    }
+
     /// <summary>Runs a statement as root although the server is read-only.</summary>
     public Task WriteLocallyAsync(string sql) =>
         ExecuteAsync(IsMariaDb ? sql : $"SET GLOBAL super_read_only=OFF; {sql}; SET GLOBAL super_read_only=ON");

@@ -71,6 +71,11 @@ static class InstanceRules
         new InstanceRule("disable-semi-sync-master", "Disable semi-sync on a source.", SemiSyncRules.DisableSource),
         new InstanceRule("enable-semi-sync-replica", "Enable semi-sync on a replica.", SemiSyncRules.EnableReplica),
         new InstanceRule("disable-semi-sync-replica", "Disable semi-sync on a replica.", SemiSyncRules.DisableReplica),
+        new InstanceRule(
+            OperationKind.Reconcile,
+            "Repair the differences between an instance and the desired state.",
+            ReconcileRule.Plan
+        ),
         new InstanceRule("set-read-only", "Make an instance read-only.", WriteRules.ReadOnly),
         new InstanceRule("set-writeable", "Make the cluster's primary writable.", WriteRules.Writable, Force),
         new InstanceRule(

@@ -146,6 +146,16 @@ static class LossEstimate
         {
             return ($"{why}: acknowledged transactions may be lost.", false);
         }
+        if (
+            context.Topology.Desired.Durability is { WhenTooFew: ShortfallPolicy.Degrade } desired
+            && !desired.IsConfirmedOn(old)
+        )
+        {
+            return (
+                $"{old.Key} had too few replicas, and the policy let its commits stop waiting: acknowledged transactions may be lost.",
+                false
+            );
+        }
         if (context.Policy.OldPrimaryRanUnseen || old.RanUnseen)
         {
             return (

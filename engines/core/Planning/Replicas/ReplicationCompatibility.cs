@@ -76,7 +76,7 @@ public static class ReplicationCompatibility
                 $"{(c.Channel.Length == 0 ? "the default channel" : $"channel '{c.Channel}'")} from {c.Source}"
             )
         );
-        return $"replicates from {(snapshot.OtherChannels.Count > 0 ? "several sources" : "a source over a named channel")} ({list})";
+        return $"replicates from several sources ({list})";
     }
 
     static string? WhyNot(InstanceSnapshot replica, InstanceSnapshot source, RecoveryPolicy policy)
@@ -93,9 +93,13 @@ public static class ReplicationCompatibility
         {
             return WhyNotPhysically(replica, source, policy);
         }
-        if (replica.IsMultiSource)
+        if (replica is { IsMultiSource: true, Replication: null })
         {
-            return $"it {SeveralSources(replica)}, and Ham4Db does not change the sources of such an instance";
+            return $"it has a channel from {replica.OtherChannels[0].Source}, which is outside the cluster: remove that channel first";
+        }
+        if (replica is { IsMultiSource: true, Replication.UsesGtid: false })
+        {
+            return $"it {SeveralSources(replica)}, and such an instance is moved only by GTID";
         }
         if (!source.LogBin)
         {

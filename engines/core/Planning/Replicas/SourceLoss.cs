@@ -26,7 +26,7 @@ sealed class SourceLoss
         _transactions.TryGetValue(member.Key, out var known)
             ? known
             : _transactions[member.Key] = InstanceTransactions.Of(
-                member.Snapshot,
+                OtherSources.Exclude(member.Snapshot, Failed.Snapshot),
                 ErrantTransactions.Of(Topology, member)
             );
 
@@ -42,7 +42,7 @@ sealed class SourceLoss
         {
             { IsLastCheckValid: false } => "It cannot be reached, so that it stays without a source until it is back.",
             { InMaintenance: true } => "It is under maintenance.",
-            { Snapshot.OtherChannels.Count: > 0 } => "It replicates from several sources.",
+
             { Snapshot: { Replication.UsesGtid: false, UsesPseudoGtid: false } } =>
                 "It does not use GTID, and there are no Pseudo-GTID entries: move it by hand, set AutoPseudoGTID, or switch its replication to GTID.",
             _ => null,
@@ -67,6 +67,10 @@ sealed class SourceLoss
         if (member.IsDemoted)
         {
             return "It lost its role in an earlier failover and has not rejoined.";
+        }
+        if (snapshot is { IsMultiSource: true, IsReplica: true })
+        {
+            return "It replicates from several sources.";
         }
         if (!snapshot.LogBin)
         {

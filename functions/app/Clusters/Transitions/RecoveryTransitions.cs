@@ -30,6 +30,17 @@ internal static class RecoveryTransitions
         {
             return state;
         }
+        if (
+            request.ClusterId != StartupSelfTest.ClusterId
+            && ObserveOnly.Applies(options, request.ClusterName, request.ClusterAlias)
+        )
+        {
+            return state with
+            {
+                Block = new BlockedRecovery(request.Primary, request.Code, ObserveOnly.Reason, "", now, Until: null),
+            };
+        }
+
         state = OperationGate.Abandon(
             RecoveryGate.Abandon(
                 state,

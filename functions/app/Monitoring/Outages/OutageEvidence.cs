@@ -76,7 +76,8 @@ public sealed class OutageEvidence(
             ];
         }
 
-        var beganUnseen = instance.AnsweredAt is null && outage.Since - suspicions.WatchingSince < FirstPings;
+        var wasSeen = instance.AnsweredAt is not null || instance.WasProbed;
+        var beganUnseen = !wasSeen && outage.Since - suspicions.WatchingSince < FirstPings;
         var isUnanswered = others.Exists(manager => !manager.Reaches.Contains(key) && !manager.Misses.Contains(key));
         return new PrimaryOutage
         {

@@ -21,6 +21,12 @@ internal static class InstanceSteps
         ),
         new InstanceStep(StepAction.SemiSyncSource, (run, stop) => run.Session.SetSemiSyncSourceAsync(IsOn(run), stop)),
         new InstanceStep(StepAction.SemiSyncReplica, SwitchSemiSyncReplicaAsync),
+        new InstanceStep(StepAction.SemiSyncCount, (run, stop) =>
+            run.Session.SetSemiSyncWaitCountAsync((int)Number(run), stop)
+        ),
+        new InstanceStep(StepAction.StandbyNames, (run, stop) =>
+            run.Session.SetStandbyNamesAsync(run.Step.Value, stop)
+        ),
         new InstanceStep(StepAction.ReadOnly, (run, stop) => run.Session.SetReadOnlyAsync(readOnly: true, stop)),
         new InstanceStep(StepAction.Writable, (run, stop) => run.Session.SetReadOnlyAsync(readOnly: false, stop)),
         new InstanceStep(StepAction.EndClients, (run, stop) => run.Session.KillClientConnectionsAsync(stop)),

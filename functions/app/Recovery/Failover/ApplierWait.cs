@@ -97,10 +97,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     )
     {
         var isPatient = options.DelayMasterPromotionIfSQLThreadNotUpToDate;
-        var limit =
-            isPatient ? PatientLimit
-            : conditions.IsAnotherReady ? LimitWhereAnotherIsReady
-            : Limit;
+        var limit = isPatient ? PatientLimit : Limit;
         var standstill = isPatient ? TimeSpan.FromSeconds(options.ReasonableReplicationLagSeconds) : limit;
         if (await waitAsync(Slice))
         {
@@ -132,10 +129,16 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
                     $"{problem}: it has stood at {now.Executed} for {standstill.TotalSeconds:F0} s; it was not promoted."
                 );
             }
-            if (time.GetElapsedTime(started) >= limit)
+            var waited = time.GetElapsedTime(started);
+            if (waited >= limit)
+            {
+                throw new InstanceOperationException($"{problem} within {limit}; it was not promoted.");
+            }
+
+            if (!isPatient && waited >= LimitWhereAnotherIsReady && await conditions.IsAnotherReadyAsync())
             {
                 throw new InstanceOperationException(
-                    $"{problem} within {limit}{(conditions.IsAnotherReady && !isPatient ? ", and another is ready" : "")}; it was not promoted."
+                    $"{problem} within {LimitWhereAnotherIsReady}, and another is ready; it was not promoted."
                 );
             }
         }
@@ -152,6 +155,6 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
 }
 
 /// <summary>What shortens the wait for an applier.</summary>
-/// <param name="IsAnotherReady">Another candidate could be promoted immediately.</param>
+/// <param name="IsAnotherReadyAsync">Asks whether another candidate could be promoted immediately.</param>
 /// <param name="ThrowIfPointless">Runs once a second between statements, and throws to end the wait.</param>
-public sealed record WaitConditions(bool IsAnotherReady, Action? ThrowIfPointless = null);
+public sealed record WaitConditions(Func<Task<bool>> IsAnotherReadyAsync, Action? ThrowIfPointless = null);

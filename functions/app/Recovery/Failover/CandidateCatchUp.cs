@@ -26,7 +26,10 @@ public sealed class CandidateCatchUp(
     )
     {
         await EnsureUntouchedAsync(input, snapshot, cancellationToken);
-        var conditions = new WaitConditions(IsAnotherReady: input.Plan!.Alternative is not null, throwIfPointless);
+        var conditions = new WaitConditions(
+            () => IsReadyAsync(input.Plan!.Alternative, cancellationToken),
+            throwIfPointless
+        );
         BinlogCoordinates? fetched = null;
         foreach (var step in input.Plan!.Steps.Where(s => s.Kind == PlanStepKind.CatchUp))
         {
@@ -56,6 +59,25 @@ public sealed class CandidateCatchUp(
         if (input.Plan.UsesPositions)
         {
             await place.FixAsync(input.Ticket, input.Plan.OldPrimary, candidate, fetched, cancellationToken);
+        }
+    }
+
+    // The size of a backlog says nothing about its duration, so only a replica without one counts as ready.
+    private async Task<bool> IsReadyAsync(InstanceKey? alternative, CancellationToken cancellationToken)
+    {
+        if (alternative is not { } key)
+        {
+            return false;
+        }
+
+        try
+        {
+            await using var session = await engines.For(key).OpenSessionAsync(key, DonorTimeout, cancellationToken);
+            return await session.WaitForRelayLogAppliedAsync(TimeSpan.Zero, cancellationToken);
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            return false;
         }
     }
 

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Store;
 
@@ -14,6 +15,7 @@ public sealed class DemotedPrimaryFencer(
     WriteFence fence,
     DemotionReview review,
     ReturnedReplicas returned,
+    Ham4DbOptions options,
     ILogger<DemotedPrimaryFencer> logger
 )
 {
@@ -32,7 +34,7 @@ public sealed class DemotedPrimaryFencer(
         CancellationToken cancellationToken
     )
     {
-        if (!cluster.IsDemoted(snapshot))
+        if (!cluster.IsDemoted(snapshot) || ObserveOnly.Applies(options, cluster.Topology))
         {
             return false;
         }

@@ -1,8 +1,10 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
@@ -21,6 +23,7 @@ public sealed class RejoinOldPrimary(
     RejoinByPosition byPosition,
     RejoinByRebuild bySetBack,
     AgentDirectory agents,
+    Ham4DbOptions options,
     TimeProvider time
 )
 {
@@ -454,6 +457,16 @@ public sealed class RejoinOldPrimary(
     )
     {
         var topology = await reader.ReadAsync(ticket.ClusterId, cancellationToken);
+        var (canFollow, reason) = ReplicationCompatibility.CanReplicateFrom(
+            new ClusterMember { Snapshot = mine },
+            new ClusterMember { Snapshot = theirs },
+            Policies.ForRecovery(options, topology)
+        );
+        if (!canFollow)
+        {
+            throw new InstanceOperationException($"{old.Key} cannot follow {theirs.Key}: {reason}.");
+        }
+
         // One that was pointed there before may have been told no account, or one that is refused.
         var account = mine.Replication is { User.Length: > 0, ReceiverErrorNumber: 0 }
             ? null
@@ -461,17 +474,24 @@ public sealed class RejoinOldPrimary(
         await ReadOwnStateAsync(ticket, old.Key, cancellationToken);
         await old.StopReplicationAsync(cancellationToken);
         // The replica side first: should the process die in between, the source side still tells that this was semi-synchronous.
+        var isWanted = topology.Desired.Durability.Acknowledgers > 0 || theirs.SemiSync.SourceEnabled;
         await old.SetSemiSyncReplicaAsync(
-            enabled: theirs.SemiSync.SourceEnabled || mine.SemiSync.SourceEnabled || mine.SemiSync.ReplicaEnabled,
+            enabled: isWanted || mine.SemiSync.SourceEnabled || mine.SemiSync.ReplicaEnabled,
             cancellationToken
         );
         // The source side belongs to the primary alone: on a replica the applier would wait for replicas of its own.
         await old.SetSemiSyncSourceAsync(enabled: false, cancellationToken);
         // Its own settings are kept; one that never was a replica gets those of the others.
         var tls = mine.IsReplica ? null : account?.Tls ?? ReplicationCredentialSource.FindTls(topology);
+        var channel = topology.Desired.ChannelFor(old.Key);
         await old.RepointAsync(
             theirs.Key,
-            new RepointOptions(account, Tls: tls, WasPrimary: getsOwnBack) { Position = position },
+            new RepointOptions(account, Tls: tls, WasPrimary: getsOwnBack)
+            {
+                Position = position,
+                Channel = channel.Name,
+                ChannelOptions = channel.Options,
+            },
             cancellationToken
         );
         if (start)

@@ -137,7 +137,9 @@ public sealed class RejoinReplica(
         {
             return "";
         }
-        var alone = ErrantTransactions.OfAbsentReplica(mine, theirs, promotedAt).ToString()!;
+        var alone = ErrantTransactions
+            .OfAbsentReplica(OtherSources.Exclude(mine, theirs), theirs, promotedAt)
+            .ToString()!;
         return alone.Length == 0 ? "" : $"it has transactions that {theirs.Key} never had: {alone}";
     }
 

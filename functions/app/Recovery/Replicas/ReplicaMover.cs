@@ -7,7 +7,12 @@ using Ham4Db.Functions.Recovery.Rejoin;
 namespace Ham4Db.Functions.Recovery.Replicas;
 
 /// <summary>Points one replica at its new source.</summary>
-public sealed class ReplicaMover(FencedSessionFactory guard, EngineRegistry engines, BinlogPositionMap place)
+public sealed class ReplicaMover(
+    FencedSessionFactory guard,
+    EngineRegistry engines,
+    BinlogPositionMap place,
+    AcknowledgerRescue rescue
+)
 {
     // The cluster can have no other recovery meanwhile, and its new primary may be the next to die.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
@@ -49,12 +54,13 @@ public sealed class ReplicaMover(FencedSessionFactory guard, EngineRegistry engi
             }
             try
             {
-                await replica.ChangeAsync(
+                var moving = replica.ChangeAsync(
                     RecoveryTimeline.Repoint,
                     step.Description,
                     session => MoveAsync(ticket, session, step, patience.Token, cancellationToken),
                     cancellationToken
                 );
+                await Task.WhenAll(moving, rescue.WatchAsync(moving, replica, ticket, step, cancellationToken));
                 return MoveResult.Moved;
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

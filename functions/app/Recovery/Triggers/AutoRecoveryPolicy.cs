@@ -61,6 +61,10 @@ public static class AutoRecoveryPolicy
         string clusterAlias
     )
     {
+        if (ObserveOnly.Applies(options, clusterName, clusterAlias))
+        {
+            return ObserveOnly.Reason;
+        }
         if (finding.IsSkippable)
         {
             return "It is downtimed.";

@@ -20,6 +20,8 @@ public sealed class RecoveryTrigger(
     ILogger<RecoveryTrigger> logger
 )
 {
+    private readonly HashSet<(InstanceKey Instance, AnalysisCode Code)> _recorded = [];
+
     /// <summary>Starts at most one; <paramref name="silent"/> are the replicas whose overdue heartbeats the findings rest on.</summary>
     public async Task StartAsync(
         ClusterRecord record,
@@ -33,6 +35,12 @@ public sealed class RecoveryTrigger(
         {
             return;
         }
+        if (ObserveOnly.Applies(options, record.Name, record.Alias))
+        {
+            await RecordAsync(record, topology, cancellationToken);
+            return;
+        }
+
         var now = time.GetUtcNow();
         var requests = AutoRecoveryPolicy
             .Automatic(record.Findings, options, record.Name, record.Alias)
@@ -77,6 +85,39 @@ public sealed class RecoveryTrigger(
             state.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
             || (state.ActiveOperation is not null && snapshot.IsReplica)
         );
+
+    /// <summary>Records, once for each finding, the recovery that would start if the cluster were not only observed.</summary>
+    private async Task RecordAsync(ClusterRecord record, ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        _recorded.IntersectWith(record.Findings.Select(finding => (finding.Instance, finding.Code)));
+        foreach (var finding in record.Findings.Where(finding => finding is { IsSkippable: false, IsGuessed: false }))
+        {
+            if (
+                AutoRecoveryPolicy.KindFor(finding.Action) is not { } kind
+                || _recorded.Contains((finding.Instance, finding.Code))
+                || WhyNot(Request(kind, finding, record, topology), topology) is not null
+            )
+            {
+                continue;
+            }
+
+            var policy = Policies.ForRecovery(options, topology);
+            var plan =
+                kind == RecoveryKind.DeadPrimary
+                    ? RecoveryPlanner.PlanDeadPrimary(topology, finding.Instance, policy)
+                    : RecoveryPlanner.PlanRepair(kind, topology, finding.Instance, policy);
+            var outcome = plan.IsExecutable
+                ? $"Steps: {string.Join(' ', plan.Steps.Select(step => step.Description))} Loss: {plan.Loss.Description}"
+                : $"The plan is refused: {PrepareFailover.Explain(plan)}";
+            _recorded.Add((finding.Instance, finding.Code));
+            await cluster.AuditAsync(
+                "would-recover",
+                finding.Instance,
+                $"{finding.Code}. {outcome}",
+                cancellationToken
+            );
+        }
+    }
 
     private bool IsHeldBack(RecoveryRequest request, DateTimeOffset now)
     {

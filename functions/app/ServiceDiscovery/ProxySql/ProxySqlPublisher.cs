@@ -54,6 +54,7 @@ internal sealed class ProxySqlPublisher(
             clusters
                 .Where(cluster =>
                     keys.Contains(cluster.ClusterId)
+                    && !ObserveOnly.Applies(options, cluster.Name, cluster.Alias)
                     && ClusterFilters.Matches(admin.Clusters, cluster.Name, cluster.Alias)
                 )
                 .Select(cluster =>

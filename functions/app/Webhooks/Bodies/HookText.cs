@@ -25,6 +25,7 @@ internal static class HookText
                 HookPoint.PostFailover => $"{cluster}: {hook.Subject} was repaired",
                 HookPoint.PostUnsuccessfulFailover => $"{cluster}: recovery of {hook.Subject} FAILED",
                 HookPoint.PostTakePrimary => $"{cluster}: {successor} has changed places with {hook.Subject}",
+                HookPoint.HealthChanged => $"{cluster} is {(fields.Health == "atRisk" ? "at risk" : fields.Health)}",
                 HookPoint.Test => "Ham4Db: this is a test, nothing happened",
                 _ => $"{cluster}: {hook.Point} of {hook.Subject}",
             }
@@ -38,7 +39,10 @@ internal static class HookText
             HookPoint.Detection => HookSeverity.Warning,
             HookPoint.PostUnsuccessfulFailover => HookSeverity.Bad,
             HookPoint.Test => HookSeverity.Neutral,
-            _ => hook.Fields.LostReplicas.Count > 0 ? HookSeverity.Warning : HookSeverity.Good,
+            HookPoint.HealthChanged when hook.Fields.Health == "down" => HookSeverity.Bad,
+            HookPoint.HealthChanged => hook.Fields.Health == "healthy" ? HookSeverity.Good : HookSeverity.Warning,
+            _ when hook.Fields.Result == "degraded" || hook.Fields.LostReplicas.Count > 0 => HookSeverity.Warning,
+            _ => HookSeverity.Good,
         };
 
     /// <summary>What there is to know beside the title, as names and values.</summary>
@@ -51,6 +55,7 @@ internal static class HookText
             ("Instance", hook.Subject),
             ("Finding", fields.FailureDescription),
             ("Runbook", fields.RunbookUrl.Length > 0 ? fields.RunbookUrl : fields.Runbook),
+            ("Result", fields.Result),
             ("Successor", hook.Successor),
             ("Replicas left behind", string.Join(", ", fields.LostReplicas)),
             ("Errors", string.Join(' ', fields.Errors)),

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
@@ -39,7 +41,7 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
     public static bool Wants(WebhookEndpoint endpoint, string point, string clusterName, string alias) =>
         (
             endpoint.Events.Count == 0
-                ? !HookPoint.Asks(point)
+                ? !HookPoint.Asks(point) && point != HookPoint.HealthChanged
                 : endpoint.Events.Any(name => HookPoint.Chooses(name, point))
         ) && (endpoint.Clusters.Count == 0 || ClusterFilters.Matches(endpoint.Clusters, clusterName, alias));
 
@@ -80,6 +82,28 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
             _ when recovery.Kind.ReplacesSource() => HookPoint.PostIntermediateFailover,
             _ => HookPoint.PostFailover,
         };
+
+    /// <summary>What is told of a cluster's new verdict.</summary>
+    public static HookEvent Of(ClusterRecord cluster, ClusterHealth health, DateTimeOffset at)
+    {
+        var fields = new HookFields
+        {
+            ClusterId = cluster.ClusterId,
+            FailureCluster = cluster.Name,
+            FailureClusterAlias = cluster.Alias,
+            FailureClusterDomain = cluster.Domain,
+            FailureDescription = string.Join(' ', health.Reasons.Select(reason => reason.Description)),
+            Health = JsonNamingPolicy.CamelCase.ConvertName(health.State.ToString()),
+            Actor = RecoveryRequest.AutomaticActor,
+            OrchestratorHost = Environment.MachineName,
+        };
+        return new HookEvent(
+            $"{HookPoint.HealthChanged}-{cluster.ClusterId}-{at.UtcTicks}",
+            HookPoint.HealthChanged,
+            at,
+            fields
+        );
+    }
 
     /// <summary>What is told of a detection, or of its end.</summary>
     /// <param name="point">Which of the two.</param>
@@ -180,6 +204,7 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
             ReplicaHosts = Texts(recovery.Replicas),
             RecoveryUID = recovery.Uid,
             IsSuccessful = recovery.Status == RecoveryStatus.Succeeded,
+            Result = recovery.EndedAt is null ? "" : recovery.Result.ToString().ToLowerInvariant(),
             LostReplicas = Texts(recovery.LostReplicas),
             Actor = recovery.Actor,
             Errors = recovery.Errors,

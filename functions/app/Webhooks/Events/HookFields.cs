@@ -66,6 +66,12 @@ public sealed record HookFields
     /// <summary>It did what it was for.</summary>
     public bool IsSuccessful { get; init; }
 
+    /// <summary>How a recovery ended: <c>succeeded</c>, <c>degraded</c> or <c>failed</c>. Empty for other events.</summary>
+    public string Result { get; init; } = "";
+
+    /// <summary>The cluster's verdict: <c>healthy</c>, <c>atRisk</c>, <c>degraded</c> or <c>down</c>. Only in <c>health-changed</c>.</summary>
+    public string Health { get; init; } = "";
+
     /// <summary>Replicas that were left behind.</summary>
     public IReadOnlyList<string> LostReplicas { get; init; } = [];
 

@@ -36,6 +36,9 @@ public static class HookPoint
     /// <summary>A replica has changed places with its source.</summary>
     public const string PostTakePrimary = "post-take-primary";
 
+    /// <summary>A cluster's verdict has changed. Only an endpoint that names this event is told.</summary>
+    public const string HealthChanged = "health-changed";
+
     /// <summary>Somebody tries an address.</summary>
     public const string Test = "test";
 
@@ -53,6 +56,7 @@ public static class HookPoint
         PostUnsuccessfulFailover,
         PreTakePrimary,
         PostTakePrimary,
+        HealthChanged,
     ];
 
     /// <summary>Whether what is about to happen waits for the answer.</summary>

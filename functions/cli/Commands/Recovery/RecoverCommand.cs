@@ -26,7 +26,7 @@ internal static class RecoverCommand
                 var failed = run.Parsed.GetRequiredValue(instance);
                 var path = ApiClient.Path(["recover", .. failed.Parts, .. run.Parsed.GetValue(candidate)?.Parts ?? []]);
                 await run.ShowAsync(await run.ChangeAsync(path, $"Recovering {failed}", cancellationToken), done =>
-                    run.Screen.Line(SafeText.Markup(Sentence(failed, done.Read<InstanceAddress>()), "green"))
+                    OutcomeView.Show(run.Screen, Sentence(failed, done.Read<InstanceAddress>()), done.Message)
                 );
             }
         );

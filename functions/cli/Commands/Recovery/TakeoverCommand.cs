@@ -35,7 +35,7 @@ internal static class TakeoverCommand
                 ]);
                 await run.ShowAsync(
                     await run.ChangeAsync(path, "Handing the primary's role over", cancellationToken),
-                    done => run.Screen.Line(SafeText.Markup(done.Message, "green"))
+                    done => OutcomeView.Show(run.Screen, done.Message, done.Message)
                 );
             }
         );

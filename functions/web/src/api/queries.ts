@@ -18,6 +18,12 @@ export const useCluster = (id: string) =>
 export const useCheck = (id: string) =>
   useQuery({ queryKey: ['check', id], queryFn: ({ signal }) => get<T.CheckView>(paths.cluster(id, '/check'), signal), staleTime: Infinity, gcTime: 0, retry: false });
 
+export const useDesiredState = (id: string) =>
+  useQuery({ queryKey: ['desired', id], queryFn: ({ signal }) => get<T.DesiredStateView>(paths.cluster(id, '/desired'), signal), refetchInterval: 2000, gcTime: 0 });
+
+export const useFailedSeeds = () =>
+  useQuery({ queryKey: ['failed-seeds'], queryFn: ({ signal }) => get<T.FailedSeed[]>('/failed-seeds', signal), refetchInterval: 4 * unasked, retry: false });
+
 export const useInstances = (enabled: boolean) =>
   useQuery({ queryKey: ['instances'], queryFn: ({ signal }) => get<T.InstanceView[]>('/instances', signal), enabled, staleTime: 30_000 });
 

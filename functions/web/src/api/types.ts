@@ -42,3 +42,5 @@ export type TagView = Full<Schemas['TagView']>;
 export type HoldView = Full<Schemas['HoldView']>;
 export type ClusterHealth = Full<Schemas['ClusterHealth']>;
 export type CheckView = Full<Schemas['CheckView']>;
+export type DesiredStateView = Full<Schemas['DesiredStateView']>;
+export type FailedSeed = Full<Schemas['FailedSeed']>;

@@ -12,6 +12,7 @@ import { useQueryValue } from '../common/useQueryValue';
 import { useT } from '../i18n/I18n';
 import { InstanceDrawer } from '../instance/InstanceDrawer';
 import { ClusterSettings } from './ClusterSettings';
+import { DesiredDialog } from './DesiredDialog';
 import { dataCenterColors } from './dataCenters';
 import { judgeDrop } from './drop';
 import { chosenOf, judgeGroup } from './group';
@@ -33,6 +34,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
   const [compactText, setCompact] = useQueryValue('compact');
   const [move, setMove] = useState<Move | null>(null);
   const [settings, setSettings] = useState(false);
+  const [showsDesired, setShowsDesired] = useState(false);
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set());
   const mayNot = useMay('operator');
   // A diagram that is narrower than two boxes shows nothing.
@@ -82,6 +84,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
           <Link className="nav-link" href={`/clusters/${id}/plan`}>{t('cluster.plan')}</Link>
           <Link className="nav-link" href={`/recoveries?cluster=${id}`}>{t('cluster.recoveries')}</Link>
           <Link className="nav-link" href={`/clusters/${id}/history`}>{t('cluster.history')}</Link>
+          <ActionButton role="viewer" variant="default" onClick={() => setShowsDesired(true)}>{t('desired.title')}</ActionButton>
           <ActionButton role="operator" variant="default" onClick={() => setSettings(true)}>{t('cluster.settings')}</ActionButton>
         </Group>
       </div>
@@ -107,6 +110,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
       {chosen && <InstanceDrawer cluster={cluster} address={chosen} instance={instance} onClose={() => choose('')} onMove={(i) => setMove({ group: [i], target: null })} />}
       {group.length > 0 && <SelectionBar count={group.length} onMove={() => setMove({ group, target: null })} onClear={() => setSelected(new Set())} />}
       {move && <Moves clusterId={cluster.clusterId} members={members} move={move} onTarget={(target) => setMove({ ...move, target })} onClose={closeMove} />}
+      {showsDesired && <DesiredDialog clusterId={cluster.clusterId} onClose={() => setShowsDesired(false)} />}
       {settings && <ClusterSettings detail={detail} onClose={() => setSettings(false)} />}
     </Stack>
   );

@@ -77,7 +77,7 @@ export function Headline({ detail: { cluster, state: { activeRecovery: active, l
         {!active && last && !last.acknowledgement && (
           <div className="headline-last" data-last-recovery={last.uid}>
             <Link className="link short" href={`/recoveries/${encodeURIComponent(last.uid)}`}><bdi>{clock(last.startedAt)} · {recoveryTitle(last, t)}</bdi></Link>
-            <div className="wide-only"><StatusBadge status={last.status} /> <LossBadge recovery={last} /></div>
+            <div className="wide-only"><StatusBadge status={last.result} /> <LossBadge recovery={last} /></div>
           </div>
         )}
       </div>

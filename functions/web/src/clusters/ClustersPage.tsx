@@ -9,6 +9,7 @@ import { useQueryValue } from '../common/useQueryValue';
 import { useT } from '../i18n/I18n';
 import { Unacknowledged } from '../recovery/Unacknowledged';
 import { ClusterList } from './ClusterList';
+import { FailedSeeds } from './FailedSeeds';
 import { matches, rank } from './state';
 
 const Setup = lazy(async () => ({ default: (await import('../discover/Setup')).Setup }));
@@ -18,6 +19,7 @@ export function ClustersPage() {
   return (
     <Stack>
       <Title order={1} size="h2">{t('clusters.title')}</Title>
+      <FailedSeeds />
       <Loaded query={useClusters()}>{(clusters) => <Overview clusters={clusters} />}</Loaded>
     </Stack>
   );

@@ -224,6 +224,7 @@ export const en = {
   'recovery.hooksDelivered': 'Nothing waits: everything was delivered.',
   'recovery.zero': 'noticed',
   'status.running': 'running',
+  'status.degraded': 'degraded',
   'status.succeeded': 'succeeded',
   'status.partlySucceeded': 'partly succeeded',
   'status.failed': 'failed',

@@ -225,6 +225,7 @@ export const zhCN: Messages = {
   'recovery.hooksDelivered': '没有等待：全部已送达。',
   'recovery.zero': '发现',
   'status.running': '进行中',
+  'status.degraded': '已降级',
   'status.succeeded': '成功',
   'status.partlySucceeded': '部分成功',
   'status.failed': '失败',

@@ -14,6 +14,8 @@ export function RecoveryPlanView({ plan, isDone = false, children }: { plan: Rec
   return (
     <Stack>
       {!isDone && <Outcome plan={plan} />}
+      {!isDone && plan.commits && plan.commits.outcome !== 'acknowledged' && <Alert color="orange"><Said text={plan.commits.description} /></Alert>}
+      {!isDone && plan.omissions.map((omission) => <Alert key={omission} color="orange"><Said text={omission} /></Alert>)}
       {children}
       <SimpleGrid cols={{ base: 1, lg: 2 }} spacing="xl">
         <section>

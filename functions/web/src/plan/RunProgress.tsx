@@ -20,7 +20,7 @@ export function RunProgress({ uid }: { uid: string }) {
           <Group>
             {!run.isDone && <Loader size="sm" aria-label={t('plan.running')} />}
             <Title order={3} size="h5">{run.isDone ? (run.status === 'succeeded' ? t('plan.done') : t('plan.failed')) : t('plan.running')}</Title>
-            <StatusBadge status={run.status} />
+            <StatusBadge status={run.recovery?.result ?? run.status} />
           </Group>
           {run.errors.length > 0 && <Alert color="red" title={t('recovery.errors')}><List>{run.errors.map((e) => <List.Item key={e}><Said text={e} /></List.Item>)}</List></Alert>}
           <Timeline steps={run.steps} isRunning={!run.isDone} />

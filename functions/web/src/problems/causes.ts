@@ -10,7 +10,7 @@ export interface Cause {
   same: Finding[];
   /** Replicas whose finding only follows from it. */
   cutOff: number;
-  /** It is about a primary that was replaced, which the analysis still calls a dead primary. */
+  /** It is about a primary that was replaced and is down. */
   isFormer: boolean;
 }
 
@@ -19,10 +19,10 @@ const isTop = (f: Finding) => f.isPrimary || f.isCoPrimary;
 const weight = ({ finding: f, isFormer }: Cause) => isFormer ? 1.5 : (isBroken(f) ? 4 : 0) + (f.code === 'noProblem' ? 0 : 2) + (isTop(f) ? 1 : 0);
 
 /** One entry for each cause, the worst first. */
-export function causesOf(findings: Finding[], primaryOf: (finding: Finding) => string): Cause[] {
+export function causesOf(findings: Finding[]): Cause[] {
   const causes = new Map<string, Cause>();
   for (const finding of findings.filter(isWarning)) {
-    const isFormer = finding.code === 'deadPrimaryWithoutReplicas' && keyText(finding.instance) !== primaryOf(finding);
+    const isFormer = finding.code === 'formerPrimaryDown';
     const id = [isFormer, finding.clusterId, finding.code, isBroken(finding), finding.isDowntimed, finding.warnings].join();
     if (!causes.has(id)) causes.set(id, { finding, same: [], cutOff: 0, isFormer });
     causes.get(id)!.same.push(finding);

@@ -40,7 +40,7 @@ export function RecoveriesPage() {
                     <Table.Td className="mono"><Name text={keyText(r.failed)} /></Table.Td>
                     <Table.Td className="mono">{r.successor ? <Name text={keyText(r.successor)} /> : '–'}</Table.Td>
                     <Table.Td className="tabular">{r.endedAt ? took(r, Date.parse(r.endedAt)) : '…'}</Table.Td>
-                    <Table.Td><StatusBadge status={r.status} /></Table.Td>
+                    <Table.Td><StatusBadge status={r.result} /></Table.Td>
                     <Table.Td><LossBadge recovery={r} /></Table.Td>
                     <Table.Td><Name text={r.acknowledgement?.by ?? '–'} /></Table.Td>
                   </Table.Tr>

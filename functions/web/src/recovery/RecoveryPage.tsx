@@ -34,7 +34,7 @@ function View({ detail: { recovery: r, steps } }: { detail: RecoveryDetail }) {
       <Group><Link className="link" href={`/clusters/${encodeURIComponent(r.clusterId)}`}><Name text={r.clusterAlias || r.clusterName} /></Link></Group>
       <Group>
         <Title order={1} size="h2"><Name text={recoveryTitle(r, t)} /></Title>
-        <StatusBadge status={r.status} />
+        <StatusBadge status={r.result} />
       </Group>
       <SimpleGrid cols={{ base: 1, xs: 2, md: 4 }}>
         <Fact name={t('action.reason')} value={t(r.code === 'noProblem' ? `kind.${r.kind}` : `finding.${r.code}`)} />

@@ -37,7 +37,7 @@ export function Unacknowledged() {
               <Text size="sm"><strong><Name text={r.clusterAlias || r.clusterName} /></strong> · <When at={r.startedAt} /></Text>
             </div>
             <Group gap="xs">
-              <StatusBadge status={r.status} />
+              <StatusBadge status={r.result} />
               <LossBadge recovery={r} />
               <ActionButton role="operator" variant="default" onClick={() => setUid(r.uid)}>{t('cluster.acknowledge')}</ActionButton>
             </Group>

@@ -2,6 +2,7 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Recovery;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
@@ -14,6 +15,8 @@ internal sealed class RecoveryCalls(
     TimeProvider time
 ) : ILegacyRoutes
 {
+    private const string DegradedMark = "(degraded)";
+
     public IEnumerable<LegacyRoute> Routes =>
         [
             Change("recover/{host}/{port}", RecoverAsync),
@@ -39,7 +42,7 @@ internal sealed class RecoveryCalls(
         return run switch
         {
             { Recovery.Successor: { } successor } => LegacyAnswer.Ok(
-                $"Recovery executed on {failed}",
+                string.Join(' ', Shortcomings(run).Prepend($"Recovery executed on {failed}")),
                 LegacyKey.Of(successor)
             ),
             { Recovery: { } record } when (record.Plan?.Kind ?? record.Kind) != RecoveryKind.DeadPrimary =>
@@ -100,6 +103,16 @@ internal sealed class RecoveryCalls(
         return Answer(await recoveries.RunAsync(wanted, call.Caller, call.Cancellation));
     }
 
+    private static IEnumerable<string> Shortcomings(OperationRun run)
+    {
+        if (run.Recovery is not { Result: RecoveryResult.Degraded } recovery)
+        {
+            return [];
+        }
+
+        return [DegradedMark, .. recovery.Errors, .. recovery.LostReplicas.Select(key => $"{key} was left behind.")];
+    }
+
     private static string Errors(OperationRun run) => string.Join(' ', run.Errors);
 
     private async Task<LegacyAnswer> TakeOverAsync(LegacyCall call, bool isAutomatic)
@@ -119,7 +132,7 @@ internal sealed class RecoveryCalls(
     {
         var details = run.Recovery is { } record ? RecoveryMapper.Map(record, options, time.GetUtcNow()) : null;
         return run.Recovery?.Successor is { } successor
-            ? LegacyAnswer.Ok(string.Join(' ', run.Errors.Prepend($"{successor} is the new primary.")), details)
+            ? LegacyAnswer.Ok(string.Join(' ', Shortcomings(run).Prepend($"{successor} is the new primary.")), details)
             : LegacyAnswer.Error($"No instance promoted: {Errors(run)}", details);
     }
 

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Health;
+using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery.Triggers;
@@ -25,7 +26,8 @@ internal static class StoredHealth
                 Candidate = view.Record.Outlook?.Candidate,
                 Blockers = view.Record.Outlook?.Blockers ?? [],
                 Hold = HoldOf(view, global),
-                Diverged = [.. view.State.Demoted.Where(d => d.IsInvalidated || d.AwaitsDecision).Select(d => d.Key)],
+                FailoverBlocksCommits = view.Record.Outlook?.BlocksCommits == true,
+                Differences = Differences.Find(view.Topology, view.Rules.Recovery),
                 FailedChecks = view.Record.FailedChecks,
             }
         );

@@ -1,0 +1,35 @@
+namespace Ham4Db.Core.Model;
+
+/// <summary>The source and the settings that a member should have as a replica.</summary>
+public sealed record DesiredMember : StoredRecord
+{
+    /// <summary>The member.</summary>
+    public required InstanceKey Key { get; init; }
+
+    /// <summary>Its source; null while it is a primary.</summary>
+    public InstanceKey? Source { get; init; }
+
+    /// <summary>The former primary that it still followed after it missed a change of the primary; null for none.</summary>
+    public InstanceKey? FormerSource { get; init; }
+
+    /// <summary>It is read-only.</summary>
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>The replica side of semi-synchronous replication is enabled.</summary>
+    public bool Acknowledges { get; init; }
+
+    /// <summary>The source side of semi-synchronous replication is enabled.</summary>
+    public bool WaitsForReplicas { get; init; }
+
+    /// <summary>
+    /// Its <see cref="ClusterMember.Restarts"/> when it last had these settings; null if it has yet to get them.
+    /// Another setting is an operator's decision only if this still matches.
+    /// </summary>
+    public int? ConfirmedAtRestart { get; init; }
+
+    /// <summary>The name of its replication channel; empty for the default channel.</summary>
+    public string Channel { get; init; } = "";
+
+    /// <summary>The options of that channel; null if they are unknown.</summary>
+    public ChannelOptions? Options { get; init; }
+}

@@ -1,0 +1,82 @@
+using System.Globalization;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Operations.Methods;
+using Ham4Db.Core.Reconciliation;
+
+namespace Ham4Db.Core.Operations.Rules;
+
+/// <summary>Repairs the differences between one member and the desired state, as far as that is safe.</summary>
+internal static class ReconcileRule
+{
+    public static void Plan(OperationContext context, OperationDraft draft)
+    {
+        var differences = Differences
+            .Find(context.Topology, context.Policy.Replication)
+            .Where(difference => difference.Instance == context.Instance.Key && !difference.IsRejoin())
+            .ToList();
+        var safe = differences.FindAll(difference => difference.Obstacle.Length == 0);
+        if (safe.Count == 0)
+        {
+            draft.Refuse(
+                differences is [var first, ..]
+                    ? $"{first.Description} {first.Obstacle}"
+                    : $"{context.Instance.Key} has no difference from the desired state that this operation repairs."
+            );
+        }
+
+        foreach (var difference in safe)
+        {
+            draft.Warn(difference.Description);
+            Repair(context, draft, difference.Kind);
+        }
+    }
+
+    private static void Repair(OperationContext context, OperationDraft draft, DifferenceKind kind)
+    {
+        var key = context.Instance.Key;
+        switch (kind)
+        {
+            case DifferenceKind.Durability or DifferenceKind.Shortfall:
+                SetDurability(context, draft);
+                break;
+            case DifferenceKind.Writable:
+                draft.Then(context, StepAction.ReadOnly, $"Make {key} read-only.");
+                break;
+            case DifferenceKind.WaitsForReplicas:
+                SemiSyncRules.AddSource(context, draft, StepAction.Off);
+                break;
+            case DifferenceKind.NotAcknowledging:
+                SemiSyncRules.AddReplica(context, draft, StepAction.On);
+                break;
+            case DifferenceKind.GaveUp:
+                draft.Then(context, StepAction.Start, $"Start replication on {key}.");
+                break;
+            case DifferenceKind.Credentials:
+                draft.Then(context, StepAction.RenewCredentials, $"Give {key} the cluster's replication account.");
+                break;
+            default:
+                Moves.One(context, draft, context.Instance, context.Topology.Primary!, MoveMethods.All);
+                break;
+        }
+    }
+
+    private static void SetDurability(OperationContext context, OperationDraft draft)
+    {
+        var primary = context.Instance;
+        var (_, count, names) = DurabilityDifference.Find(context.Topology, primary, context.Policy.Replication)!;
+        if (primary.Key.Engine == DatabaseEngine.PostgreSql)
+        {
+            var description = $"Set synchronous_standby_names on {primary.Key} to '{names}'.";
+            draft.Then(context, StepAction.StandbyNames, description, names);
+            return;
+        }
+
+        if (count > 0)
+        {
+            var description = $"Let commits on {primary.Key} wait for {count} of its replicas.";
+            draft.Then(context, StepAction.SemiSyncCount, description, count.ToString(CultureInfo.InvariantCulture));
+        }
+
+        SemiSyncRules.AddSource(context, draft, count > 0 ? StepAction.On : StepAction.Off);
+    }
+}

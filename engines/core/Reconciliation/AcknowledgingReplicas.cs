@@ -1,0 +1,20 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Reconciliation;
+
+/// <summary>Finds the replicas that can acknowledge a primary's commits now.</summary>
+internal static class AcknowledgingReplicas
+{
+    /// <summary>The connected direct replicas that acknowledge, or would if the primary asked them to.</summary>
+    public static List<ClusterMember> Of(ClusterTopology topology, ClusterMember primary) =>
+        [
+            .. topology
+                .ReplicasOf(primary.Key)
+                .Where(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true })
+                .Where(IsWilling),
+        ];
+
+    /// <summary>A MySQL replica decides for itself whether it acknowledges. For a standby, the primary decides.</summary>
+    public static bool IsWilling(ClusterMember replica) =>
+        replica.Key.Engine != DatabaseEngine.MySql || replica.Snapshot.SemiSync.ReplicaEnabled;
+}

@@ -1,0 +1,185 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Reconciliation;
+
+/// <summary>Learns the desired state from the cluster. Pure.</summary>
+/// <remarks>
+/// A setting that changes on a running server was changed by an operator, and is adopted. A setting that is weaker
+/// after a restart or a change of the primary has drifted, and the desired value stays. So Ham4Db repairs a setting at
+/// most once per restart, and never undoes what an operator does afterwards.
+/// </remarks>
+public static class DesiredStateLearner
+{
+    /// <summary>The desired state after this observation; the same object if nothing has changed.</summary>
+    /// <param name="stored">The desired state so far.</param>
+    /// <param name="topology">The cluster.</param>
+    /// <param name="promoted">The server that Ham4Db promoted last; null for none.</param>
+    public static DesiredState Learn(DesiredState stored, ClusterTopology topology, InstanceKey? promoted)
+    {
+        var outside = LearnOutsideSources(stored, topology);
+        var known = outside.SequenceEqual(stored.OutsideSources) ? stored : stored with { OutsideSources = outside };
+        if (topology.Primary is not { IsLastCheckValid: true, IsDemoted: false } primary)
+        {
+            return known;
+        }
+
+        var replaced = promoted == primary.Key && stored.Primary != primary.Key ? stored.Primary : null;
+        var durability = LearnDurability(stored.Durability, topology, primary);
+        var entries = stored.Members.ToDictionary(entry => entry.Key);
+        var members = topology
+            .Members.Values.Select(member =>
+                LearnMember(entries.GetValueOrDefault(member.Key), member, topology, replaced)
+            )
+            .OfType<DesiredMember>()
+            .ToList();
+        var isSame =
+            primary.Key == stored.Primary && durability == stored.Durability && members.SequenceEqual(stored.Members);
+        return isSame ? known : known with { Primary = primary.Key, Durability = durability, Members = members };
+    }
+
+    /// <summary>The desired state after an operator's request.</summary>
+    /// <param name="topology">The cluster, with its desired state so far.</param>
+    /// <param name="acknowledgers">The number of replicas that commits are to wait for; null keeps it.</param>
+    /// <param name="whenTooFew">The policy for a shortfall; null keeps it.</param>
+    public static DesiredState Change(ClusterTopology topology, int? acknowledgers, ShortfallPolicy? whenTooFew)
+    {
+        var desired = topology.Desired;
+        var durability = desired.Durability with { WhenTooFew = whenTooFew ?? desired.Durability.WhenTooFew };
+        if (acknowledgers is not { } count)
+        {
+            return desired with { Durability = durability };
+        }
+
+        var direct = desired.Members.Where(entry => entry.Source is not null && entry.Source == desired.Primary);
+        var needsMore = desired.Primary?.Engine == DatabaseEngine.MySql && direct.Count(e => e.Acknowledges) < count;
+        var enlisted = needsMore ? direct.Select(entry => entry.Key).ToHashSet() : [];
+        return desired with
+        {
+            Durability = durability with { Acknowledgers = count, IsRequested = true },
+            Members =
+            [
+                .. desired.Members.Select(entry =>
+                    enlisted.Contains(entry.Key) ? entry with { Acknowledges = true, ConfirmedAtRestart = null } : entry
+                ),
+            ],
+        };
+    }
+
+    /// <summary>The desired state that accepts the cluster as it is. Only the policy and the channels are kept.</summary>
+    public static DesiredState Adopt(DesiredState desired, ClusterTopology topology)
+    {
+        var blank = desired with
+        {
+            Durability = new DesiredDurability { WhenTooFew = desired.Durability.WhenTooFew },
+            Members = [.. desired.Members.Select(entry => entry with { Source = null, FormerSource = null })],
+        };
+        return Learn(blank, topology, promoted: null);
+    }
+
+    private static DesiredDurability LearnDurability(
+        DesiredDurability desired,
+        ClusterTopology topology,
+        ClusterMember primary
+    )
+    {
+        var settings = primary.Snapshot.SemiSync;
+        var observed = settings.CountRequired();
+
+        // Whoever releases the commits during a shortfall does so until the replicas are back.
+        var available = AcknowledgingReplicas.Of(topology, primary).Count;
+        if (available < desired.Acknowledgers)
+        {
+            desired = desired with { ConfirmedAtRestart = null };
+        }
+
+        var isAdopted = !desired.IsRequested && (observed > desired.Acknowledgers || desired.IsConfirmedOn(primary));
+        if (observed != desired.Acknowledgers && !isAdopted)
+        {
+            return desired;
+        }
+
+        desired = desired with { Acknowledgers = observed, IsRequested = false };
+        var isInForce = Math.Min(available, settings.ConnectedReplicas) >= observed;
+        if (!isInForce)
+        {
+            return desired with { ConfirmedOn = desired.ConfirmedOn ?? primary.Key };
+        }
+
+        return desired with
+        {
+            StandbyNames = settings.SynchronousStandbyNames,
+            ConfirmedOn = primary.Key,
+            ConfirmedAtRestart = primary.Restarts,
+        };
+    }
+
+    private static DesiredMember? LearnMember(
+        DesiredMember? entry,
+        ClusterMember member,
+        ClusterTopology topology,
+        InstanceKey? replaced
+    )
+    {
+        var snapshot = member.Snapshot;
+        if (snapshot.Replication is not { } channel || member.IsDemoted)
+        {
+            return entry?.Source is null ? entry : entry with { Source = null, FormerSource = null };
+        }
+
+        entry ??= new DesiredMember { Key = member.Key };
+        var takesSettings =
+            entry.Source is null || entry.ConfirmedAtRestart == member.Restarts || !HasDrifted(entry, snapshot);
+        if (takesSettings)
+        {
+            entry = entry with
+            {
+                IsReadOnly = snapshot.IsReadOnly,
+                Acknowledges = snapshot.SemiSync.ReplicaEnabled,
+                WaitsForReplicas = snapshot.SemiSync.SourceEnabled,
+                ConfirmedAtRestart = member.Restarts,
+            };
+        }
+
+        var source = topology.SourceOf(member.Key)?.Key ?? channel.Source;
+        var hasMissedChange = source == replaced && !(member.IsLastCheckValid && channel.IsRunning);
+        var isOnFormerPrimary = (hasMissedChange || source == entry.FormerSource) && source != topology.Primary!.Key;
+        return entry with
+        {
+            Source = isOnFormerPrimary ? topology.Primary!.Key : source,
+            FormerSource = isOnFormerPrimary ? source : null,
+            Channel = channel.Channel,
+            Options = channel.Options ?? entry.Options,
+        };
+    }
+
+    private static bool HasDrifted(DesiredMember entry, InstanceSnapshot snapshot) =>
+        MemberDifferences.OfSettings(entry, snapshot).Any();
+
+    // A writable server with replicas, whose source is no member, is a primary. One that cannot connect to its source
+    // may instead be the replica of a primary that has just died.
+    private static List<InstanceKey> LearnOutsideSources(DesiredState stored, ClusterTopology topology)
+    {
+        var members = topology.Members.Values;
+        var kept = stored.OutsideSources.Where(source =>
+            !topology.Members.ContainsKey(source) && members.Any(member => HasChannelFrom(member.Snapshot, source))
+        );
+        if (topology.Primary is not null)
+        {
+            return [.. kept];
+        }
+
+        var found = members
+            .Where(member => member is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, GroupName: "" } })
+            .Where(member => topology.SourceOf(member.Key) is null && topology.ReplicasOf(member.Key).Count > 0)
+            .Select(member => member.Snapshot.Replication)
+            .Where(channel => channel is { IsDetached: false, IsFailingToConnect: false })
+            .Select(channel => channel!.Source)
+            .ToList();
+
+        // Of two such servers at most one can be the primary, and nothing tells which.
+        return found.Count == 1 ? [.. kept.Union(found)] : [.. kept];
+    }
+
+    private static bool HasChannelFrom(InstanceSnapshot snapshot, InstanceKey source) =>
+        snapshot.Replication?.Source == source || snapshot.OtherChannels.Any(channel => channel.Source == source);
+}

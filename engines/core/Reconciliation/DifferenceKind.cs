@@ -1,0 +1,35 @@
+namespace Ham4Db.Core.Reconciliation;
+
+/// <summary>How a member differs from the desired state.</summary>
+public enum DifferenceKind
+{
+    /// <summary>The primary's commits wait for another number of replicas, or for standbys that are not there.</summary>
+    Durability,
+
+    /// <summary>The primary's commits wait for more replicas than can acknowledge them.</summary>
+    Shortfall,
+
+    /// <summary>A replica is writable.</summary>
+    Writable,
+
+    /// <summary>A replica does not acknowledge commits.</summary>
+    NotAcknowledging,
+
+    /// <summary>A replica waits for acknowledgements of its own.</summary>
+    WaitsForReplicas,
+
+    /// <summary>A replica has used up its attempts to reconnect, and its source is back.</summary>
+    GaveUp,
+
+    /// <summary>A replica's source refuses its login.</summary>
+    Credentials,
+
+    /// <summary>A replica follows a former primary that has rejoined the cluster.</summary>
+    FormerSource,
+
+    /// <summary>A replica follows a former primary that has not rejoined the cluster.</summary>
+    LeftBehind,
+
+    /// <summary>A former primary is not a replica yet.</summary>
+    FormerPrimary,
+}

@@ -1,0 +1,104 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+
+namespace Ham4Db.Core.Reconciliation;
+
+/// <summary>A difference in the primary's durability, with the setting that repairs it.</summary>
+/// <param name="Difference">The difference.</param>
+/// <param name="Count">The number of replicas that commits should wait for now.</param>
+/// <param name="StandbyNames">The same as PostgreSQL's synchronous_standby_names; empty elsewhere.</param>
+internal sealed record DurabilityDifference(Difference Difference, int Count, string StandbyNames)
+{
+    // Until a replica has caught up, it does not hold the commits that nobody acknowledged.
+    private const long CaughtUpLagSeconds = 1;
+
+    /// <summary>The difference on a primary that answers; null for none.</summary>
+    public static DurabilityDifference? Find(ClusterTopology topology, ClusterMember primary, RecoveryPolicy policy)
+    {
+        var (key, desired, settings) = (primary.Key, topology.Desired.Durability, primary.Snapshot.SemiSync);
+        var (wanted, observed) = (desired.Acknowledgers, settings.CountRequired());
+        var replicas = AcknowledgingReplicas.Of(topology, primary);
+        var mayDegrade = MayDegrade(topology, policy);
+        var description = $"Commits on {key} wait for {observed} of its replicas, and the desired state is {wanted}.";
+
+        if (observed > wanted && desired.IsRequested)
+        {
+            return Repair(DifferenceKind.Durability, wanted, "");
+        }
+
+        if (settings.ConnectedReplicas < observed)
+        {
+            description =
+                $"Commits on {key} wait for {observed} of its replicas, and {settings.ConnectedReplicas} acknowledge them.";
+            if (replicas.Count < observed)
+            {
+                return Repair(DifferenceKind.Shortfall, replicas.Count, WhyNotDegrade(topology, primary, mayDegrade));
+            }
+
+            // A list that has been in force on this primary is the operator's choice of standbys.
+            var mayNameOthers = key.Engine == DatabaseEngine.PostgreSql && (mayDegrade || desired.ConfirmedOn != key);
+            return mayNameOthers ? Repair(DifferenceKind.Shortfall, observed, "") : null;
+        }
+
+        if (observed >= wanted)
+        {
+            return null;
+        }
+
+        var ready = replicas.Count(IsCaughtUp);
+        var count = mayDegrade ? Math.Min(wanted, ready) : wanted;
+        var obstacle = (settings.IsAvailable, ready >= count && count > observed) switch
+        {
+            (false, _) => $"{key} has no semi-synchronous plugin loaded.",
+            (_, false) => $"Only {ready} of its replicas can acknowledge and have caught up.",
+            _ => "",
+        };
+        return Repair(DifferenceKind.Durability, count, obstacle);
+
+        DurabilityDifference Repair(DifferenceKind kind, int target, string reason) =>
+            new(new Difference(key, kind, description, reason), target, NamesFor(primary, desired, replicas, target));
+    }
+
+    /// <summary>Whether commits may stop waiting while too few replicas can acknowledge them.</summary>
+    public static bool MayDegrade(ClusterTopology topology, RecoveryPolicy policy) =>
+        topology.Desired.Durability.WhenTooFew == ShortfallPolicy.Degrade && policy.DataLoss != DataLossPolicy.Require;
+
+    private static bool IsCaughtUp(ClusterMember replica) =>
+        replica.Snapshot.LagSeconds - replica.Snapshot.Replication!.DelaySeconds <= CaughtUpLagSeconds;
+
+    // Commits that wait are what fences a primary on the minority side of a partition.
+    private static string WhyNotDegrade(ClusterTopology topology, ClusterMember primary, bool mayDegrade)
+    {
+        if (!mayDegrade)
+        {
+            return $"The policy is to block. To release the commits, run 'ham4db desired {topology.ClusterId} --acknowledgers 0'.";
+        }
+
+        var silent = topology.Members.Values.Count(m => m is { IsLastCheckValid: false, RefusesConnections: false });
+        return silent * 2 > topology.Members.Count
+            ? $"Most members are silent, and may have replaced {primary.Key}."
+            : "";
+    }
+
+    private static string NamesFor(
+        ClusterMember primary,
+        DesiredDurability desired,
+        List<ClusterMember> replicas,
+        int count
+    )
+    {
+        if (primary.Key.Engine != DatabaseEngine.PostgreSql || count == 0)
+        {
+            return "";
+        }
+
+        var current = primary.Snapshot.SemiSync.SynchronousStandbyNames;
+        var list = Model.StandbyNames.Parse(current.Length > 0 ? current : desired.StandbyNames);
+        var streaming = replicas.ConvertAll(replica => replica.Snapshot.SemiSync.StandbyName);
+        var names =
+            streaming.Count(list.Includes) >= count
+                ? list.Names
+                : [.. list.Names.Union(streaming, StringComparer.OrdinalIgnoreCase)];
+        return new StandbyNames(list.Count == 0 ? "ANY" : list.Method, count, names).ToString();
+    }
+}

@@ -1,0 +1,120 @@
+using System.Text.RegularExpressions;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+
+namespace Ham4Db.Core.Reconciliation;
+
+/// <summary>The part of <see cref="Differences"/> that concerns the members other than the primary.</summary>
+internal static partial class MemberDifferences
+{
+    private const int AccessDenied = 1045;
+
+    public static IEnumerable<Difference> Of(
+        ClusterMember member,
+        DesiredMember? entry,
+        ClusterTopology topology,
+        RecoveryPolicy policy
+    )
+    {
+        var (key, primary) = (member.Key, topology.Primary!);
+        if (member.IsDemoted)
+        {
+            var description = $"The former primary {key} does not replicate from {primary.Key}.";
+            yield return new(key, DifferenceKind.FormerPrimary, description, WhyNotFollow(member, primary, policy));
+            yield break;
+        }
+
+        if (member is not { IsLastCheckValid: true, Snapshot: { GroupName: "", Replication: { } channel } })
+        {
+            yield break;
+        }
+
+        if (IsLeftBehind(member, topology))
+        {
+            var obstacle = primary.Snapshot.IsReadOnly ? $"The primary {primary.Key} is read-only." : "";
+            yield return new(key, DifferenceKind.LeftBehind, $"{key} missed the change to {primary.Key}.", obstacle);
+            yield break;
+        }
+
+        if (entry?.Source is null || topology.IsCoPrimary(key))
+        {
+            yield break;
+        }
+
+        foreach (var difference in OfSettings(entry, member.Snapshot))
+        {
+            yield return difference;
+        }
+
+        if (entry.FormerSource is { } former)
+        {
+            var description = $"{key} still replicates from the former primary {former}.";
+            yield return new(key, DifferenceKind.FormerSource, description, WhyNotFollow(member, primary, policy));
+        }
+
+        if (HasGivenUp(channel) && topology.SourceOf(key) is { IsLastCheckValid: true })
+        {
+            yield return new(key, DifferenceKind.GaveUp, $"{key} has given up reconnecting to {channel.Source}.");
+        }
+
+        if (channel is { ReceiverErrorNumber: AccessDenied, IsConnected: false })
+        {
+            yield return new(key, DifferenceKind.Credentials, $"{channel.Source} refuses the login of {key}.");
+        }
+    }
+
+    /// <summary>The settings that are weaker than desired. Only MySQL and MariaDB lose settings in a restart.</summary>
+    public static IEnumerable<Difference> OfSettings(DesiredMember entry, InstanceSnapshot snapshot)
+    {
+        var key = snapshot.Key;
+        if (key.Engine != DatabaseEngine.MySql)
+        {
+            yield break;
+        }
+
+        if (entry.IsReadOnly && !snapshot.IsReadOnly)
+        {
+            yield return new(key, DifferenceKind.Writable, $"The replica {key} is writable.");
+        }
+
+        if (!entry.WaitsForReplicas && snapshot.SemiSync.SourceEnabled)
+        {
+            yield return new(key, DifferenceKind.WaitsForReplicas, $"The replica {key} waits for acknowledgements.");
+        }
+
+        if (entry.Acknowledges && !snapshot.SemiSync.ReplicaEnabled)
+        {
+            var obstacle = snapshot.SemiSync.IsAvailable ? "" : $"{key} has no semi-synchronous plugin loaded.";
+            yield return new(key, DifferenceKind.NotAcknowledging, $"{key} does not acknowledge commits.", obstacle);
+        }
+    }
+
+    // A replica that was detached, or is under maintenance, stays behind on purpose.
+    private static bool IsLeftBehind(ClusterMember member, ClusterTopology topology)
+    {
+        var channel = member.Snapshot.Replication!;
+        if (member.InMaintenance || channel.IsDetached || topology.IsDescendantOf(member.Key, topology.Primary!.Key))
+        {
+            return false;
+        }
+
+        return topology.SourceOf(member.Key) is { } source
+            ? source.IsDemoted
+            : !channel.IsConnected && member.Downtime?.Reason == Downtime.LostInRecovery;
+    }
+
+    // The last snapshot of a server that is down says nothing about the version with which it will return.
+    private static string WhyNotFollow(ClusterMember member, ClusterMember primary, RecoveryPolicy policy)
+    {
+        var (can, reason) = ReplicationCompatibility.CanReplicateFrom(member, primary, policy);
+        return can || !member.IsLastCheckValid ? "" : $"{member.Key} cannot follow {primary.Key}: {reason}.";
+    }
+
+    /// <summary>Whether the receiver stopped after its last attempt to connect, and not by an operator's command.</summary>
+    public static bool HasGivenUp(ReplicationStatus channel) =>
+        channel is { Receiver: ReplicationThreadState.Stopped, IsFailingToConnect: true }
+        && LastAttempt().IsMatch(channel.ReceiverError);
+
+    [GeneratedRegex(@"attempt (?<count>\d+)/\k<count>\b", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 100)]
+    private static partial Regex LastAttempt();
+}

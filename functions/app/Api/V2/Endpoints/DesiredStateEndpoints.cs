@@ -1,0 +1,151 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Store;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace Ham4Db.Functions.Api.V2.Endpoints;
+
+/// <summary>Shows and changes the desired state of a cluster.</summary>
+internal sealed class DesiredStateEndpoints(
+    FleetLookup lookup,
+    FleetStore store,
+    TopologyReader reader,
+    Audit audit,
+    Ham4DbOptions options
+) : IEndpointGroup
+{
+    // The monitor stores what it learns at any time, so a change may have to be made again on top of that.
+    private const int Attempts = 3;
+
+    public void Map(RouteGroupBuilder group)
+    {
+        group
+            .MapGet("/clusters/{id}/desired", GetAsync)
+            .Named(
+                "GetDesiredState",
+                "The desired state of a cluster, and the differences from it.",
+                new() { Answer = typeof(DesiredStateView) }
+            );
+        group
+            .MapPost("/clusters/{id}/desired", ChangeAsync)
+            .Named(
+                "ChangeDesiredState",
+                "Changes the desired durability of a cluster, or accepts the cluster as it is.",
+                new() { Answer = typeof(DesiredStateView), Body = typeof(DesiredStateBody) }
+            );
+    }
+
+    private async Task<IResult> GetAsync(string id, HttpContext context, CancellationToken cancellationToken)
+    {
+        var record = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
+        return await ShowAsync(record.ClusterId, cancellationToken);
+    }
+
+    private async Task<IResult> ChangeAsync(string id, HttpContext context, CancellationToken cancellationToken)
+    {
+        var clusterId = (await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken)).ClusterId;
+        var example = "{\"acknowledgers\":1,\"whenTooFew\":\"degrade\"}";
+        var body = await V2Body.ReadAsync<DesiredStateBody>(context.Request, example, none: null, cancellationToken);
+        var caller = context.Caller();
+        for (var attempt = 1; attempt <= Attempts; attempt++)
+        {
+            var state = await store.States.GetAsync(clusterId, cancellationToken);
+            var members = await store.Members.ListAsync(clusterId, cancellationToken);
+            var desired = Change(reader.Compose(clusterId, members, state), body);
+            var isSet = await CallClusterEntity.CallAsync<bool>(
+                caller.Client,
+                clusterId,
+                ClusterOperations.SetDesiredState,
+                new SetDesiredState(desired, state.Epoch),
+                cancellationToken
+            );
+            if (isSet)
+            {
+                await audit.WriteAsync(
+                    "desired-state",
+                    clusterId,
+                    desired.Primary,
+                    caller,
+                    Describe(desired.Durability)
+                );
+                return await ShowAsync(clusterId, cancellationToken);
+            }
+        }
+
+        throw new OperationException(
+            OperationError.Conflict,
+            "The desired state was not changed, because a recovery or an operation is running. Try again."
+        );
+    }
+
+    private DesiredState Change(ClusterTopology topology, DesiredStateBody body)
+    {
+        if (
+            body
+            is { Acknowledgers: null, WhenTooFew: null, Adopt: not true }
+                or { Acknowledgers: not null, Adopt: true }
+        )
+        {
+            throw OperationException.Invalid("Give whenTooFew (block or degrade), and either acknowledgers or adopt.");
+        }
+
+        if (topology.Primary is not { } primary || (body.Adopt == true && !primary.IsLastCheckValid))
+        {
+            throw OperationException.Refused("The cluster has no primary that answers.");
+        }
+
+        var replicas = topology.ReplicasOf(primary.Key).Count;
+        if (body.Acknowledgers < 0 || body.Acknowledgers > replicas)
+        {
+            throw OperationException.Invalid(
+                $"acknowledgers must be from 0 to {replicas}, the number of direct replicas."
+            );
+        }
+
+        if (WhyNot(topology, primary.Snapshot, body) is { } reason)
+        {
+            throw OperationException.Refused(reason);
+        }
+
+        var desired = DesiredStateLearner.Change(topology, body.Acknowledgers, body.WhenTooFew);
+        return body.Adopt == true ? DesiredStateLearner.Adopt(desired, topology) : desired;
+    }
+
+    private string? WhyNot(ClusterTopology topology, InstanceSnapshot primary, DesiredStateBody body)
+    {
+        var setsDurability = body.Acknowledgers is not null || body.WhenTooFew == ShortfallPolicy.Degrade;
+        var isRequired = Policies.DataLossOf(options, topology) == DataLossPolicy.Require;
+        return body switch
+        {
+            _ when setsDurability && primary.Key.Engine == DatabaseEngine.OpenGauss =>
+                "Ham4Db does not change the settings of openGauss.",
+            { Acknowledgers: not null } when ObserveOnly.Applies(options, topology) => ObserveOnly.Reason,
+            { Acknowledgers: > 0 } when !primary.SemiSync.IsAvailable =>
+                $"{primary.Key} has no semi-synchronous plugin loaded.",
+            { Acknowledgers: > 1 } when primary.Flavor == ServerFlavor.MariaDb =>
+                "MariaDB waits for at most one replica.",
+            { WhenTooFew: ShortfallPolicy.Degrade } when isRequired =>
+                "DataLossPolicy is require, so the cluster cannot degrade to asynchronous replication.",
+            _ => null,
+        };
+    }
+
+    private async Task<IResult> ShowAsync(string clusterId, CancellationToken cancellationToken)
+    {
+        var topology = await reader.ReadAsync(clusterId, cancellationToken);
+        var differences = Differences.Find(topology, Policies.ForRecovery(options, topology));
+        return TypedResults.Json(new DesiredStateView(clusterId, topology.Desired, differences), V2Json.Options);
+    }
+
+    private static string Describe(DesiredDurability durability) =>
+        $"Commits are to wait for {durability.Acknowledgers} replicas; with fewer, the policy is {durability.WhenTooFew.ToString().ToLowerInvariant()}.";
+}

@@ -1,0 +1,34 @@
+using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Store;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace Ham4Db.Functions.Api.V2.Endpoints;
+
+/// <summary>The configured seeds that could not be discovered.</summary>
+internal sealed class SeedEndpoints(FleetStore store, Ham4DbOptions options) : IEndpointGroup
+{
+    public void Map(RouteGroupBuilder group) =>
+        group
+            .MapGet("/failed-seeds", ListAsync)
+            .Named("ListFailedSeeds", "The entries of DiscoverySeeds that cannot be reached or logged in to.");
+
+    public async Task<JsonHttpResult<List<FailedSeed>>> ListAsync(CancellationToken cancellationToken)
+    {
+        var failed = await store.FailedSeeds.ListAsync(cancellationToken);
+        var directory = await store.Directory.GetRecentAsync(cancellationToken);
+        var configured = options
+            .DiscoverySeeds.Select(seed =>
+                DiscoverySeed.TryParse(seed, options.DefaultInstancePort, out var key) ? key : default
+            )
+            .ToHashSet();
+        return TypedResults.Json(
+            failed.FindAll(seed => configured.Contains(seed.Key) && !directory.Contains(seed.Key)),
+            V2Json.Options
+        );
+    }
+}

@@ -1,0 +1,20 @@
+using Ham4Db.Functions.Inventory;
+
+namespace Ham4Db.Functions.Configuration;
+
+/// <summary>The mode in which Ham4Db changes nothing on a cluster's servers.</summary>
+public static class ObserveOnly
+{
+    /// <summary>The reason that every refusal gives.</summary>
+    public const string Reason =
+        "This cluster is only observed: remove it from ObserveOnlyClusterFilters to allow changes.";
+
+    /// <summary>Whether the mode applies to the cluster with these names.</summary>
+    public static bool Applies(Ham4DbOptions options, string name, string alias) =>
+        ClusterFilters.Matches(options.ObserveOnlyClusterFilters, name, alias);
+
+    /// <summary>Whether the mode applies to a cluster.</summary>
+    public static bool Applies(Ham4DbOptions options, ClusterTopology topology) =>
+        options.ObserveOnlyClusterFilters.Count > 0
+        && ClusterNames.Of(options, topology).AreChosenBy(options.ObserveOnlyClusterFilters);
+}

@@ -1,0 +1,44 @@
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Store.Caches;
+using Ham4Db.Functions.Webhooks.Events;
+using Microsoft.DurableTask.Client;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>Tells the webhooks that ask for it when a cluster's verdict changes.</summary>
+public sealed class HealthAnnouncer(
+    MonitoredCluster cluster,
+    HookEvents hooks,
+    GlobalSwitchCache globalSwitch,
+    Ham4DbOptions options,
+    TimeProvider time
+)
+{
+    /// <summary>Runs after each evaluation of the cluster.</summary>
+    public async Task RunAsync(
+        ClusterRecord record,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        // A recovery has events of its own.
+        var state = cluster.State;
+        if (state.ActiveRecovery is not null || !hooks.AreWanted(HookPoint.HealthChanged, record.Name, record.Alias))
+        {
+            return;
+        }
+
+        var now = time.GetUtcNow();
+        var view = new ClusterView(record, topology, state, new Heartbeat(now, "", 0), options, now);
+        var health = StoredHealth.Of(view, await globalSwitch.ReadAsync(cancellationToken));
+        if (health.State != state.AnnouncedHealth)
+        {
+            var announcement = new HealthAnnouncement(health.State, HookEvents.Of(record, health, now));
+            await cluster.SignalAsync(client, ClusterOperations.AnnounceHealth, announcement, cancellationToken);
+        }
+    }
+}

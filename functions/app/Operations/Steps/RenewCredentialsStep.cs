@@ -1,0 +1,47 @@
+using Ham4Db.Core.Operations;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Replicas;
+
+namespace Ham4Db.Functions.Operations.Steps;
+
+/// <summary>Gives a replica whose login is refused the cluster's replication account.</summary>
+internal sealed class RenewCredentialsStep(TopologyReader reader, ReplicationCredentialSource credentials)
+    : IOperationStep
+{
+    private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(5);
+
+    public string Action => StepAction.RenewCredentials;
+
+    public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
+    {
+        var key = run.Step.Target;
+        var topology = await reader.ReadAsync(run.Ticket.ClusterId, cancellationToken);
+        var connected = topology.Members.Values.Where(m => m.Snapshot.Replication is not { IsConnected: false });
+        var account = await credentials.FindAsync(
+            new ClusterTopology(topology.ClusterId, connected),
+            cancellationToken
+        );
+        if (account is null || topology.SourceOf(key) is not { } source)
+        {
+            throw new InstanceOperationException(
+                $"No replication account is known for {key}. Set MySQLReplicationUser and MySQLReplicationPassword."
+            );
+        }
+
+        // The replica's password cannot be read back, so it is replaced only by one that works.
+        await run.Engines.For(key).Access!.LogInAsReplicaAsync(source.Key, account, LoginTimeout, cancellationToken);
+        await run.ProbeTargetAsync(cancellationToken);
+        await run.Session.StopReplicationAsync(cancellationToken);
+        var status = (await run.ProbeTargetAsync(cancellationToken)).Replication!;
+        var options = new RepointOptions(account) { Position = status.UsesGtid ? null : status.Executed };
+        try
+        {
+            await run.Session.RepointAsync(source.Key, options, cancellationToken);
+        }
+        finally
+        {
+            await run.Session.StartReplicationAsync(cancellationToken);
+        }
+    }
+}

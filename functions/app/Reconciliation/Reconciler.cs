@@ -1,0 +1,141 @@
+using Ham4Db.Core.Operations;
+using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Store.Caches;
+using Microsoft.DurableTask.Client;
+
+namespace Ham4Db.Functions.Reconciliation;
+
+/// <summary>Stores what a cluster teaches about its desired state, and starts the repair of each safe difference.</summary>
+/// <remarks>
+/// A repair of settings is the operation <c>reconcile</c>. Like any operation it plans again on fresh probes, runs under
+/// the cluster's epoch and locks, and gives way to a recovery.
+/// </remarks>
+public sealed class Reconciler(
+    MonitoredCluster cluster,
+    Rejoins rejoins,
+    StartThrottle starts,
+    GlobalSwitchCache globalSwitch,
+    Ham4DbOptions options,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan StoreAgain = TimeSpan.FromMilliseconds(500);
+
+    private readonly RepairSchedule _schedule = new(time);
+
+    /// <summary>Runs after each evaluation of the cluster.</summary>
+    public async Task RunAsync(ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        await rejoins.AcceptPromotedAsync(topology, client, cancellationToken);
+        if (cluster.State.ActiveRecovery is not null)
+        {
+            return;
+        }
+
+        var isStored = ReferenceEquals(topology.Desired, cluster.State.Desired);
+        if (!isStored && starts.May("desired", StoreAgain))
+        {
+            var change = new SetDesiredState(topology.Desired, cluster.State.Epoch);
+            await cluster.SignalAsync(client, ClusterOperations.SetDesiredState, change, cancellationToken);
+        }
+
+        var differences = Differences.Find(topology, Policies.ForRecovery(options, topology));
+        var safe = differences.Where(difference => difference.Obstacle.Length == 0).ToList();
+        _schedule.Keep(safe);
+        foreach (var difference in safe)
+        {
+            if (ObserveOnly.Applies(options, topology))
+            {
+                await RecordAsync(difference, cancellationToken);
+            }
+            else if (difference.IsRejoin())
+            {
+                await rejoins.StartAsync(difference, topology, client, cancellationToken);
+            }
+            else if (await MayRepairAsync(difference, topology, isStored, cancellationToken))
+            {
+                await RepairAsync(difference, topology, client, cancellationToken);
+            }
+        }
+    }
+
+    private async Task<bool> MayRepairAsync(
+        Difference difference,
+        ClusterTopology topology,
+        bool isStored,
+        CancellationToken cancellationToken
+    )
+    {
+        // A shortfall must be in the store before commits stop waiting, so that a later failover claims no safety.
+        // A replica that restarts within the tolerance costs no durability.
+        var isShortfall = difference.Kind == DifferenceKind.Shortfall;
+        var delay = isShortfall ? Policies.ForGate(options, topology, isWithoutStore: false).Tolerance : TimeSpan.Zero;
+        if (
+            cluster.State.ActiveOperation is not null
+            || (isShortfall && !isStored)
+            || !_schedule.IsDue(difference, delay)
+        )
+        {
+            return false;
+        }
+
+        if (topology.Desired.Durability.IsRequested)
+        {
+            return true;
+        }
+
+        var key = difference.Instance;
+        return ClusterNames.Of(options, topology).AreChosenBy(options.RecoverMasterClusterFilters)
+            && !HostFilters.Matches(options.RecoveryIgnoreHostnameFilters, key.Host, key.Port)
+            && !cluster.State.AreRecoveriesDisabled
+            && !(await globalSwitch.ReadAsync(cancellationToken)).AreRecoveriesDisabled;
+    }
+
+    private async Task RepairAsync(
+        Difference difference,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = new OperationRequest
+        {
+            Kind = OperationKind.Reconcile,
+            ClusterId = cluster.Id,
+            Instance = difference.Instance,
+        };
+        var name = ClusterNames.Of(options, topology).Name;
+        var order = new OperationOrder(Guid.NewGuid().ToString("N"), request, name, RecoveryRequest.AutomaticActor);
+        var isStarted = await starts.StartAsync(
+            OperateCluster.InstanceId(cluster.Id),
+            DurableNames.OperateCluster,
+            order,
+            client,
+            cancellationToken,
+            StoreAgain
+        );
+        if (isStarted)
+        {
+            _schedule.NoteAttempt(difference);
+            var message = $"{difference.Description} Operation {order.Uid} repairs that.";
+            await cluster.AuditAsync(OperationKind.Reconcile, difference.Instance, message, cancellationToken);
+        }
+    }
+
+    private async Task RecordAsync(Difference difference, CancellationToken cancellationToken)
+    {
+        if (_schedule.IsNew(difference))
+        {
+            _schedule.NoteAttempt(difference);
+            await cluster.AuditAsync("would-repair", difference.Instance, difference.Description, cancellationToken);
+        }
+    }
+}

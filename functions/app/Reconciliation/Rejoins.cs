@@ -1,0 +1,123 @@
+using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Rejoin;
+using Ham4Db.Functions.Recovery.Triggers;
+
+namespace Ham4Db.Functions.Reconciliation;
+
+/// <summary>The repairs that complete a change of the primary: for former primaries, and for replicas that missed it.</summary>
+public sealed class Rejoins(
+    MonitoredCluster cluster,
+    StartThrottle starts,
+    EngineRegistry engines,
+    ReturnedReplicas returned
+)
+{
+    // What kept a replica from following may have gone.
+    private static readonly TimeSpan ReplicaAgain = TimeSpan.FromSeconds(20);
+
+    /// <summary>Starts the rejoin of a member, unless it is running or waits for an operator.</summary>
+    public async Task StartAsync(
+        Difference difference,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var member = topology.Members[difference.Instance];
+        var isReplica = difference.Kind == DifferenceKind.LeftBehind;
+        var uid = isReplica ? cluster.State.LastRecovery?.Uid : FindDemotion(member, topology.Primary!)?.RecoveryUid;
+        if (uid is null)
+        {
+            return;
+        }
+
+        var ticket = new FencingToken(cluster.Id, uid, cluster.State.Epoch);
+        await starts.StartAsync(
+            RejoinInstance.InstanceId(cluster.Id, member.Key),
+            DurableNames.RejoinInstance,
+            new RejoinRequest(ticket, member.Key, topology.Primary!.Key) { IsReplica = isReplica },
+            client,
+            cancellationToken,
+            isReplica ? ReplicaAgain : null
+        );
+    }
+
+    /// <summary>Ends the demotion of a server that somebody else has made a replica and then the primary.</summary>
+    public async Task AcceptPromotedAsync(
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = cluster.State;
+        returned.Note(topology, state);
+        foreach (var demoted in state.Demoted.Where(returned.Contains))
+        {
+            if (
+                topology.Members.GetValueOrDefault(demoted.Key)
+                    is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: false } }
+                && starts.May($"promoted:{demoted.Key}")
+            )
+            {
+                await cluster.SignalAsync(
+                    client,
+                    ClusterOperations.ReportRejoin,
+                    new RejoinReport(demoted.Key, "", ""),
+                    cancellationToken
+                );
+            }
+        }
+    }
+
+    private DemotedInstance? FindDemotion(ClusterMember member, ClusterMember primary) =>
+        cluster.State.Demoted.FirstOrDefault(demoted =>
+            demoted.Matches(member.Snapshot)
+            && !demoted.IsReplacedBy(member.Snapshot)
+            && MayRejoin(demoted, member, primary)
+        );
+
+    private bool MayRejoin(DemotedInstance demoted, ClusterMember member, ClusterMember primary)
+    {
+        // What it alone has does not stand in the way of one that is set back: that is counted there.
+        var setBack = engines.For(member.Key).SetBack;
+        // A candidate that died while it was promoted was last seen as a replica, and may be a primary on its disk.
+        var mayBePrimary = !member.Snapshot.IsReplica || !member.IsLastCheckValid;
+        if (
+            mayBePrimary
+            && !demoted.AwaitsDecision
+            && setBack is not null
+            && setBack.WhyNot(member.Key) is null
+            && (
+                member.IsLastCheckValid
+                || demoted.IsBegun
+                || demoted.ApprovalUid.Length > 0
+                || setBack.BringsBackWhatIsDown
+            )
+        )
+        {
+            return true;
+        }
+        // It is seen, and kept as it is until somebody has decided.
+        if (
+            demoted.AwaitsDecision
+            && (demoted.FilteredBy is not null || member.Snapshot.Condition?.State == ServerState.Fenced)
+        )
+        {
+            return false;
+        }
+        if (demoted is { FilteredBy: not null, ApprovalUid.Length: > 0 })
+        {
+            return member.IsLastCheckValid;
+        }
+        // Somebody may have dealt with the transactions that it had alone.
+        return member.IsLastCheckValid
+            && (
+                !demoted.IsInvalidated
+                || ErrantTransactions.AreDealtWith(member.Snapshot, primary.Snapshot, demoted.PromotedAt)
+            );
+    }
+}

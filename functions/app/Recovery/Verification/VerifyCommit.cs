@@ -1,0 +1,81 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.Store;
+using Microsoft.Azure.Functions.Worker;
+
+namespace Ham4Db.Functions.Recovery.Verification;
+
+/// <summary>
+/// The last step of every recovery that did its work: the primary accepts a new connection, and would acknowledge a
+/// commit with the desired durability. It writes nothing, because the manager has no table of its own.
+/// </summary>
+public sealed class VerifyCommit(
+    EngineRegistry engines,
+    AccessChecks access,
+    FleetStore store,
+    RecoveryTimeline timeline,
+    TimeProvider time
+)
+{
+    private const string Step = "verify-commit";
+
+    // Replicas that were started a moment ago register with their source within this time.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
+
+    /// <summary>Runs the activity; it changes nothing.</summary>
+    [Function(DurableNames.VerifyCommit)]
+    public async Task<VerificationResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
+    {
+        var (plan, cancellationToken) = (input.Plan!, context.CancellationToken);
+        if (await FindPrimaryAsync(plan, cancellationToken) is not { } primary)
+        {
+            return new VerificationResult([]);
+        }
+
+        var startedAt = time.GetUtcNow();
+        var desired = (await store.States.GetAsync(plan.ClusterId, cancellationToken)).Desired.Durability;
+        var connecting = access.CheckPrivilegesAsync(primary, cancellationToken);
+        var commits = await WaitForCommitsAsync(primary, plan, desired, cancellationToken);
+        var connection = await connecting is { Topic: CheckTopic.Connection } refused ? refused.Description : null;
+        List<string> missing = [.. new[] { connection, commits }.OfType<string>()];
+
+        var message = $"Verify that {primary} accepts a new connection and would acknowledge a commit.";
+        await timeline.RecordAsync(input.Ticket, Step, primary, message, string.Join(' ', missing), startedAt);
+        return new VerificationResult([.. missing, .. plan.Omissions]);
+    }
+
+    private async Task<InstanceKey?> FindPrimaryAsync(RecoveryPlan plan, CancellationToken cancellationToken) =>
+        plan.Kind.ReplacesSource() || plan.Kind == RecoveryKind.DeadStandby
+            ? (await store.Clusters.FindAsync(plan.ClusterId, cancellationToken))?.Primary
+            : plan.Candidate;
+
+    /// <returns>What keeps a commit from being acknowledged as desired; null for nothing.</returns>
+    private async Task<string?> WaitForCommitsAsync(
+        InstanceKey primary,
+        RecoveryPlan plan,
+        DesiredDurability desired,
+        CancellationToken cancellationToken
+    )
+    {
+        var started = time.GetTimestamp();
+        var isHopeless = plan.Commits is { Outcome: not CommitOutcome.Acknowledged };
+        while (true)
+        {
+            var outcome = await engines.For(primary).ProbeAsync(primary, Patience, cancellationToken);
+            if (outcome.Snapshot is not { } snapshot)
+            {
+                return $"No commit on {primary} could be verified: {outcome.Failure!.Message}.";
+            }
+
+            var isWaiting = CommitCheck.LacksAcknowledgers(snapshot);
+            if (!isWaiting || isHopeless || time.GetElapsedTime(started) >= Patience)
+            {
+                return CommitCheck.FindProblem(snapshot, desired, plan.ClusterId);
+            }
+
+            await Task.Delay(Pause, time, cancellationToken);
+        }
+    }
+}
