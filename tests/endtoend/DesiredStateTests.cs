@@ -108,7 +108,7 @@ public sealed class DesiredStateTests
         Assert.Contains("Promote ", await fleet.WaitForAuditAsync("would-recover"), StringComparison.Ordinal);
         Assert.Contains("only observed", await api.ErrorAsync($"recover/{api.Path(0)}"), StringComparison.Ordinal);
 
-        Assert.Equal(0, (await fleet.StateAsync()).Epoch);
+        Assert.Null((await fleet.StateAsync()).LastRecovery);
         Assert.True(await fleet.Server(1).QueryAsync<bool>("SELECT @@read_only", Cancelled));
         Assert.False(await fleet.Server(2).QueryAsync<bool>("SELECT @@read_only", Cancelled));
     }

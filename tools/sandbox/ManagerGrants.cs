@@ -32,6 +32,7 @@ public static class ManagerGrants
     /// SYSTEM_VARIABLES_ADMIN for super_read_only and semi-sync, CONNECTION_ADMIN to kill sessions of others,
     /// BINLOG_ADMIN to purge binary logs, BACKUP_ADMIN to be copied from and CLONE_ADMIN to be copied to by the clone plugin,
     /// mysql.slave_master_info for the account that an old primary is to replicate with; leave it out where ReplicationCredentialsQuery tells that.
+    /// That table and mysql.slave_relay_log_info also hold the channel options that an old primary gets.
     /// </summary>
     public static IReadOnlyList<string> MySql { get; } =
     [
@@ -40,6 +41,7 @@ public static class ManagerGrants
         "GRANT DROP ON `\\_pseudo\\_gtid\\_`.* TO 'ham4db'@'%'",
         "GRANT BINLOG_ADMIN, BACKUP_ADMIN, CLONE_ADMIN ON *.* TO 'ham4db'@'%'",
         "GRANT SELECT ON mysql.slave_master_info TO 'ham4db'@'%'",
+        "GRANT SELECT ON mysql.slave_relay_log_info TO 'ham4db'@'%'",
         "GRANT SELECT ON performance_schema.replication_group_members TO 'ham4db'@'%'",
         "GRANT SELECT ON performance_schema.replication_connection_status TO 'ham4db'@'%'",
         "GRANT SELECT ON performance_schema.replication_applier_status_by_worker TO 'ham4db'@'%'",

@@ -45,7 +45,7 @@ public sealed partial record Ham4DbOptions
     [OptionRule(Min = 1, Max = 300, Alias = "ConnectTimeoutSeconds")]
     public int MySQLConnectTimeoutSeconds { get; init; } = 2;
 
-    /// <summary>Seconds to wait for a probe's answer. Default 10.</summary>
+    /// <summary>The longest timeout of a probe, in seconds. Regular probes wait 0.9 s, and up to this long for a server that proves to be slower. Default 10.</summary>
     [OptionRule(Min = 1, Max = 3600)]
     public int MySQLDiscoveryReadTimeoutSeconds { get; init; } = 10;
 

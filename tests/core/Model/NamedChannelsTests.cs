@@ -62,19 +62,16 @@ public class NamedChannelsTests
     }
 
     [Fact]
-    public void It_is_neither_promoted_nor_stopped_nor_pointed_elsewhere_and_the_plan_says_why()
+    public void It_follows_the_new_primary_and_is_not_promoted()
     {
         var plan = RecoveryPlanner.PlanDeadPrimary(Place(Gatherer().Dead(1)), TestFleet.Key(1), new RecoveryPolicy());
 
         Assert.True(plan.IsExecutable);
-        Assert.DoesNotContain(plan.Steps, s => s.Target == TestFleet.Key(4));
+        Assert.Contains(plan.Steps, s => s.Kind == PlanStepKind.Repoint && s.Target == TestFleet.Key(4));
         const string Why =
             "replicates from several sources (channel 'shop' from testhost:1, channel 'stock' from testhost:9)";
         Assert.Equal($"It {Why}.", plan.Verdicts.First(v => v.Instance == TestFleet.Key(4)).Reason);
-        Assert.Equal(
-            $"It cannot follow testhost:2: it {Why}, and Ham4Db does not change the sources of such an instance.",
-            Assert.Single(plan.LostReplicas).Reason
-        );
+        Assert.Empty(plan.LostReplicas);
     }
 
     static TestFleet Gatherer() =>

@@ -43,7 +43,8 @@ public sealed class DesiredStateTests
                 ExtraSettings = ["max_standby_streaming_delay = -1"],
             }
         );
-        await using var report = await ((IDatabaseServer)fleet.Topology.Nodes[2]).ConnectAsync(Cancelled);
+        await using var report = WriterOptions.PostgreSql.Connection(fleet.Key(2).Host, fleet.Key(2).Port);
+        await report.OpenAsync(Cancelled);
         await using var command = report.CreateCommand();
         command.CommandText = "BEGIN; SELECT count(*) FROM writes";
         await command.ExecuteNonQueryAsync(Cancelled);

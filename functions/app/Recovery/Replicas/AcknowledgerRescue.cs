@@ -66,7 +66,13 @@ public sealed class AcknowledgerRescue(EngineRegistry engines, RecoveryTimeline 
             await using var second = await engines
                 .For(step.Target)
                 .OpenSessionAsync(step.Target, Evidence.Patient, cancellationToken);
-            await second.KillClientConnectionsAsync(cancellationToken);
+            var clients = await second.KillClientConnectionsAsync(cancellationToken);
+            if (clients.Left.Count > 0)
+            {
+                throw new InstanceOperationException(
+                    $"These clients could not be ended: {string.Join("; ", clients.Left)}."
+                );
+            }
         }
     }
 }

@@ -143,7 +143,7 @@ export interface components {
          * @description Verdicts of the failure analysis. orchestrator's spelling of each is in the decision table.
          * @enum {string}
          */
-        AnalysisCode: "noProblem" | "deadPrimaryWithoutReplicas" | "deadPrimary" | "deadPrimaryAndReplicas" | "deadPrimaryAndSomeReplicas" | "unreachablePrimaryWithLaggingReplicas" | "unreachablePrimary" | "lockedSemiSyncPrimary" | "lockedSemiSyncPrimaryHypothesis" | "primaryWithTooManySemiSyncReplicas" | "duplicatePrimary" | "noWriteablePrimary" | "primarySingleReplicaNotReplicating" | "primarySingleReplicaDead" | "allPrimaryReplicasNotReplicating" | "allPrimaryReplicasNotReplicatingOrDead" | "deadCoPrimary" | "deadCoPrimaryAndSomeReplicas" | "unreachableCoPrimary" | "allCoPrimaryReplicasNotReplicating" | "deadIntermediatePrimaryWithSingleReplicaFailingToConnect" | "deadIntermediatePrimaryWithSingleReplica" | "deadIntermediatePrimary" | "deadIntermediatePrimaryAndSomeReplicas" | "deadIntermediatePrimaryAndReplicas" | "unreachableIntermediatePrimaryWithLaggingReplicas" | "unreachableIntermediatePrimary" | "allIntermediatePrimaryReplicasFailingToConnectOrDead" | "allIntermediatePrimaryReplicasNotReplicating" | "binlogServerFailingToConnectToPrimary" | "firstTierReplicaFailingToConnectToPrimary" | "deadReplicationGroupMemberWithReplicas" | "deadStandby" | "deadCascadeStandby" | "downInstance" | "needRepair" | "cascadeStandbyWithoutSource" | "noSynchronousStandby" | "outdatedPrimary";
+        AnalysisCode: "noProblem" | "deadPrimaryWithoutReplicas" | "deadPrimary" | "deadPrimaryAndReplicas" | "deadPrimaryAndSomeReplicas" | "unreachablePrimaryWithLaggingReplicas" | "unreachablePrimary" | "lockedSemiSyncPrimary" | "lockedSemiSyncPrimaryHypothesis" | "primaryWithTooManySemiSyncReplicas" | "duplicatePrimary" | "noWriteablePrimary" | "primarySingleReplicaNotReplicating" | "primarySingleReplicaDead" | "allPrimaryReplicasNotReplicating" | "allPrimaryReplicasNotReplicatingOrDead" | "deadCoPrimary" | "deadCoPrimaryAndSomeReplicas" | "unreachableCoPrimary" | "allCoPrimaryReplicasNotReplicating" | "deadIntermediatePrimaryWithSingleReplicaFailingToConnect" | "deadIntermediatePrimaryWithSingleReplica" | "deadIntermediatePrimary" | "deadIntermediatePrimaryAndSomeReplicas" | "deadIntermediatePrimaryAndReplicas" | "unreachableIntermediatePrimaryWithLaggingReplicas" | "unreachableIntermediatePrimary" | "allIntermediatePrimaryReplicasFailingToConnectOrDead" | "allIntermediatePrimaryReplicasNotReplicating" | "binlogServerFailingToConnectToPrimary" | "firstTierReplicaFailingToConnectToPrimary" | "deadReplicationGroupMemberWithReplicas" | "deadStandby" | "deadCascadeStandby" | "downInstance" | "needRepair" | "cascadeStandbyWithoutSource" | "noSynchronousStandby" | "outdatedPrimary" | "formerPrimaryDown" | "formerPrimaryNotFenced" | "formerPrimaryDiverged";
         /** @description The thresholds that the analysis uses. */
         AnalysisPolicy: {
             /** @description Lag in seconds above which a replica counts as lagging. */
@@ -288,6 +288,25 @@ export interface components {
              */
             expiresAt: string;
         };
+        /** @description The options of a MySQL or MariaDB replication channel that a promotion erases. Null means unknown. */
+        ChannelOptions: {
+            /** @description The heartbeat period, in seconds. */
+            heartbeatSeconds?: number | null;
+            /** @description SOURCE_COMPRESSION_ALGORITHMS. */
+            compression?: string | null;
+            /** @description SOURCE_ZSTD_COMPRESSION_LEVEL. */
+            zstdLevel?: number | null;
+            /** @description GTID_ONLY. */
+            isGtidOnly?: boolean | null;
+            /** @description REQUIRE_ROW_FORMAT. */
+            requiresRowFormat?: boolean | null;
+            /** @description REQUIRE_TABLE_PRIMARY_KEY_CHECK. */
+            primaryKeyCheck?: string | null;
+            /** @description The user name of PRIVILEGE_CHECKS_USER; empty for none. */
+            applierUser?: string | null;
+            /** @description The host name of PRIVILEGE_CHECKS_USER. */
+            applierHost?: string | null;
+        };
         /** @description One result of a readiness check. */
         CheckLine: {
             /** @description What was checked, such as privileges. */
@@ -365,8 +384,8 @@ export interface components {
             isExpected?: boolean;
             /** @description It took writes as a primary until it restarted, and has been read-only since: its own configuration says so, and nobody who would. */
             restartedReadOnly?: boolean;
-            /** @description How many acknowledgements its commits waited for until a restart turned semi-synchronous replication off; 0 if that has not happened. An operator who turns it off on a running server has decided so, and that is not recorded. */
-            acknowledgersLostAtRestart?: number;
+            /** @description How many restarts were noticed. A setting that changed without one was changed by an operator. */
+            restarts?: number;
             /** @description Transactions of its own that it had as a primary before it restarted, and lacks since: it runs on an older state. Empty for none. */
             lostAtRestart?: string;
             /** @description Transactions that it had received from its source, and dropped with its relay log; empty for none. */
@@ -392,6 +411,12 @@ export interface components {
             isDemoted?: boolean;
             /** @description It was demoted while it could not be reached, and nobody has seen it read-only since. */
             isUnfenced?: boolean;
+            /** @description It was demoted, and has transactions that its successor lacks. */
+            isDiverged?: boolean;
+            /** @description It answers on open connections, and the periodic check could not open a new one. */
+            refusesNewConnections?: boolean;
+            /** @description The timeout that a distant server needs; zero if the usual timeouts suffice. */
+            patience?: string;
             /** @description It is unreachable, and may have run for a while after Snapshot with other settings. */
             ranUnseen?: boolean;
             /** @description Its host refused the connection of the latest probe. */
@@ -503,6 +528,22 @@ export interface components {
             /** @description The words. */
             comment: string | null;
         };
+        /** @description Whether enough replicas would acknowledge the commits of a new primary. */
+        CommitForecast: {
+            /** @description The number of replicas that its commits would wait for. */
+            needed: number;
+            /** @description The number of replicas that could follow it and acknowledge. */
+            available: number;
+            /** @description What follows. */
+            outcome: components["schemas"]["CommitOutcome"];
+            /** @description The same as a sentence. */
+            description: string;
+        };
+        /**
+         * @description What becomes of the commits on a new primary.
+         * @enum {string}
+         */
+        CommitOutcome: "acknowledged" | "degraded" | "timesOut" | "blocked";
         /** @description A remark about the configuration. Never holds the value of a secret. */
         ConfigurationNote: {
             /** @description How much it matters. */
@@ -621,6 +662,73 @@ export interface components {
             /** @description The manager's clock at the demotion; null in rows of releases that did not record it. */
             clock?: components["schemas"]["ClockMark"] | null;
         };
+        /** @description How many replicas should acknowledge a commit, and what happens when too few can. */
+        DesiredDurability: {
+            /** @description The number of replicas that a commit waits for; 0 for asynchronous replication. */
+            acknowledgers?: number;
+            /** @description What happens while fewer replicas can acknowledge. */
+            whenTooFew?: components["schemas"]["ShortfallPolicy"];
+            /** @description PostgreSQL's synchronous_standby_names when the durability was last in force; empty elsewhere. */
+            standbyNames?: string;
+            /** @description The primary on which the durability was last in force. */
+            confirmedOn?: components["schemas"]["InstanceKey"] | null;
+            /** @description The Restarts of that primary at the time; null since too few replicas could acknowledge. A weaker setting is an operator's decision only if this still matches. */
+            confirmedAtRestart?: number | null;
+            /** @description An operator has set Acknowledgers, and the primary does not have that setting yet. */
+            isRequested?: boolean;
+        };
+        /** @description The source and the settings that a member should have as a replica. */
+        DesiredMember: {
+            /** @description The member. */
+            key: components["schemas"]["InstanceKey"];
+            /** @description Its source; null while it is a primary. */
+            source?: components["schemas"]["InstanceKey"] | null;
+            /** @description The former primary that it still followed after it missed a change of the primary; null for none. */
+            formerSource?: components["schemas"]["InstanceKey"] | null;
+            /** @description It is read-only. */
+            isReadOnly?: boolean;
+            /** @description The replica side of semi-synchronous replication is enabled. */
+            acknowledges?: boolean;
+            /** @description The source side of semi-synchronous replication is enabled. */
+            waitsForReplicas?: boolean;
+            /** @description Its Restarts when it last had these settings; null if it has yet to get them. Another setting is an operator's decision only if this still matches. */
+            confirmedAtRestart?: number | null;
+            /** @description The name of its replication channel; empty for the default channel. */
+            channel?: string;
+            /** @description The options of that channel; null if they are unknown. */
+            options?: components["schemas"]["ChannelOptions"] | null;
+        };
+        /** @description What a cluster should look like. It is learned from the cluster, and an operator can change it. */
+        DesiredState: {
+            /** @description Rises with every stored change, so that a change based on an older state is refused. */
+            revision?: number;
+            /** @description The primary; null until one has answered. */
+            primary?: components["schemas"]["InstanceKey"] | null;
+            /** @description How many replicas acknowledge a commit. */
+            durability?: components["schemas"]["DesiredDurability"];
+            /** @description The source and the settings of each member that is or was a replica. */
+            members?: components["schemas"]["DesiredMember"][];
+            /** @description Servers outside the cluster from which a primary replicates on its default channel. */
+            outsideSources?: unknown[];
+        };
+        /** @description A change of the desired state. What is left out stays. */
+        DesiredStateBody: {
+            /** @description The number of replicas that a commit waits for; 0 for asynchronous replication. */
+            acknowledgers: number | null;
+            /** @description What happens while fewer replicas can acknowledge. */
+            whenTooFew: components["schemas"]["ShortfallPolicy"] | null;
+            /** @description Accept the cluster as it is now. */
+            adopt: boolean | null;
+        };
+        /** @description What a cluster should look like, and how it differs from that. */
+        DesiredStateView: {
+            /** @description The cluster. */
+            clusterId: string;
+            /** @description The desired state. */
+            desired: components["schemas"]["DesiredState"];
+            /** @description The differences, as last probed. */
+            differences: components["schemas"]["Difference"][];
+        };
         /** @description A finding that was registered once, however often it is seen. */
         Detection: {
             /** @description The instance. */
@@ -669,6 +777,22 @@ export interface components {
             /** @description The recovery that answered it; null for none. */
             recoveryUid: string | null;
         };
+        /** @description One difference between the desired and the observed state of a cluster. */
+        Difference: {
+            /** @description The member. */
+            instance: components["schemas"]["InstanceKey"];
+            /** @description What differs. */
+            kind: components["schemas"]["DifferenceKind"];
+            /** @description The difference as a sentence. */
+            description: string;
+            /** @description Why it is not safe to repair now, as a sentence; empty if it is. */
+            obstacle?: string;
+        };
+        /**
+         * @description How a member differs from the desired state.
+         * @enum {string}
+         */
+        DifferenceKind: "durability" | "shortfall" | "writable" | "notAcknowledging" | "waitsForReplicas" | "gaveUp" | "credentials" | "formerSource" | "leftBehind" | "formerPrimary";
         /** @description An instance that is to be known. */
         DiscoverBody: {
             /** @description Its address, as host:port. */
@@ -750,12 +874,26 @@ export interface components {
          * @enum {string}
          */
         ExclusionCause: "duplicateAddress" | "notAReplica" | "notDirect" | "unreachable" | "maintenance" | "serverState" | "logOverwritten" | "binlogServer" | "multiSource" | "groupMember" | "demoted" | "mustNot" | "hostFilter" | "noBinaryLog" | "noReplicaUpdates" | "delayed" | "applierError" | "notReplicating" | "unreadableGtidSet" | "errantTransactions" | "otherWritable";
+        /** @description An entry of DiscoverySeeds that could not be discovered. */
+        FailedSeed: {
+            /** @description Its address. */
+            key: components["schemas"]["InstanceKey"];
+            /** @description Why the last attempt failed. */
+            error: string;
+            /**
+             * Format: date-time
+             * @description When that was (UTC).
+             */
+            at: string;
+        };
         /** @description What would happen if the primary died now, so that a cluster that could not fail over is known before it has to. */
         FailoverOutlook: {
             /** @description Who would take over; null when nobody may. */
             candidate: components["schemas"]["InstanceKey"] | null;
             /** @description What would forbid it. */
             blockers: components["schemas"]["PlanBlocker"][];
+            /** @description The commits on the new primary would wait for replicas that are not there. */
+            blocksCommits?: boolean;
         };
         /** @description What the analysis says of one instance. */
         Finding: {
@@ -1001,6 +1139,10 @@ export interface components {
             recoveryUID?: string;
             /** @description It did what it was for. */
             isSuccessful?: boolean;
+            /** @description How a recovery ended: succeeded, degraded or failed. Empty for other events. */
+            result?: string;
+            /** @description The cluster's verdict: healthy, atRisk, degraded or down. Only in health-changed. */
+            health?: string;
             /** @description Replicas that were left behind. */
             lostReplicas?: string[];
             /** @description How many. */
@@ -1116,7 +1258,7 @@ export interface components {
             purgedGtidSet?: string;
             /** @description Pseudo-GTID entries are written in its cluster: DetectPseudoGTIDQuery says so, or we write them ourselves. */
             usesPseudoGtid?: boolean;
-            /** @description The default replication channel; null when the instance does not replicate. */
+            /** @description The channel on which it follows its cluster, or else its default channel; null if it has neither. */
             replication?: components["schemas"]["ReplicationStatus"] | null;
             /** @description Further channels of a multi-source replica; shown, never touched. */
             otherChannels?: components["schemas"]["ReplicationStatus"][];
@@ -1168,7 +1310,7 @@ export interface components {
             majorVersion?: string | null;
             /** @description A server that only relays binary logs. */
             isBinlogServer?: boolean;
-            /** @description It replicates over named channels, or over several: its sources are shown and nobody changes them. */
+            /** @description It has channels other than the one on which it follows its cluster. */
             isMultiSource?: boolean;
             /** @description The instance replicates from a source. */
             isReplica?: boolean;
@@ -1674,6 +1816,10 @@ export interface components {
             usesSemiSync?: boolean;
             /** @description How many acknowledgements commits of the new primary wait for, where nothing may be lost and it would wait for fewer than the old one; null leaves it as it is. */
             semiSyncWaitCount?: number | null;
+            /** @description Whether the new primary's commits would be acknowledged; null if they would not wait for replicas. */
+            commits?: components["schemas"]["CommitForecast"] | null;
+            /** @description What an operator must do afterwards, because the recovery cannot; a sentence each. */
+            omissions?: string[];
             /** @description The candidate replicates by file and position, so that the others find their places by positions too. */
             usesPositions?: boolean;
             /** @description Whether it may run. */
@@ -1761,6 +1907,8 @@ export interface components {
             endedAt?: string | null;
             /** @description Where it stands. */
             status?: components["schemas"]["RecoveryStatus"];
+            /** @description How it ended. Unlike Status, this tells a full success from a degraded one. */
+            result?: components["schemas"]["RecoveryResult"];
             /** @description Nobody is promoted, and what was begun is undone. */
             isBeingUndone?: boolean;
             /** @description The plan that was executed, or the one that says why nothing was. */
@@ -1776,6 +1924,11 @@ export interface components {
             /** @description Numeric id for clients of the older interfaces: microseconds since 1970 of its start. */
             numericId?: number;
         };
+        /**
+         * @description How a recovery ended, as every surface shows it.
+         * @enum {string}
+         */
+        RecoveryResult: "running" | "succeeded" | "degraded" | "failed";
         /**
          * @description Where a recovery stands.
          * @enum {string}
@@ -1895,6 +2048,8 @@ export interface components {
             usesTls?: boolean;
             /** @description How the connection to the source is encrypted; null where TLS is off. */
             tls?: components["schemas"]["ReplicationTls"] | null;
+            /** @description The options that a promotion erases; null if they are unknown. */
+            options?: components["schemas"]["ChannelOptions"] | null;
             /** @description Whether it is physical replication, where the position in the write-ahead log says everything. */
             usesWal?: boolean;
             /** @description Whether the replica finds its place in the log of a source by itself. */
@@ -2026,6 +2181,11 @@ export interface components {
              */
             changedAt: string | null;
         };
+        /**
+         * @description What happens while too few replicas can acknowledge commits.
+         * @enum {string}
+         */
+        ShortfallPolicy: "block" | "degrade";
         /** @description The decisions about a cluster. */
         StateView: {
             /** @description Epoch of the latest recovery. */

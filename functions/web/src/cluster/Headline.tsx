@@ -26,7 +26,7 @@ export function Headline({ detail: { cluster, state: { activeRecovery: active, l
   const [isOpen, setOpen] = useState(false);
   const [isChecking, setChecking] = useState(false);
   const state = stateOf(cluster);
-  const causes = causesOf(cluster.findings, () => cluster.name);
+  const causes = causesOf(cluster.findings);
   const [worst] = causes;
   const answerOf = (f: Finding) => cluster.answers.find((a) => a.code === f.code && sameKey(a.instance, f.instance));
   const answer = worst && answerOf(worst.finding);

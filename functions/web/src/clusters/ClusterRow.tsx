@@ -13,7 +13,7 @@ import { stateColor, type RankedCluster } from './state';
 export function ClusterRow({ ranked: { cluster, state }, index, style }: { ranked: RankedCluster; index: number; style: CSSProperties }) {
   const i18n = useI18n();
   const { t } = i18n;
-  const [worst] = causesOf(cluster.findings, () => cluster.name);
+  const [worst] = causesOf(cluster.findings);
   const said = worst ? causeName(worst, t) : '';
   const answer = cluster.answers[0];
   const candidate = successorOf(cluster);

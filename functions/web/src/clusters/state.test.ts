@@ -7,7 +7,7 @@ const finding = (change: Partial<Finding>): Finding => ({ code: 'noProblem', act
 const key = { engine: 'mysql', host: 'db1', port: 3306 } as const;
 const cluster = (change: Partial<ClusterSummary>): ClusterSummary => ({
   clusterId: 'c1', name: 'db1:3306', alias: 'shop', domain: '', primary: key, durability: 'asynchronous', instances: 3, instancesWithProblems: 0, lagSeconds: null,
-  findings: [], outlook: { candidate: key, blockers: [] }, answers: [], isRecovering: false, probedAt: null, isStale: false, failoverHold: null,
+  findings: [], outlook: { candidate: key, blockers: [], blocksCommits: false }, answers: [], isRecovering: false, probedAt: null, isStale: false, failoverHold: null,
   health: { state: 'healthy', reasons: [], isFailoverReady: true }, ...change,
 });
 
@@ -43,7 +43,7 @@ describe('rank', () => {
 
 describe('causesOf', () => {
   const cutOff = Array.from({ length: 100 }, () => finding({ code: 'firstTierReplicaFailingToConnectToPrimary' }));
-  const seen = (findings: Finding[]) => causesOf(findings, () => 'db1:3306').map((c) => [c.finding.code, c.same.length, c.cutOff]);
+  const seen = (findings: Finding[]) => causesOf(findings).map((c) => [c.finding.code, c.same.length, c.cutOff]);
   it('counts replicas with the primary that they lost', () => expect(seen([...cutOff, finding({ code: 'deadPrimary', isPrimary: true, isLastCheckValid: false })])).toEqual([['deadPrimary', 1, 100]]));
   it('does not blame a primary that answers', () => expect(seen([...cutOff, finding({ code: 'noWriteablePrimary', isPrimary: true, isLastCheckValid: true })])).toEqual([['noWriteablePrimary', 1, 0], [cutOff[0]!.code, 100, 0]]));
 });

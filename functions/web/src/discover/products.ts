@@ -18,6 +18,7 @@ export const products: Product[] = [
       "GRANT BINLOG_ADMIN, BACKUP_ADMIN, CLONE_ADMIN ON *.* TO 'ham4db'@'%';",
       "GRANT DROP ON `\\_pseudo\\_gtid\\_`.* TO 'ham4db'@'%';",
       "GRANT SELECT ON mysql.slave_master_info TO 'ham4db'@'%';",
+      "GRANT SELECT ON mysql.slave_relay_log_info TO 'ham4db'@'%';",
       "GRANT SELECT ON performance_schema.replication_group_members TO 'ham4db'@'%';",
       "GRANT SELECT ON performance_schema.replication_connection_status TO 'ham4db'@'%';",
       "GRANT SELECT ON performance_schema.replication_applier_status_by_worker TO 'ham4db'@'%';",

@@ -20,7 +20,7 @@ export function ProblemsPage() {
       <Loaded query={useFindings()}>
         {(findings) => findings.length === 0 ? <Alert color="green">{t('problems.none')}</Alert> : (
           <Stack gap="xs">
-            {causesOf(findings.map((f) => f.finding), (one) => findings.find((f) => f.finding === one)!.clusterName).map((cause) => (
+            {causesOf(findings.map((f) => f.finding)).map((cause) => (
               <CauseAlert key={keyText(cause.finding.instance) + cause.finding.code} cause={cause} alias={findings.find((f) => f.finding === cause.finding)?.clusterAlias} />
             ))}
           </Stack>
