@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Ham4Db.Core.Model;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Functions.Recovery;
@@ -55,6 +56,33 @@ public sealed class CandidateTests
         var recovery = await fleet.WaitForRecoveryAsync();
         Assert.Equal(RecoveryStatus.Succeeded, recovery.Status);
         Assert.InRange((recovery.EndedAt!.Value - recovery.StartedAt).TotalSeconds, 0, 20);
+    }
+
+    [Fact]
+    public async Task A_failover_makes_room_on_replicas_whose_connections_are_all_taken()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Layout = TopologyLayout.ThreeNodes },
+            cancellationToken: Cancelled
+        );
+        List<DbConnection> clients = [];
+        foreach (var replica in fleet.Topology.Servers.Skip(1))
+        {
+            await replica.ExecuteAsync("SET GLOBAL max_connections = 20", Cancelled);
+            await Assert.ThrowsAnyAsync<DbException>(async () =>
+            {
+                while (true)
+                {
+                    clients.Add(new WriterOptions().Connection(replica.Host, replica.Port));
+                    await clients[^1].OpenAsync(Cancelled);
+                }
+            });
+        }
+
+        fleet.Topology.Primary.Kill();
+
+        await fleet.AssertSucceededAsync(await fleet.WaitForRecoveryAsync());
+        clients.ForEach(client => client.Dispose());
     }
 
     [Fact]

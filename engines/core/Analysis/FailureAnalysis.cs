@@ -111,6 +111,12 @@ public static class FailureAnalysis
                 ? $" It says: {condition.Words}."
                 : "";
         var guess = member.IsUnseen ? " It has never answered here: its replicas name it." : "";
+        if (member is { IsUnseen: true, IsExpected: false } && row.Action == FindingAction.RecoverPrimary)
+        {
+            guess +=
+                $" Ham4Db does not replace it automatically. To proceed anyway, run 'ham4db recover {member.Key}'.";
+        }
+
         var manager =
             row.Code != AnalysisCode.NoProblem && ManagerOf(topology) is { } name
                 ? $" {name} decides over this cluster's roles: it is observed only."

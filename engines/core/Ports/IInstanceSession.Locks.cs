@@ -16,4 +16,10 @@ public partial interface IInstanceSession
     /// <returns>Whether there were any.</returns>
     Task<bool> EndLockHoldersAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) =>
         Task.FromResult(false);
+
+    /// <summary>
+    /// Ends a few idle client connections if the server has none left, because a recovery needs several. Nothing happens on
+    /// servers that reserve connections for the manager.
+    /// </summary>
+    Task MakeRoomAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -14,6 +14,11 @@ internal static class ClientConnections
     private const int UnknownThread = 1094;
     private const int BatchSize = 100;
 
+    // A recovery has a lock, a session, a probe and a helper on a server, beside the monitor's two connections.
+    private const int Room = 6;
+
+    private const string IsFull = "SELECT COUNT(*) >= @@global.max_connections - 1 FROM information_schema.PROCESSLIST";
+
     private const string ListClients = $"""
         SELECT ID, USER, HOST FROM information_schema.PROCESSLIST
         WHERE ID <> CONNECTION_ID() AND COMMAND NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Register Slave', 'Register Replica', 'Slave_IO', 'Slave_SQL', 'Slave_worker', 'Killed')
@@ -69,6 +74,33 @@ internal static class ClientConnections
         }
 
         return new(clients.Count - left.Count, left);
+    }
+
+    /// <summary>Ends the clients that have been idle longest, if the server is full. Their pools do not reconnect until they are used.</summary>
+    public static async Task MakeRoomAsync(
+        ServerConnection connection,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        var full = await connection.QueryAsync(IsFull, timeout, cancellationToken);
+        if (full is not { Error: null, Scalar: "1" })
+        {
+            return;
+        }
+
+        var idle = await connection.QueryAsync(
+            $"{ListClients} AND COMMAND = 'Sleep' ORDER BY TIME DESC LIMIT {Room}",
+            timeout,
+            cancellationToken
+        );
+        for (var row = 0; idle.Tables is [var table] && row < table.Count; row++)
+        {
+            if (ulong.TryParse(table.At(row, 0), out var id))
+            {
+                await connection.QueryAsync($"KILL {id}", timeout, cancellationToken);
+            }
+        }
     }
 
     // Without PROCESS the process list is silently incomplete, while this small table is refused.

@@ -25,6 +25,12 @@ internal sealed partial class MySqlSession
     }
 
     /// <inheritdoc/>
+    public Task MakeRoomAsync(CancellationToken cancellationToken) =>
+        Dialect.IsBinlogServer
+            ? Task.CompletedTask
+            : ClientConnections.MakeRoomAsync(connection, options.OperationTimeout, cancellationToken);
+
+    /// <inheritdoc/>
     public async Task SetClientsShutOutAsync(bool shutOut, CancellationToken cancellationToken)
     {
         if (!Dialect.HasOfflineMode)

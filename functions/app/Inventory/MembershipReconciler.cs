@@ -282,11 +282,20 @@ public sealed class MembershipReconciler(
                         .FirstOrDefault(entry => entry.Key.Engine == DatabaseEngine.MySql && entry.Key != replica.Key)
                     : null
             )
-            ?? (
-                names.TryGetValue(channel.Source.Host ?? "", out var name)
-                    ? directory.Find(channel.Source with { Host = name })
-                    : null
-            );
+            ?? OtherNames(channel.Source.Host ?? "", names)
+                .Select(name => directory.Find(channel.Source with { Host = name }))
+                .FirstOrDefault(entry => entry is not null);
+    }
+
+    // The name that a host is known as may itself be known as another, and these can form a circle.
+    private static IEnumerable<string> OtherNames(string host, IReadOnlyDictionary<string, string> names)
+    {
+        HashSet<string> seen = new(StringComparer.OrdinalIgnoreCase) { host };
+        while (names.TryGetValue(host, out var next) && seen.Add(next))
+        {
+            yield return next;
+            host = next;
+        }
     }
 
     private async Task<IReadOnlyDictionary<string, string>> ReadNamesAsync(CancellationToken cancellationToken)
@@ -373,9 +382,7 @@ public sealed class MembershipReconciler(
     {
         var (found, now) = (DueNeighbours(clusterId, members, directory), time.GetUtcNow());
         var names = await ReadNamesAsync(cancellationToken);
-        found.RemoveAll(n =>
-            names.TryGetValue(n.Key.Host, out var name) && directory.Contains(n.Key with { Host = name })
-        );
+        found.RemoveAll(n => OtherNames(n.Key.Host, names).Any(name => directory.Contains(n.Key with { Host = name })));
         foreach (var forgotten in await store.Forgotten.ListAsync(cancellationToken))
         {
             if (forgotten.Until > now)

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Inventory;
@@ -96,7 +97,7 @@ public sealed class ClusterMonitorTests : IDisposable
     private async Task<Task> BeginAsync(ClusterMonitor watch, ServiceProvider services)
     {
         var directory = await services.GetRequiredService<FleetStore>().Directory.GetAsync(Token);
-        // Nothing is found, and so no client is asked for anything.
+        // Nothing is found or learned, and so no client is asked for anything.
         return watch.TickAsync(directory.Of(Cluster), client: null!, TimeSpan.Zero, Moment, Token);
     }
 
@@ -122,6 +123,9 @@ public sealed class ClusterMonitorTests : IDisposable
             );
         }
 
-        return services.BuildServiceProvider();
+        var provider = services.BuildServiceProvider();
+        var desired = (await provider.GetRequiredService<TopologyReader>().ReadAsync(Cluster, Token)).Desired;
+        await _folder.Store.States.TrySaveAsync(Cluster, new ClusterState { Desired = desired }, version: null, Token);
+        return provider;
     }
 }

@@ -36,6 +36,7 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
                 await _session.LimitSilenceAsync(FailoverTimeouts.LockSessionIdle, cancellationToken);
                 IsHeld = await _session.TryLockAsync(PrimaryLock.Name, TimeSpan.Zero, cancellationToken);
                 IsOut = false;
+                await _session.MakeRoomAsync(cancellationToken);
             },
             isFirst: true
         );
