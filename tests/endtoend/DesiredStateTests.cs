@@ -28,12 +28,36 @@ public sealed class DesiredStateTests
             replica.QueryAsync<bool>("SELECT @@read_only AND @@rpl_semi_sync_slave_enabled", Cancelled)
         );
         await fleet.WaitForDesiredAsync("the restart is dealt with", desired =>
-            desired.Find(fleet.Key(1))!.ConfirmedAtRestart == 1
+            desired.Find(fleet.Key(1))!.Seen is { Restarts: 1, IsReadOnly: true, Acknowledges: true }
         );
 
         await replica.ExecuteAsync("SET GLOBAL read_only = OFF", Cancelled);
         await fleet.WaitForDesiredAsync("the change is adopted", desired => !desired.Find(fleet.Key(1))!.IsReadOnly);
         Assert.False(await replica.QueryAsync<bool>("SELECT @@read_only", Cancelled));
+    }
+
+    [Fact]
+    public async Task A_successor_gets_the_durability_of_the_cluster_and_a_setting_that_stops_writes_is_reported()
+    {
+        await using var fleet = await Fleet.StartAsync(ThreeServers, Quickly, Cancelled);
+        await fleet.WaitForDesiredAsync("it has the timeout", desired => desired.Durability.Safety is not null);
+        foreach (var replica in fleet.Topology.Servers.Skip(1))
+        {
+            await replica.ExecuteAsync(
+                "SET GLOBAL rpl_semi_sync_master_timeout = 500, GLOBAL rpl_semi_sync_master_wait_point = AFTER_COMMIT, GLOBAL tx_read_only = ON",
+                Cancelled
+            );
+        }
+
+        fleet.Topology.Primary.Kill();
+        var recovery = await fleet.WaitForRecoveryAsync();
+
+        Assert.Contains(recovery.Errors, error => error.StartsWith("tx_read_only is ON", StringComparison.Ordinal));
+        var settings = "SELECT CONCAT(@@rpl_semi_sync_master_timeout, ' ', @@rpl_semi_sync_master_wait_point)";
+        Assert.Equal(
+            "3600000 AFTER_SYNC",
+            await fleet.Server(recovery.Successor!.Value).QueryAsync<string>(settings, Cancelled)
+        );
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Reconciliation;
 
 namespace Ham4Db.Core.Health;
 
@@ -7,7 +8,33 @@ public static class CommitCheck
 {
     /// <summary>Whether fewer replicas acknowledge than its settings ask for.</summary>
     public static bool LacksAcknowledgers(InstanceSnapshot primary) =>
-        primary.SemiSync.ConnectedReplicas < primary.SemiSync.CountRequired();
+        CountAcknowledging(primary) < primary.SemiSync.CountRequired();
+
+    /// <summary>Why applications cannot write on a server that is not read-only, as a sentence; null if they can.</summary>
+    public static string? FindBarrier(InstanceSnapshot server) =>
+        server.WriteBarrier.Length == 0
+            ? null
+            : $"{server.WriteBarrier} is ON on {server.Key}, so applications cannot write there.";
+
+    /// <summary>Why the commits of a cluster's primary wait without end in sight, as a sentence; null if they do not.</summary>
+    internal static string? FindBlock(ClusterTopology topology, ClusterMember primary)
+    {
+        var settings = primary.Snapshot.SemiSync;
+        var stalled = settings.WaitsForReplay
+            ? AcknowledgingReplicas
+                .Of(topology, primary)
+                .Count(replica =>
+                    AcknowledgingReplicas.HoldsBackReplay(replica)
+                    && StandbyNames
+                        .Parse(settings.SynchronousStandbyNames)
+                        .Includes(replica.Snapshot.SemiSync.StandbyName)
+                )
+            : 0;
+        var acknowledging = Math.Max(0, CountAcknowledging(primary.Snapshot) - stalled);
+        var isBlocked =
+            settings is { SourceActive: true, GoesOnAlone: false } && acknowledging < settings.CountRequired();
+        return isBlocked ? Shortfall(primary.Snapshot, acknowledging) : null;
+    }
 
     /// <summary>What is wrong, as a sentence; null for nothing.</summary>
     public static string? FindProblem(InstanceSnapshot primary, DesiredDurability desired, string clusterId)
@@ -19,15 +46,31 @@ public static class CommitCheck
             return $"The primary {key} is read-only.";
         }
 
+        if (FindBarrier(primary) is { } barrier)
+        {
+            return barrier;
+        }
+
         if (LacksAcknowledgers(primary))
         {
-            var shortfall =
-                $"Commits on {key} wait for {required} of its replicas, and {settings.ConnectedReplicas} acknowledge them.";
-            return $"{shortfall} To release the commits, run 'ham4db desired {clusterId} --acknowledgers 0'.";
+            return $"{Shortfall(primary, CountAcknowledging(primary))} To release the commits, run 'ham4db desired {clusterId} --acknowledgers 0'.";
+        }
+
+        if (required > 0 && !settings.SourceActive)
+        {
+            return $"Commits on {key} do not always wait for a replica, although synchronous replication is configured.";
         }
 
         return required < desired.Acknowledgers
             ? $"Commits on {key} wait for {required} of its replicas, and the desired state is {desired.Acknowledgers}."
             : null;
     }
+
+    // A tool such as pg_receivewal acknowledges commits too, and is no replica.
+    private static int CountAcknowledging(InstanceSnapshot primary) =>
+        primary.SemiSync.ConnectedReplicas
+        + (primary.ReplicationClients?.Count(client => client is { IsTool: true, Acknowledges: true }) ?? 0);
+
+    private static string Shortfall(InstanceSnapshot primary, int acknowledging) =>
+        $"Commits on {primary.Key} wait for {primary.SemiSync.CountRequired()} of its replicas, and {acknowledging} acknowledge them.";
 }

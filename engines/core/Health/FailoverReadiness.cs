@@ -89,6 +89,18 @@ public static class FailoverReadiness
         }
 
         yield return new(CheckTopic.Candidate, CheckStatus.Pass, $"{plan.Candidate} would be promoted.");
+        var candidate = topology.Members[plan.Candidate!.Value].Snapshot;
+        if (CommitCheck.FindBarrier(candidate) is { } barrier)
+        {
+            yield return new(
+                CheckTopic.Candidate,
+                CheckStatus.Fail,
+                barrier,
+                $"SET GLOBAL {candidate.WriteBarrier} = OFF;",
+                candidate.Key
+            );
+        }
+
         foreach (var lost in plan.LostReplicas)
         {
             yield return new(

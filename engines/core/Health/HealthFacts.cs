@@ -31,7 +31,7 @@ public sealed record HealthFacts(ClusterTopology Topology, IReadOnlyList<Finding
     /// <summary>The periodic checks that failed.</summary>
     public IReadOnlyList<CheckLine> FailedChecks { get; init; } = [];
 
-    /// <summary>After that failover, commits would wait for replicas that are not there.</summary>
+    /// <summary>After that failover, applications could not commit.</summary>
     public bool FailoverBlocksCommits { get; init; }
 
     /// <summary>The differences from the desired state.</summary>

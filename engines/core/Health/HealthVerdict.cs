@@ -93,6 +93,16 @@ public static class HealthVerdict
             );
         }
 
+        if (CommitCheck.FindBarrier(primary.Snapshot) is { } barrier)
+        {
+            yield return new(HealthCode.NoWritablePrimary, HealthState.Down, barrier, analysis);
+        }
+
+        if (CommitCheck.FindBlock(topology, primary) is { } block)
+        {
+            yield return new(HealthCode.CommitsBlocked, HealthState.Down, block, ShowDesired(facts));
+        }
+
         if (facts.Differences.FirstOrDefault(difference => difference.Kind == DifferenceKind.Durability) is { } lost)
         {
             yield return new(HealthCode.DurabilityLost, HealthState.Degraded, lost.Description, ShowDesired(facts));
@@ -156,9 +166,7 @@ public static class HealthVerdict
         foreach (var finding in problems.DistinctBy(finding => finding.Code))
         {
             var runbook = $"ham4db runbook {FailureAnalysis.LegacyName(finding.Code)}";
-            yield return BlocksCommits(finding, topology.Members[finding.Instance])
-                ? new(HealthCode.CommitsBlocked, HealthState.Down, finding.Description, runbook)
-                : new(HealthCode.PrimaryProblem, HealthState.Degraded, finding.Description, runbook);
+            yield return new(HealthCode.PrimaryProblem, HealthState.Degraded, finding.Description, runbook);
         }
 
         if (findings.Exists(finding => finding.Warnings.Count > 0))
@@ -171,10 +179,6 @@ public static class HealthVerdict
             );
         }
     }
-
-    private static bool BlocksCommits(Finding finding, ClusterMember primary) =>
-        finding.Code == AnalysisCode.LockedSemiSyncPrimary
-        || (finding.Code == AnalysisCode.NoSynchronousStandby && !primary.Snapshot.SemiSync.GoesOnAlone);
 
     private static IEnumerable<HealthReason> OfFailover(HealthFacts facts)
     {
@@ -214,7 +218,7 @@ public static class HealthVerdict
             yield return new(
                 HealthCode.FailoverBlocksCommits,
                 HealthState.AtRisk,
-                $"If {primary.Key} failed now, too few replicas would be left to acknowledge commits.",
+                $"If {primary.Key} failed now, applications could not commit on its successor.",
                 check
             );
         }

@@ -98,7 +98,12 @@ internal static class MemberHealth
 
         var followsFormerPrimary =
             topology.SourceOf(member.Key) is { IsDemoted: true } source && source.Key != topology.Primary?.Key;
-        return member.Snapshot.Replication is { IsRunning: true } && !followsFormerPrimary;
+        var leadsToPrimary =
+            topology.Primary is not { } primary
+            || topology
+                .AncestorsOf(member.Key)
+                .Any(above => above.Key == primary.Key || above.Snapshot.GroupName.Length > 0);
+        return member.Snapshot.Replication is { IsRunning: true } && leadsToPrimary && !followsFormerPrimary;
     }
 
     private static string Topology(HealthFacts facts, ClusterMember _) => $"ham4db topology {facts.Topology.ClusterId}";

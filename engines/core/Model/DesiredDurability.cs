@@ -9,6 +9,9 @@ public sealed record DesiredDurability : StoredRecord
     /// <summary>What happens while fewer replicas can acknowledge.</summary>
     public ShortfallPolicy WhenTooFew { get; init; }
 
+    /// <summary>The semi-synchronous timeout and wait point; null on other engines, and where commits do not wait.</summary>
+    public SemiSyncSafety? Safety { get; init; }
+
     /// <summary>PostgreSQL's synchronous_standby_names when the durability was last in force; empty elsewhere.</summary>
     public string StandbyNames { get; init; } = "";
 

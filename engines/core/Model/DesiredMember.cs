@@ -21,11 +21,8 @@ public sealed record DesiredMember : StoredRecord
     /// <summary>The source side of semi-synchronous replication is enabled.</summary>
     public bool WaitsForReplicas { get; init; }
 
-    /// <summary>
-    /// Its <see cref="ClusterMember.Restarts"/> when it last had these settings; null if it has yet to get them.
-    /// Another setting is an operator's decision only if this still matches.
-    /// </summary>
-    public int? ConfirmedAtRestart { get; init; }
+    /// <summary>Its settings at the last probe. One that has changed since without a restart was changed by an operator.</summary>
+    public SeenSettings? Seen { get; init; }
 
     /// <summary>The name of its replication channel; empty for the default channel.</summary>
     public string Channel { get; init; } = "";

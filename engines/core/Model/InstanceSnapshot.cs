@@ -39,6 +39,9 @@ public sealed record InstanceSnapshot
     /// <summary>Refuses writes of privileged users too.</summary>
     public bool IsSuperReadOnly { get; init; }
 
+    /// <summary>A setting that is on and keeps applications from writing whatever read_only says; empty for none.</summary>
+    public string WriteBarrier { get; init; } = "";
+
     /// <summary>Writes a binary log.</summary>
     public bool LogBin { get; init; }
 

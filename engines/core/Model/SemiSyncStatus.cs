@@ -36,6 +36,9 @@ public sealed record SemiSyncStatus
     /// <summary>The wait point is after the binary log sync and before the storage commit (lossless).</summary>
     public bool IsLossless { get; init; }
 
+    /// <summary>A commit waits until a standby has replayed it: synchronous_commit is remote_apply.</summary>
+    public bool WaitsForReplay { get; init; }
+
     /// <summary>Priority from DetectSemiSyncEnforcedQuery; 0 is always asynchronous.</summary>
     public int Priority { get; init; }
 

@@ -86,4 +86,7 @@ public static partial class StepAction
 
     /// <summary>Give a replica the cluster's replication account, if its source accepts that account.</summary>
     public const string RenewCredentials = "renew-credentials";
+
+    /// <summary>Set the semi-synchronous timeout and whether the wait point is lossless, the two words of the step's value.</summary>
+    public const string SemiSyncSafety = "semi-sync-safety";
 }

@@ -59,7 +59,7 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
             .Followers.Concat(context.Topology.ReplicasOf(candidate.Key))
             .Where(member => member.Key != context.Old.Key && member.IsLastCheckValid)
             .Where(member => member.Snapshot.Replication?.ReceiverErrorNumber != AccessDenied)
-            .Where(AcknowledgingReplicas.IsWilling)
+            .Where(member => AcknowledgingReplicas.IsWilling(member) && !AcknowledgingReplicas.HoldsBackReplay(member))
             .DistinctBy(IdentityOf);
         return replicas.Count() + (oldFollows ? 1 : 0);
     }

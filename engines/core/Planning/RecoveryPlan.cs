@@ -47,6 +47,9 @@ public sealed record RecoveryPlan : StoredRecord
     /// <summary>How many acknowledgements commits of the new primary wait for, where nothing may be lost and it would wait for fewer than the old one; null leaves it as it is.</summary>
     public int? SemiSyncWaitCount { get; init; }
 
+    /// <summary>The timeout and wait point that the primary gets before it accepts writes; null leaves its own.</summary>
+    public SemiSyncSafety? SemiSyncSafety { get; init; }
+
     /// <summary>Whether the new primary's commits would be acknowledged; null if they would not wait for replicas.</summary>
     public CommitForecast? Commits { get; init; }
 

@@ -97,6 +97,7 @@ public static partial class RecoveryPlanner
         {
             Candidate = primary,
             UsesSemiSync = lost > 0,
+            SemiSyncSafety = topology.Desired.Durability.Safety?.NeededBy(member.Snapshot),
             SemiSyncWaitCount = lost > member.Snapshot.SemiSync.WaitForReplicaCount ? lost : null,
             Verdicts =
             [

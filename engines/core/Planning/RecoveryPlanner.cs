@@ -96,12 +96,18 @@ public static partial class RecoveryPlanner
         {
             return plan with { Blockers = [.. plan.Blockers, .. NobodyChosen(plan, context, requested)] };
         }
+        var commits = CommitForecast.Of(chosen);
         return plan with
         {
             Candidate = chosen.Key,
             UsesPositions = chosen.UsesPositions,
             UsesSemiSync = context.UsesSemiSync,
-            Commits = CommitForecast.Of(chosen),
+            Commits = commits,
+            // A short timeout of its own is what lets a primary without replicas commit.
+            SemiSyncSafety =
+                commits?.Outcome == CommitOutcome.Acknowledged
+                    ? context.Topology.Desired.Durability.Safety?.NeededBy(chosen.Member.Snapshot)
+                    : null,
             Omissions = [.. OutsideChannels(chosen)],
             SemiSyncWaitCount = context.SemiSyncWaitCountFor(chosen.Member),
             Blockers = [.. plan.Blockers, .. chosen.Objections],

@@ -87,6 +87,9 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <summary>Sets how many acknowledgements a commit waits for; nothing happens on servers that always wait for one.</summary>
     Task SetSemiSyncWaitCountAsync(int count, CancellationToken cancellationToken);
 
+    /// <summary>Sets the semi-synchronous timeout, and the lossless wait point if asked; nothing happens on servers without them.</summary>
+    Task SetSemiSyncSafetyAsync(SemiSyncSafety safety, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>Sets synchronous_standby_names; nothing happens on servers that have no such list.</summary>
     Task SetStandbyNamesAsync(string names, CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -17,4 +17,10 @@ internal static class AcknowledgingReplicas
     /// <summary>A MySQL replica decides for itself whether it acknowledges. For a standby, the primary decides.</summary>
     public static bool IsWilling(ClusterMember replica) =>
         replica.Key.Engine != DatabaseEngine.MySql || replica.Snapshot.SemiSync.ReplicaEnabled;
+
+    /// <summary>Whether a standby's replay is delayed or paused. It then neither follows a new timeline nor confirms a replay.</summary>
+    public static bool HoldsBackReplay(ClusterMember replica) =>
+        replica.Snapshot.Replication
+            is { UsesWal: true }
+                and ({ DelaySeconds: > 0 } or { Applier: ReplicationThreadState.Stopped });
 }

@@ -59,7 +59,7 @@ public static class DesiredStateLearner
             Members =
             [
                 .. desired.Members.Select(entry =>
-                    enlisted.Contains(entry.Key) ? entry with { Acknowledges = true, ConfirmedAtRestart = null } : entry
+                    enlisted.Contains(entry.Key) ? entry with { Acknowledges = true } : entry
                 ),
             ],
         };
@@ -98,7 +98,14 @@ public static class DesiredStateLearner
             return desired;
         }
 
-        desired = desired with { Acknowledgers = observed, IsRequested = false };
+        var isWeaker = observed > 0 && desired.Safety?.NeededBy(primary.Snapshot) is not null;
+        if (isWeaker && !desired.IsConfirmedOn(primary))
+        {
+            return desired;
+        }
+
+        var safety = observed > 0 ? SemiSyncSafety.Of(primary.Snapshot) : null;
+        desired = desired with { Acknowledgers = observed, Safety = safety, IsRequested = false };
         var isInForce = Math.Min(available, settings.ConnectedReplicas) >= observed;
         if (!isInForce)
         {
@@ -126,20 +133,7 @@ public static class DesiredStateLearner
             return entry?.Source is null ? entry : entry with { Source = null, FormerSource = null };
         }
 
-        entry ??= new DesiredMember { Key = member.Key };
-        var takesSettings =
-            entry.Source is null || entry.ConfirmedAtRestart == member.Restarts || !HasDrifted(entry, snapshot);
-        if (takesSettings)
-        {
-            entry = entry with
-            {
-                IsReadOnly = snapshot.IsReadOnly,
-                Acknowledges = snapshot.SemiSync.ReplicaEnabled,
-                WaitsForReplicas = snapshot.SemiSync.SourceEnabled,
-                ConfirmedAtRestart = member.Restarts,
-            };
-        }
-
+        entry = LearnSettings(entry ?? new DesiredMember { Key = member.Key }, member);
         var source = topology.SourceOf(member.Key)?.Key ?? channel.Source;
         var hasMissedChange = source == replaced && !(member.IsLastCheckValid && channel.IsRunning);
         var isOnFormerPrimary = (hasMissedChange || source == entry.FormerSource) && source != topology.Primary!.Key;
@@ -152,11 +146,36 @@ public static class DesiredStateLearner
         };
     }
 
-    private static bool HasDrifted(DesiredMember entry, InstanceSnapshot snapshot) =>
-        MemberDifferences.OfSettings(entry, snapshot).Any();
+    private static DesiredMember LearnSettings(DesiredMember entry, ClusterMember member)
+    {
+        var semiSync = member.Snapshot.SemiSync;
+        var now = new SeenSettings(
+            member.Restarts,
+            member.Snapshot.IsReadOnly,
+            semiSync.ReplicaEnabled,
+            semiSync.SourceEnabled
+        );
+        var isNew = entry.Source is null || member.Key.Engine != DatabaseEngine.MySql;
+        var before = entry.Seen?.Restarts == now.Restarts ? entry.Seen : now;
+        return entry with
+        {
+            IsReadOnly = Choose(entry.IsReadOnly, before.IsReadOnly, now.IsReadOnly, safe: true),
+            Acknowledges = Choose(entry.Acknowledges, before.Acknowledges, now.Acknowledges, safe: true),
+            WaitsForReplicas = Choose(
+                entry.WaitsForReplicas,
+                before.WaitsForReplicas,
+                now.WaitsForReplicas,
+                safe: false
+            ),
+            Seen = now,
+        };
+
+        bool Choose(bool desired, bool earlier, bool observed, bool safe) =>
+            isNew || observed != earlier || observed == safe ? observed : desired;
+    }
 
     // A writable server with replicas, whose source is no member, is a primary. One that cannot connect to its source
-    // may instead be the replica of a primary that has just died.
+    // may instead be the replica of a primary that has just died, unless it is the known primary.
     private static List<InstanceKey> LearnOutsideSources(DesiredState stored, ClusterTopology topology)
     {
         var members = topology.Members.Values;
@@ -171,9 +190,9 @@ public static class DesiredStateLearner
         var found = members
             .Where(member => member is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, GroupName: "" } })
             .Where(member => topology.SourceOf(member.Key) is null && topology.ReplicasOf(member.Key).Count > 0)
-            .Select(member => member.Snapshot.Replication)
-            .Where(channel => channel is { IsDetached: false, IsFailingToConnect: false })
-            .Select(channel => channel!.Source)
+            .Where(member => member.Snapshot.Replication is { IsDetached: false })
+            .Where(member => member.Key == stored.Primary || !member.Snapshot.Replication!.IsFailingToConnect)
+            .Select(member => member.Snapshot.Replication!.Source)
             .ToList();
 
         // Of two such servers at most one can be the primary, and nothing tells which.

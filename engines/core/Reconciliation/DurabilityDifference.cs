@@ -42,7 +42,10 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
 
         if (observed >= wanted)
         {
-            return null;
+            description = $"The semi-synchronous timeout or wait point of {key} is weaker than desired.";
+            return observed > 0 && desired.Safety?.NeededBy(primary.Snapshot) is not null
+                ? Repair(DifferenceKind.Durability, observed, "")
+                : null;
         }
 
         var ready = replicas.Count(IsCaughtUp);
@@ -50,6 +53,8 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
         var obstacle = (settings.IsAvailable, ready >= count && count > observed) switch
         {
             (false, _) => $"{key} has no semi-synchronous plugin loaded.",
+            _ when observed == 0 && settings.SynchronousStandbyNames.Length > 0 =>
+                $"synchronous_commit on {key} does not wait for standbys.",
             (_, false) => $"Only {ready} of its replicas can acknowledge and have caught up.",
             _ => "",
         };

@@ -63,14 +63,9 @@ internal static partial class MemberDifferences
         }
     }
 
-    /// <summary>The settings that are weaker than desired. Only MySQL and MariaDB lose settings in a restart.</summary>
-    public static IEnumerable<Difference> OfSettings(DesiredMember entry, InstanceSnapshot snapshot)
+    private static IEnumerable<Difference> OfSettings(DesiredMember entry, InstanceSnapshot snapshot)
     {
         var key = snapshot.Key;
-        if (key.Engine != DatabaseEngine.MySql)
-        {
-            yield break;
-        }
 
         if (entry.IsReadOnly && !snapshot.IsReadOnly)
         {

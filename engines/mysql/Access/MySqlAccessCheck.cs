@@ -2,6 +2,7 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.MySql.Connections;
 using Ham4Db.Engines.MySql.Dialects;
+using Ham4Db.Engines.MySql.Probing;
 
 namespace Ham4Db.Engines.MySql.Access;
 
@@ -21,6 +22,7 @@ internal sealed class MySqlAccessCheck(ConnectionOpener opener, MySqlEngineOptio
             return [];
         }
 
+        await EnsureNotFullAsync(key, connection, timeout, cancellationToken);
         var (account, grants) = await ReadGrantsAsync(key, connection, timeout, cancellationToken);
         var missing = grants.FindMissing(connection.Dialect.IsMariaDb, ServerVersion.Parse(connection.Version).Number);
         return missing.Count == 0 ? [] : [$"GRANT {string.Join(", ", missing)} ON *.* TO {account};"];
@@ -45,6 +47,33 @@ internal sealed class MySqlAccessCheck(ConnectionOpener opener, MySqlEngineOptio
         if (!grants.HasAny("REPLICATION SLAVE", "REPLICATION REPLICA"))
         {
             throw new InstanceOperationException($"{account} lacks the REPLICATION SLAVE privilege on {key}");
+        }
+    }
+
+    // The manager's account gets the one connection beyond max_connections, so its login alone proves nothing.
+    private static async Task EnsureNotFullAsync(
+        InstanceKey key,
+        ServerConnection connection,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        var answer = await connection.QueryAsync(
+            "SELECT @@global.max_connections; SHOW GLOBAL STATUS LIKE 'Threads_connected'",
+            timeout,
+            cancellationToken
+        );
+        if (
+            answer.Tables is [_, { Count: 1 } status]
+            && ServerValues.ParseNumber(status.At(0, 1)) > ServerValues.ParseNumber(answer.Scalar)
+        )
+        {
+            throw new InstanceUnreachableException(
+                new(
+                    ProbeFailureKind.TooManyConnections,
+                    $"all of its {answer.Scalar} connections are in use (max_connections)"
+                )
+            );
         }
     }
 

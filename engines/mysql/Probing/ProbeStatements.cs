@@ -5,6 +5,9 @@ namespace Ham4Db.Engines.MySql.Probing;
 /// <summary>The statements of a probe's first round trip.</summary>
 internal static class ProbeStatements
 {
+    /// <summary>Variables that keep applications from writing, and do not affect the manager.</summary>
+    public static readonly string[] WriteBarriers = ["offline_mode", "transaction_read_only", "tx_read_only"];
+
     /// <summary>Variables that a server has or not depending on plugins and builds; naming a missing one fails the statement.</summary>
     public static readonly string[] OptionalVariables =
     [
@@ -21,6 +24,7 @@ internal static class ProbeStatements
         "rpl_semi_sync_source_wait_no_replica",
         "rpl_semi_sync_master_wait_no_slave",
         "server_uid",
+        .. WriteBarriers,
         "wsrep_on",
         "wsrep_cluster_name",
         "group_replication_group_name",

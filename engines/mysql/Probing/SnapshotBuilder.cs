@@ -51,6 +51,7 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
             UptimeSeconds = facts.UptimeSeconds + (long)(now - facts.LearnedAt).TotalSeconds,
             IsReadOnly = values.Flag("read_only"),
             IsSuperReadOnly = values.Flag("super_read_only") || values.Text("read_only") == "NO_LOCK_NO_ADMIN",
+            WriteBarrier = Array.Find(ProbeStatements.WriteBarriers, name => values.Flag(name)) ?? "",
             LogBin = logBin,
             LogReplicaUpdates = values.Flag(connection.Dialect.LogReplicaUpdates),
             BinlogFormat = logBin ? values.Text("binlog_format") : "",

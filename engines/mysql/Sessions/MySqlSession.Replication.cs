@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.Engines.MySql.Probing;
 
 namespace Ham4Db.Engines.MySql.Sessions;
 

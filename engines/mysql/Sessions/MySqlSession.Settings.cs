@@ -40,6 +40,27 @@ internal sealed partial class MySqlSession
     }
 
     /// <inheritdoc/>
+    public async Task SetSemiSyncSafetyAsync(SemiSyncSafety safety, CancellationToken cancellationToken)
+    {
+        var switches = await SemiSyncSwitch.ReadAsync(
+            connection,
+            SemiSyncSwitch.Source,
+            options.OperationTimeout,
+            cancellationToken
+        );
+        foreach (var (name, _) in switches)
+        {
+            var prefix = name[..name.LastIndexOf('_')];
+            var waitPoint = safety.IsLossless ? $", GLOBAL {prefix}_wait_point = 'AFTER_SYNC'" : "";
+            await RunAsync(
+                "setting the semi-synchronous timeout",
+                FormattableString.Invariant($"SET GLOBAL {prefix}_timeout = {safety.TimeoutMilliseconds}{waitPoint}"),
+                cancellationToken
+            );
+        }
+    }
+
+    /// <inheritdoc/>
     public Task SetSemiSyncReplicaAsync(bool enabled, CancellationToken cancellationToken) =>
         SwitchAsync(SemiSyncSwitch.Replica, enabled, cancellationToken);
 

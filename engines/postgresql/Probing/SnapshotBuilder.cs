@@ -167,6 +167,7 @@ internal sealed class SnapshotBuilder(
             ConnectedReplicas = senders.Count(s => s is { IsStandby: true, IsStreaming: true, IsWaitedFor: true }),
             GoesOnAlone = waits && facts.HasAsynchronousWriters,
             IsLossless = facts.SynchronousCommit is "on" or "remote_apply",
+            WaitsForReplay = facts.SynchronousCommit == "remote_apply",
             StandbyName = facts.IsInRecovery ? facts.StandbyName : "",
             SynchronousStandbyNames = facts.IsInRecovery ? "" : facts.SynchronousStandbyNames,
         };

@@ -8,6 +8,6 @@ namespace Ham4Db.Functions.Clusters;
 /// <param name="Blockers">What would forbid it.</param>
 public sealed record FailoverOutlook(InstanceKey? Candidate, IReadOnlyList<PlanBlocker> Blockers)
 {
-    /// <summary>The commits on the new primary would wait for replicas that are not there.</summary>
+    /// <summary>Applications could not commit on the new primary.</summary>
     public bool BlocksCommits { get; init; }
 }

@@ -84,6 +84,13 @@ public sealed class Discovery(
             {
                 return null;
             }
+            // A source that the working primary cannot reach is a feed from outside, and not a primary that has died.
+            var primary = (await store.States.GetAsync(clusterId, cancellationToken)).Desired.Primary;
+            if (neighbour.NamedBy.Key == primary && !neighbour.NamedBy.IsReadOnly)
+            {
+                return null;
+            }
+
             return await AddAsync(
                 UnseenSource.Of(neighbour, options, time.GetUtcNow()),
                 clusterId,

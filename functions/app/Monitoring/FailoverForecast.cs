@@ -49,9 +49,12 @@ public sealed class FailoverForecast(
             refusal is null ? blockers : [new(BlockerCode.NotAutomatic, refusal), .. blockers]
         )
         {
-            BlocksCommits = plan.Commits?.Outcome == CommitOutcome.Blocked,
+            BlocksCommits = plan.Commits?.Outcome == CommitOutcome.Blocked || HasBarrier(topology, plan.Candidate),
         };
     }
+
+    private static bool HasBarrier(ClusterTopology topology, InstanceKey? candidate) =>
+        candidate is { } key && topology.Members.GetValueOrDefault(key) is { Snapshot.WriteBarrier.Length: > 0 };
 
     private RecoveryPlan Plan(ClusterTopology topology, InstanceKey primary)
     {

@@ -24,6 +24,9 @@ public sealed class FailureConfirmation(
     private static readonly TimeSpan PingPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan OpeningTime = TimeSpan.FromSeconds(3);
 
+    // A source must not be shown as healthy all through a hang check that takes longer than this.
+    private static readonly TimeSpan LongCheck = TimeSpan.FromSeconds(2);
+
     /// <summary>Finds out, and has the cluster evaluated by that.</summary>
     public async Task RunAsync(
         InstanceProbeState source,
@@ -53,6 +56,18 @@ public sealed class FailureConfirmation(
         IReadOnlyList<ReceiverProgress> silent = [];
         var toleranceEnd = outages.ToleranceEnd(source);
         var remaining = toleranceEnd - time.GetSteadyNow();
+        var isCheckedLong = remaining > LongCheck && remaining <= FailoverTimeouts.HangCheckLead;
+        if (
+            isCheckedLong
+            && areConnected
+            && source.Member.IsLastCheckValid
+            && await again is { IsAlive: false, Failure: { } silence }
+        )
+        {
+            probes.RecordFailure(source, silence, ranUnseen: false);
+            await evaluation.RunAfterFailureAsync([], client, cancellationToken);
+        }
+
         if (remaining <= FailoverTimeouts.HangCheckLead && !missed.IsAlive)
         {
             if (areConnected)

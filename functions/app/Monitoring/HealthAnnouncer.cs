@@ -4,7 +4,6 @@ using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Store.Caches;
 using Ham4Db.Functions.Webhooks.Events;
-using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Monitoring;
 

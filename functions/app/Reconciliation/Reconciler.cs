@@ -9,7 +9,6 @@ using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Store.Caches;
-using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Reconciliation;
 
@@ -87,7 +86,8 @@ public sealed class Reconciler(
             return false;
         }
 
-        if (topology.Desired.Durability.IsRequested)
+        var concernsDurability = difference.Kind is DifferenceKind.Durability or DifferenceKind.NotAcknowledging;
+        if (concernsDurability && topology.Desired.Durability.IsRequested)
         {
             return true;
         }

@@ -20,6 +20,11 @@ internal static class PlannedDurability
             return;
         }
 
+        if (plan.SemiSyncSafety is { } safety)
+        {
+            await session.SetSemiSyncSafetyAsync(safety, cancellationToken);
+        }
+
         if (plan.SemiSyncWaitCount is { } count)
         {
             await session.SetSemiSyncWaitCountAsync(count, cancellationToken);

@@ -48,6 +48,37 @@ public sealed class HealthVerdictTests
             HealthState.AtRisk,
             "drift"
         ),
+        ["no acknowledger"] = (
+            fleet => fleet.SemiSync(1, active: true, wait: 1, clients: 0),
+            HealthState.Down,
+            "commits-blocked"
+        ),
+        ["read-only transactions"] = (
+            fleet => fleet.Snapshot([1], s => s with { WriteBarrier = "tx_read_only" }),
+            HealthState.Down,
+            "no-writable-primary"
+        ),
+        ["replicas that follow each other"] = (
+            fleet => fleet.From(3, 2).From(2, 3),
+            HealthState.Degraded,
+            "replica-not-replicating"
+        ),
+        ["delayed standby under remote_apply"] = (
+            fleet =>
+                TestFleet
+                    .Oracle(1)
+                    .SemiSync(1, active: true, wait: 1, clients: 1)
+                    .Snapshot([1], s =>
+                        s with
+                        {
+                            SemiSync = s.SemiSync with { WaitsForReplay = true, SynchronousStandbyNames = "*" },
+                        }
+                    )
+                    .Snapshot([2], s => s with { SemiSync = new() { ReplicaEnabled = true } })
+                    .Replication([2], r => r with { UsesWal = true, DelaySeconds = 3600 }),
+            HealthState.Down,
+            "commits-blocked"
+        ),
         ["unreachable replica"] = (fleet => fleet.Invalid(3), HealthState.Degraded, "replica-unreachable"),
         ["stopped applier"] = (fleet => fleet.NoApplier(3), HealthState.Degraded, "replica-not-replicating"),
         ["replica lost in a recovery"] = (

@@ -57,6 +57,49 @@ public sealed class ReconciliationTests
     }
 
     [Fact]
+    public void A_drift_that_cannot_be_repaired_does_not_undo_an_operators_change_of_another_setting()
+    {
+        var fleet = Set(SemiSynchronous(replicas: 2).Restarted(2), 2, new SemiSyncStatus()).Learn();
+
+        fleet.Snapshot([2], s => s with { IsReadOnly = false }).Learn();
+
+        Assert.Equal(DifferenceKind.NotAcknowledging, Assert.Single(DifferencesOf(fleet)).Kind);
+    }
+
+    [Fact]
+    public void A_timeout_and_a_wait_point_that_a_restart_weakens_are_restored()
+    {
+        var weak = Waiting with { TimeoutMilliseconds = 10_000, IsLossless = false };
+
+        var fleet = Set(SemiSynchronous(replicas: 2).Restarted(1), 1, weak).Learn();
+
+        Assert.Contains("semi-sync-safety 3600000 True", Repair(fleet, 1));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void An_unreachable_source_is_an_outside_one_only_for_the_known_primary(bool isKnown)
+    {
+        var fleet = isKnown ? TestFleet.Oracle(2).Learn() : TestFleet.Oracle(2);
+        var feed = fleet[2].Snapshot.Replication! with { Source = TestFleet.Key(9), SourceServerId = "" };
+
+        fleet.Snapshot([1], s => s with { Replication = feed }).FailsToConnect(1).Learn();
+
+        Assert.Equal(isKnown, fleet.Desired.OutsideSources.Contains(TestFleet.Key(9)));
+    }
+
+    [Fact]
+    public void A_replica_that_follows_another_cluster_is_no_member_of_the_one_that_also_feeds_it()
+    {
+        var fleet = TestFleet.Oracle(2);
+        var ours = fleet[3].Snapshot.Replication!;
+        var theirs = ours with { Source = TestFleet.Key(9), SourceServerId = "" };
+
+        fleet.Snapshot([3], s => s with { Replication = theirs, OtherChannels = [ours] });
+
+        Assert.Equal([1, 2], NamedChannels.Place(fleet.Members).Select(member => member.Key.Port));
+    }
+
+    [Fact]
     public void Downtimed_and_stopped_replicas_are_reported_and_left_alone()
     {
         var fleet = SemiSynchronous(replicas: 3).Restarted(2, 3).Snapshot([2, 3], s => s with { IsReadOnly = false });

@@ -255,7 +255,10 @@ public abstract class WatchedApp : IAsyncDisposable
             $"http://{Options.ListenAddress}/api/v2/clusters/{ClusterId}/desired",
             body
         );
-        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+        if (!answer.IsSuccessStatusCode)
+        {
+            throw new InvalidOperationException(await answer.Content.ReadAsStringAsync());
+        }
     }
 
     public Task WaitForDesiredAsync(string what, Func<DesiredState, bool> holds) =>

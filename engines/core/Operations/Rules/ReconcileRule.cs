@@ -77,6 +77,13 @@ internal static class ReconcileRule
             draft.Then(context, StepAction.SemiSyncCount, description, count.ToString(CultureInfo.InvariantCulture));
         }
 
+        if (count > 0 && context.Topology.Desired.Durability.Safety?.NeededBy(primary.Snapshot) is { } safety)
+        {
+            var description = $"Restore the semi-synchronous timeout and wait point of {primary.Key}.";
+            var value = FormattableString.Invariant($"{safety.TimeoutMilliseconds} {safety.IsLossless}");
+            draft.Then(context, StepAction.SemiSyncSafety, description, value);
+        }
+
         SemiSyncRules.AddSource(context, draft, count > 0 ? StepAction.On : StepAction.Off);
     }
 }

@@ -24,6 +24,9 @@ internal static class InstanceSteps
         new InstanceStep(StepAction.SemiSyncCount, (run, stop) =>
             run.Session.SetSemiSyncWaitCountAsync((int)Number(run), stop)
         ),
+        new InstanceStep(StepAction.SemiSyncSafety, (run, stop) =>
+            run.Session.SetSemiSyncSafetyAsync(Safety(run), stop)
+        ),
         new InstanceStep(StepAction.StandbyNames, (run, stop) =>
             run.Session.SetStandbyNamesAsync(run.Step.Value, stop)
         ),
@@ -47,6 +50,12 @@ internal static class InstanceSteps
     ];
 
     private static bool IsOn(StepRun run) => run.Step.Value == StepAction.On;
+
+    private static SemiSyncSafety Safety(StepRun run)
+    {
+        var words = run.Step.Value.Split(' ');
+        return new SemiSyncSafety(long.Parse(words[0], CultureInfo.InvariantCulture), bool.Parse(words[1]));
+    }
 
     private static long Number(StepRun run) =>
         long.Parse(run.Step.Value, NumberStyles.None, CultureInfo.InvariantCulture);

@@ -2,7 +2,6 @@ using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Store;
-using Microsoft.Azure.Functions.Worker;
 
 namespace Ham4Db.Functions.Recovery.Verification;
 
@@ -69,7 +68,15 @@ public sealed class VerifyCommit(
                 return $"No commit on {primary} could be verified: {outcome.Failure!.Message}.";
             }
 
-            var isWaiting = CommitCheck.LacksAcknowledgers(snapshot);
+            // A standby that streams and does not replay looks like any other to its primary.
+            if (snapshot.SemiSync.WaitsForReplay && plan.Commits is { Outcome: CommitOutcome.Blocked } blocked)
+            {
+                return blocked.Description;
+            }
+
+            var isWaiting =
+                CommitCheck.LacksAcknowledgers(snapshot)
+                || snapshot.SemiSync is { SourceEnabled: true, SourceActive: false };
             if (!isWaiting || isHopeless || time.GetElapsedTime(started) >= Patience)
             {
                 return CommitCheck.FindProblem(snapshot, desired, plan.ClusterId);

@@ -668,6 +668,8 @@ export interface components {
             acknowledgers?: number;
             /** @description What happens while fewer replicas can acknowledge. */
             whenTooFew?: components["schemas"]["ShortfallPolicy"];
+            /** @description The semi-synchronous timeout and wait point; null on other engines, and where commits do not wait. */
+            safety?: components["schemas"]["SemiSyncSafety"] | null;
             /** @description PostgreSQL's synchronous_standby_names when the durability was last in force; empty elsewhere. */
             standbyNames?: string;
             /** @description The primary on which the durability was last in force. */
@@ -691,8 +693,8 @@ export interface components {
             acknowledges?: boolean;
             /** @description The source side of semi-synchronous replication is enabled. */
             waitsForReplicas?: boolean;
-            /** @description Its Restarts when it last had these settings; null if it has yet to get them. Another setting is an operator's decision only if this still matches. */
-            confirmedAtRestart?: number | null;
+            /** @description Its settings at the last probe. One that has changed since without a restart was changed by an operator. */
+            seen?: components["schemas"]["SeenSettings"] | null;
             /** @description The name of its replication channel; empty for the default channel. */
             channel?: string;
             /** @description The options of that channel; null if they are unknown. */
@@ -892,7 +894,7 @@ export interface components {
             candidate: components["schemas"]["InstanceKey"] | null;
             /** @description What would forbid it. */
             blockers: components["schemas"]["PlanBlocker"][];
-            /** @description The commits on the new primary would wait for replicas that are not there. */
+            /** @description Applications could not commit on the new primary. */
             blocksCommits?: boolean;
         };
         /** @description What the analysis says of one instance. */
@@ -1238,6 +1240,8 @@ export interface components {
             isReadOnly?: boolean;
             /** @description Refuses writes of privileged users too. */
             isSuperReadOnly?: boolean;
+            /** @description A setting that is on and keeps applications from writing whatever read_only says; empty for none. */
+            writeBarrier?: string;
             /** @description Writes a binary log. */
             logBin?: boolean;
             /** @description Writes to its binary log what it receives by replication. */
@@ -1816,6 +1820,8 @@ export interface components {
             usesSemiSync?: boolean;
             /** @description How many acknowledgements commits of the new primary wait for, where nothing may be lost and it would wait for fewer than the old one; null leaves it as it is. */
             semiSyncWaitCount?: number | null;
+            /** @description The timeout and wait point that the primary gets before it accepts writes; null leaves its own. */
+            semiSyncSafety?: components["schemas"]["SemiSyncSafety"] | null;
             /** @description Whether the new primary's commits would be acknowledged; null if they would not wait for replicas. */
             commits?: components["schemas"]["CommitForecast"] | null;
             /** @description What an operator must do afterwards, because the recovery cannot; a sentence each. */
@@ -2099,6 +2105,24 @@ export interface components {
             /** @description Its address: host:port. */
             address: string;
         };
+        /** @description The settings of a replica at one probe. */
+        SeenSettings: {
+            /** @description Its Restarts at that probe. */
+            restarts: number;
+            /** @description It was read-only. */
+            isReadOnly: boolean;
+            /** @description The replica side of semi-synchronous replication was enabled. */
+            acknowledges: boolean;
+            /** @description The source side of semi-synchronous replication was enabled. */
+            waitsForReplicas: boolean;
+        };
+        /** @description The settings of MySQL and MariaDB that decide how much a semi-synchronous commit promises. */
+        SemiSyncSafety: {
+            /** @description How long a commit waits before the server stops waiting. */
+            timeoutMilliseconds: number;
+            /** @description The wait point is AFTER_SYNC. */
+            isLossless: boolean;
+        };
         /** @description Semi-synchronous replication of an instance, as settings and as state. */
         SemiSyncStatus: {
             /** @description Whether both sides' settings exist on the server (plugin or built in). */
@@ -2121,6 +2145,8 @@ export interface components {
             goesOnAlone?: boolean;
             /** @description The wait point is after the binary log sync and before the storage commit (lossless). */
             isLossless?: boolean;
+            /** @description A commit waits until a standby has replayed it: synchronous_commit is remote_apply. */
+            waitsForReplay?: boolean;
             /** @description Priority from DetectSemiSyncEnforcedQuery; 0 is always asynchronous. */
             priority?: number;
             /** @description The application_name under which a PostgreSQL standby connects to its source; empty elsewhere. */

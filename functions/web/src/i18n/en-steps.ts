@@ -37,6 +37,7 @@ export const steps = {
   'step.semi-sync-source': 'Set semi-sync (source)',
   'step.semi-sync-replica': 'Set semi-sync (replica)',
   'step.semi-sync-count': 'Set the number of acknowledgers',
+  'step.semi-sync-safety': 'Set the semi-sync timeout',
   'step.standby-names': 'Set the synchronous standbys',
   'step.renew-credentials': 'Renew the replication account',
   'step.verify-commit': 'Verify commits',

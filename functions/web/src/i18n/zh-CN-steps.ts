@@ -38,6 +38,7 @@ export const stepsZhCN: Record<keyof typeof steps, string> = {
   'step.semi-sync-source': '设置主库端半同步',
   'step.semi-sync-replica': '设置从库端半同步',
   'step.semi-sync-count': '设置确认从库数量',
+  'step.semi-sync-safety': '设置半同步超时',
   'step.standby-names': '设置同步备库',
   'step.renew-credentials': '更新复制账号',
   'step.verify-commit': '验证提交',
