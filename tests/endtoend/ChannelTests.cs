@@ -24,7 +24,9 @@ public sealed class ChannelTests
                 await replica.ExecuteAsync($"{reset}; {Follow(fleet, "main", fleet.Server(0))}", Cancelled);
             }
         });
-        await fleet.WaitForDesiredAsync("both have the name", desired => desired.Members.All(m => m.Channel == "main"));
+        await fleet.WaitForDesiredAsync("both have the name", desired =>
+            desired.Members.Count(m => m.Channel == "main") == 2
+        );
 
         fleet.Topology.Primary.Kill();
         var recovery = await fleet.WaitForRecoveryAsync();
@@ -115,7 +117,7 @@ public sealed class ChannelTests
             }
         });
         await fleet.WaitForDesiredAsync("both have the options", desired =>
-            desired.Members.All(member => member.Options?.ApplierUser == "applier")
+            desired.Members.Count(member => member.Options?.ApplierUser == "applier") == 2
         );
 
         var outcome = await fleet.TakeOverAsync(designated: 1);

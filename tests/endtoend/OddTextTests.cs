@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Ham4Db.Cli;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Topologies;
@@ -122,7 +121,7 @@ public sealed partial class OddTextTests
 
     private static async Task AssertShownAsync(Fleet fleet, string[] command, string holds)
     {
-        var text = await RunAsync([.. command, "--api", $"http://{fleet.Options.ListenAddress}"]);
+        var text = await Commands.RunAsync([.. command, "--api", $"http://{fleet.Options.ListenAddress}"]);
         Assert.Contains(holds, text, StringComparison.Ordinal);
         Assert.DoesNotContain("\n2026-01-01", text, StringComparison.Ordinal);
         Assert.DoesNotContain(text, c =>
@@ -133,7 +132,14 @@ public sealed partial class OddTextTests
     private static async Task AssertThreeLinesAsync(Fleet fleet, string command)
     {
         var lines = (
-            await RunAsync(["-c", command, "-i", $"{fleet.Key(0)}", "-U", $"http://{fleet.Options.ListenAddress}"])
+            await Commands.RunAsync([
+                "-c",
+                command,
+                "-i",
+                $"{fleet.Key(0)}",
+                "-U",
+                $"http://{fleet.Options.ListenAddress}",
+            ])
         )
             .TrimEnd('\n')
             .Split('\n');
@@ -142,24 +148,6 @@ public sealed partial class OddTextTests
         Assert.All(lines, line =>
             Assert.StartsWith("127.0.0.1:", line.TrimStart('+', '-', ' '), StringComparison.Ordinal)
         );
-    }
-
-    private static async Task<string> RunAsync(string[] arguments)
-    {
-        using var output = new StringWriter { NewLine = "\n" };
-        using var error = new StringWriter { NewLine = "\n" };
-        var code = await CommandLine.RunAsync(
-            arguments,
-            new CliEnvironment
-            {
-                Output = output,
-                Error = error,
-                Variable = _ => null,
-            },
-            Cancelled
-        );
-        Assert.True(code == 0, $"{string.Join(' ', arguments)}: {error}");
-        return output.ToString();
     }
 
     private static async Task AssertWebhooksAsync(Fleet fleet, Inbox inbox)

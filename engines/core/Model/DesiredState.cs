@@ -26,6 +26,7 @@ public sealed record DesiredState : StoredRecord
     {
         IEnumerable<DesiredMember> models = Find(key) is { } own ? [own] : Members;
         return models
+            .OrderBy(member => member.Source is null) // On a tie, a current replica is the better model.
             .CountBy(member => (member.Channel, member.Options))
             .OrderByDescending(group => group.Value)
             .Select(group => group.Key)

@@ -86,6 +86,12 @@ public sealed class Reconciler(
             return false;
         }
 
+        var everywhere = await globalSwitch.ReadAsync(cancellationToken);
+        if (everywhere.AreRecoveriesDisabled || cluster.State.AreRecoveriesDisabled)
+        {
+            return false;
+        }
+
         var concernsDurability = difference.Kind is DifferenceKind.Durability or DifferenceKind.NotAcknowledging;
         if (concernsDurability && topology.Desired.Durability.IsRequested)
         {
@@ -94,9 +100,7 @@ public sealed class Reconciler(
 
         var key = difference.Instance;
         return ClusterNames.Of(options, topology).AreChosenBy(options.RecoverMasterClusterFilters)
-            && !HostFilters.Matches(options.RecoveryIgnoreHostnameFilters, key.Host, key.Port)
-            && !cluster.State.AreRecoveriesDisabled
-            && !(await globalSwitch.ReadAsync(cancellationToken)).AreRecoveriesDisabled;
+            && !HostFilters.Matches(options.RecoveryIgnoreHostnameFilters, key.Host, key.Port);
     }
 
     private async Task RepairAsync(
