@@ -1,9 +1,12 @@
+using System.Runtime.CompilerServices;
+
 namespace Ham4Db.Functions;
 
 /// <summary>The time by which a process waits. Somebody may set the machine's clock meanwhile, and a second would become an hour.</summary>
 internal static class SteadyTime
 {
-    private static readonly string ThisProcess = Guid.NewGuid().ToString("N")[..12];
+    // A process has one time provider. Marks of different providers cannot be compared.
+    private static readonly ConditionalWeakTable<TimeProvider, string> Names = [];
 
     /// <summary>A time that goes on evenly whatever the clock is set to. It can be compared with others of its kind in the same process, and is neither written down nor shown.</summary>
     public static DateTimeOffset GetSteadyNow(this TimeProvider time) =>
@@ -11,5 +14,5 @@ internal static class SteadyTime
 
     /// <summary>How the wall clock of this process is set now.</summary>
     public static ClockMark GetClockMark(this TimeProvider time) =>
-        new(ThisProcess, time.GetUtcNow() - time.GetSteadyNow());
+        new(Names.GetValue(time, _ => Guid.NewGuid().ToString("N")[..12]), time.GetUtcNow() - time.GetSteadyNow());
 }

@@ -136,19 +136,13 @@ public sealed class InterruptedTests
             StartedAt = DateTimeOffset.UtcNow.AddHours(-1),
         };
         await rig.Store.Recoveries.SaveAsync(lost, CancellationToken.None);
-        var (state, version) = await rig.Store.States.GetVersionedAsync(rig.ClusterId, CancellationToken.None);
-        Assert.True(
-            await rig.Store.States.TrySaveAsync(
-                rig.ClusterId,
-                state with
-                {
-                    Epoch = 7,
-                    ActiveRecovery = lost,
-                },
-                version,
-                CancellationToken.None
-            )
-        );
+        // The manager may store the desired state at the same moment.
+        await rig.UntilAsync("the lost recovery is stored", async () =>
+        {
+            var (state, version) = await rig.Store.States.GetVersionedAsync(rig.ClusterId, CancellationToken.None);
+            var changed = state with { Epoch = 7, ActiveRecovery = lost };
+            return await rig.Store.States.TrySaveAsync(rig.ClusterId, changed, version, CancellationToken.None);
+        });
 
         rig.Manager.Recover(await rig.TakeoverAsync());
         await rig.UntilAsync("it has answered", () => Task.FromResult(rig.Manager.Outcome is not null));

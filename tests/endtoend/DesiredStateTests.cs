@@ -61,6 +61,22 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
+    public async Task A_takeover_keeps_the_durability_that_an_operator_set_a_moment_before()
+    {
+        await using var fleet = await Fleet.StartAsync(ThreeServers, cancellationToken: Cancelled);
+        await fleet.WaitForDesiredAsync("it is in force", desired =>
+            desired.Durability is { Acknowledgers: 1, ConfirmedAtRestart: not null }
+        );
+
+        await fleet.Topology.Primary.ExecuteAsync("SET GLOBAL rpl_semi_sync_master_enabled = OFF", Cancelled);
+        var outcome = await fleet.TakeOverAsync(1);
+
+        Assert.True(outcome.IsSuccessful);
+        Assert.Empty(outcome.Errors);
+        Assert.Equal(0, (await fleet.StateAsync()).Desired.Durability.Acknowledgers);
+    }
+
+    [Fact]
     public async Task A_replica_with_an_outdated_password_gets_the_configured_one()
     {
         await using var fleet = await Fleet.StartAsync(ThreeServers, Quickly, Cancelled);

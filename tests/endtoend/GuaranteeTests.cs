@@ -229,7 +229,9 @@ public sealed class GuaranteeTests
         var steps = await fleet.Store.Steps.ListAsync(recovery.Uid, Cancelled);
         Assert.NotEmpty(steps.Single(s => s.Step == RecoveryTimeline.Fence).Error);
         await fleet.WaitForAsync("the finding is not hidden", async () =>
-            (await fleet.FindingsAsync()).Any(f => f is { Code: AnalysisCode.UnreachablePrimary, IsSkippable: false })
+            (await fleet.FindingsAsync()).Any(f =>
+                f is { Code: AnalysisCode.FormerPrimaryNotFenced, IsSkippable: false }
+            )
         );
 
         for (var id = 1; id <= 3; id++)

@@ -59,7 +59,16 @@ public sealed class PrimarySettingTests
         );
         var now = RunClock.Now;
         var unlocked = await fleet.WaitForRecoveryAsync();
-        await fleet.AssertSucceededAsync(unlocked);
+        // MariaDB may keep every commit waiting until the replica's next heartbeat, and the recovery must say so.
+        if (flavor.IsMariaDb && !waiting.TrueForAll(commit => commit.IsCompleted))
+        {
+            Assert.StartsWith("No commit on", Assert.Single(unlocked.Errors), StringComparison.Ordinal);
+        }
+        else
+        {
+            await fleet.AssertSucceededAsync(unlocked);
+        }
+
         Assert.Equal(
             (RecoveryKind.SemiSyncReplicas, AnalysisCode.LockedSemiSyncPrimary, fleet.Key(0)),
             (unlocked.Kind, unlocked.Code, unlocked.Successor)

@@ -103,9 +103,10 @@ internal sealed partial class PostgreSqlSession
             if (facts.PrimarySlotName.Length > 0)
             {
                 await TryKeepSlotAsync(facts.PrimaryConnInfo.Source, facts.PrimarySlotName, cancellationToken);
-                // It pauses between attempts, and is woken by this.
-                await AskAsync("SELECT pg_reload_conf()::text", cancellationToken);
             }
+
+            // A standby pauses between attempts to connect, and a reload wakes it.
+            await AskAsync("SELECT pg_reload_conf()::text", cancellationToken);
 
             if (!await StreamsWithinAsync(ConnectPatience - SlotPatience))
             {

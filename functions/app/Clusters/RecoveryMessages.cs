@@ -40,6 +40,9 @@ public sealed record BeginPromotion(
 
     /// <summary>The old primary did not confirm its fence, and is not known to be down.</summary>
     public bool IsUnfenced { get; init; }
+
+    /// <summary>The desired state that the plan was made for; null if it is the stored one.</summary>
+    public DesiredState? Desired { get; init; }
 }
 
 /// <summary>Acknowledges a recovery.</summary>

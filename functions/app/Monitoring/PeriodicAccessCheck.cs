@@ -76,8 +76,15 @@ public sealed class PeriodicAccessCheck(AccessChecks checks, TimeProvider time)
         foreach (var key in keys)
         {
             var line = await checks.CheckPrivilegesAsync(key, cancellationToken);
-            var failures = line?.Status == CheckStatus.Fail ? 1 + (_results.GetValueOrDefault(key)?.Failures ?? 0) : 0;
-            _results[key] = new Result(line, failures, time.GetTimestamp());
+            var last = _results.GetValueOrDefault(key);
+            var now = time.GetTimestamp();
+            _results[key] = line?.Status switch
+            {
+                CheckStatus.Fail => new Result(line, 1 + (last?.Failures ?? 0), now),
+                // A check without an answer does not show that an earlier failure is over.
+                CheckStatus.Warn when last is not null => last with { At = now },
+                _ => new Result(line, Failures: 0, now),
+            };
         }
     }
 

@@ -1,4 +1,6 @@
+using Ham4Db.Core.Operations;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Triggers;
 
 namespace Ham4Db.Functions.Operations;
@@ -46,6 +48,10 @@ public static class OperationGate
             { ActiveOperation: { } operation } => $"{Describe(operation)}; one at a time per cluster.",
             _ => null,
         };
+
+    /// <summary>Whether the reconciler started an operation. A person's request waits for it and is not refused.</summary>
+    public static bool IsRepair(OperationRecord? operation) =>
+        operation is { Request.Kind: OperationKind.Reconcile, Actor: RecoveryRequest.AutomaticActor };
 
     /// <summary>An operation that runs, in words.</summary>
     public static string Describe(OperationRecord operation) =>

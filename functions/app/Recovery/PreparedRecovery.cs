@@ -24,6 +24,9 @@ public sealed record PreparedRecovery(RecoveryPlan Plan, string OldPrimaryServer
     /// <summary>The old primary did not confirm its fence, and is not known to be down.</summary>
     public bool IsUnfenced { get; init; }
 
+    /// <summary>The desired state that the plan was made for, where a live primary may have taught a newer one.</summary>
+    public DesiredState? Desired { get; init; }
+
     /// <inheritdoc/>
     public StepResult ToResult() => Problem.Length == 0 ? StepResult.Done : StepResult.NotDone(Problem);
 }

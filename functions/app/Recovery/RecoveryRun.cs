@@ -45,6 +45,7 @@ internal sealed class RecoveryRun(TaskOrchestrationContext context, ClusterCalls
         {
             WasLossless = prepared.WasLossless,
             IsUnfenced = prepared.IsUnfenced,
+            Desired = prepared.Desired,
         };
         var isInCharge = await cluster.CallAsync<bool>(ClusterOperations.BeginPromotion, begin);
         return isInCharge

@@ -1,7 +1,11 @@
 using System.Net;
 using System.Text;
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Operations;
+using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Ham4Db.Functions.Tests.Monitoring;
 
 namespace Ham4Db.Functions.Tests.Api;
 
@@ -315,6 +319,34 @@ public sealed class OperationCallTests
     }
 
     [Fact]
+    public async Task A_takeover_waits_for_an_automatic_repair_and_is_not_refused()
+    {
+        await using var host = await ApiHost.StartAsync();
+        var keys = await host.AddClusterAsync("db", alias: "shop");
+        var clusterId = (await host.Store.GetClusterIdAsync(keys[0]))!;
+        var repair = new OperationRecord
+        {
+            Uid = "repair",
+            Request = new OperationRequest
+            {
+                Kind = OperationKind.Reconcile,
+                ClusterId = clusterId,
+                Instance = keys[2],
+            },
+            Actor = RecoveryRequest.AutomaticActor,
+            StartedAt = DateTimeOffset.UtcNow,
+        };
+        await SetActiveOperationAsync(host, clusterId, repair);
+
+        var takeover = host.GetAsync("/api/graceful-master-takeover/shop/db2/3306");
+        await Task.Delay(TimeSpan.FromSeconds(1), ApiHost.Cancellation);
+        Assert.False(takeover.IsCompleted);
+
+        await SetActiveOperationAsync(host, clusterId, operation: null);
+        Assert.Equal("db2:3306", (await takeover).Ok.GetProperty("SuccessorKey").Key());
+    }
+
+    [Fact]
     public async Task A_recovery_takes_the_cluster_over_and_the_operation_changes_nothing_more()
     {
         await using var host = await ApiHost.StartAsync();
@@ -384,5 +416,12 @@ public sealed class OperationCallTests
             response.Content.Headers.ContentType?.MediaType ?? "",
             await response.Content.ReadAsStringAsync(ApiHost.Cancellation)
         );
+    }
+
+    private static async Task SetActiveOperationAsync(ApiHost host, string clusterId, OperationRecord? operation)
+    {
+        var (state, version) = await host.Store.States.GetVersionedAsync(clusterId, ApiHost.Cancellation);
+        var changed = state with { ActiveOperation = operation };
+        Assert.True(await host.Store.States.TrySaveAsync(clusterId, changed, version, ApiHost.Cancellation));
     }
 }

@@ -180,6 +180,7 @@ public abstract class WatchedApp : IAsyncDisposable
                 o.TimestampFormat = "HH:mm:ss.fff ";
             });
         }
+        builder.Services.AddSingleton<TimeProvider>(new ProcessClock());
         Register?.Invoke(builder.Services);
         builder.Services.AddHam4Db(Options);
         _host = builder.Build();
@@ -276,4 +277,7 @@ public abstract class WatchedApp : IAsyncDisposable
         });
         return message!;
     }
+
+    /// <summary>The system clock as a new process has it: a restarted host shares no clock marks with the last.</summary>
+    private sealed class ProcessClock : TimeProvider;
 }

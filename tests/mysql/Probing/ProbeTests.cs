@@ -259,26 +259,25 @@ public sealed class ProbeTests
         await using (var session = await lab.SessionAsync(lab.Replica))
         {
             await session.StopReplicationAsync(Token);
+            await session.RepointAsync(Lab.Key(lab.Primary), new RepointOptions(), Token);
             await session.StartReplicationAsync(Token);
-            foreach (
-                var forbidden in (Func<Task>[])
-                    [
-                        () => session.ResetReplicationAsync(Token),
-                        () => session.RepointAsync(Lab.Key(lab.Primary), new RepointOptions(), Token),
-                    ]
-            )
-            {
-                Assert.Contains(
-                    "'side' from db9:3399",
-                    (await Assert.ThrowsAsync<InstanceOperationException>(forbidden)).Message
-                );
-            }
         }
 
         var snapshot = await lab.ProbeAsync(lab.Replica);
         Assert.True(snapshot is { IsMultiSource: true, Replication.IsRunning: true });
         var side = Assert.Single(snapshot.OtherChannels);
         Assert.Equal(("side", "db9:3399", "u"), (side.Channel, side.Source.ToString(), side.User));
+
+        await using (var session = await lab.SessionAsync(lab.Replica))
+        {
+            await session.ResetReplicationAsync(Token);
+        }
+
+        var reset = await lab.ProbeAsync(lab.Replica);
+        Assert.Equal(
+            "side",
+            Assert.Single(reset.OtherChannels.Append(reset.Replication).OfType<ReplicationStatus>()).Channel
+        );
     }
 
     [Theory]

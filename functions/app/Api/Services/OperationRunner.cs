@@ -1,3 +1,5 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Store;
@@ -14,6 +16,8 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan LettingGo = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan RepairTime = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -145,6 +149,12 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     )
     {
         var start = time.GetTimestamp();
+        if (accepted.Recovery?.Kind == RecoveryKind.PlannedTakeover)
+        {
+            await WaitForRepairAsync(accepted.ClusterId, start, cancellationToken);
+        }
+
+        var lettingGo = time.GetTimestamp();
         while (
             !await DurableStart.TryAsync(
                 client,
@@ -159,7 +169,11 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
             var runs = accepted.Order is not null
                 ? state.ActiveOperation is not null
                 : state.ActiveRecovery is not null;
-            if (runs || time.GetElapsedTime(start) > LettingGo)
+            if (accepted.Order is not null && MayWaitForRepair(state, start))
+            {
+                lettingGo = time.GetTimestamp();
+            }
+            else if (runs || time.GetElapsedTime(lettingGo) > LettingGo)
             {
                 return false;
             }
@@ -168,6 +182,18 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
 
         return true;
     }
+
+    // A takeover supersedes a repair that outlasts this wait.
+    private async Task WaitForRepairAsync(string clusterId, long start, CancellationToken cancellationToken)
+    {
+        while (MayWaitForRepair(await store.States.GetAsync(clusterId, cancellationToken), start))
+        {
+            await Task.Delay(Pause, time, cancellationToken);
+        }
+    }
+
+    private bool MayWaitForRepair(ClusterState state, long start) =>
+        OperationGate.IsRepair(state.ActiveOperation) && time.GetElapsedTime(start) < RepairTime;
 
     private static string NameOf(AcceptedOperation accepted) =>
         accepted.Order is not null ? DurableNames.OperateCluster : DurableNames.RecoverCluster;

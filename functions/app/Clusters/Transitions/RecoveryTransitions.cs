@@ -93,6 +93,13 @@ internal static class RecoveryTransitions
         return state with
         {
             ActiveRecovery = state.ActiveRecovery! with { Plan = plan },
+            // What an operator changed on the old primary a moment ago can no longer be learned from the new one.
+            Desired = begin.Desired is { } desired
+                ? desired with
+                {
+                    Revision = state.Desired.Revision + 1,
+                }
+                : state.Desired,
             Demoted =
             [
                 .. state.Demoted.Where(d =>

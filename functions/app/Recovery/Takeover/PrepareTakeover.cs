@@ -60,7 +60,7 @@ public sealed class PrepareTakeover(
             );
         }
 
-        return new PreparedRecovery(plan, serverId, "");
+        return new PreparedRecovery(plan, serverId, "") { Desired = topology.Desired };
     }
 
     private async Task<string> ReachAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken)

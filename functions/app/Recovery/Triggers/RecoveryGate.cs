@@ -76,7 +76,11 @@ public static class RecoveryGate
             );
         }
         // A dead primary waits for nobody; a takeover that somebody plans can.
-        if (request.Kind == RecoveryKind.PlannedTakeover && state.ActiveOperation is { } operation)
+        if (
+            request.Kind == RecoveryKind.PlannedTakeover
+            && state.ActiveOperation is { } operation
+            && !OperationGate.IsRepair(operation)
+        )
         {
             return Block(
                 HoldCause.Busy,

@@ -44,4 +44,7 @@ internal sealed record FakeVersion
         IsMariaDb && Version.StartsWith("10.", StringComparison.Ordinal) ? "5.5.5-" + Version : Version;
 
     public override string ToString() => Name;
+
+    /// <summary>Its replication metadata tables have the columns of MySQL 8.0.27.</summary>
+    public bool HasGtidOnly { get; init; }
 }

@@ -97,6 +97,7 @@ internal static class FakeVersions
                     ? ("SHOW REPLICAS", ServerColumns.Replicas)
                     : ("SHOW SLAVE HOSTS", ServerColumns.SlaveHosts),
             Grammar = grammar,
+            HasGtidOnly = since >= 8.0027m,
             WaitFunctions =
                 since >= 8.0026m
                     ? ["SOURCE_POS_WAIT", "WAIT_FOR_EXECUTED_GTID_SET"]

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Ham4Db.Core.Model;
+using Ham4Db.Engines.MySql.Probing;
 
 namespace Ham4Db.Engines.MySql.Tests.Support.Versions;
 
@@ -131,6 +132,30 @@ internal sealed partial class VersionServer : IAsyncDisposable
             ),
             "SELECT 1 FROM mysql.slave_master_info WHERE User_name <> '' LIMIT 1" when !_version.IsMariaDb =>
                 FakeAnswer.Cell("1"),
+            ChannelOptionReader.Receivers when _version.HasGtidOnly => new(
+                [
+                    "Channel_name",
+                    "Heartbeat",
+                    "Master_compression_algorithm",
+                    "Master_zstd_compression_level",
+                    "Gtid_only",
+                ],
+                [
+                    ["", "30", "uncompressed", "3", "0"],
+                ]
+            ),
+            ChannelOptionReader.Appliers when _version.HasGtidOnly => new(
+                [
+                    "Channel_name",
+                    "Privilege_checks_username",
+                    "Privilege_checks_hostname",
+                    "Require_row_format",
+                    "Require_table_primary_key_check",
+                ],
+                [
+                    ["", "", "", "0", "STREAM"],
+                ]
+            ),
             _ when statement.Contains("GET_LOCK(", StringComparison.Ordinal) => FakeAnswer.Cell("1"),
             _ when statement.StartsWith("SELECT GTID_SUBSET(", StringComparison.Ordinal) && !_version.IsMariaDb =>
                 FakeAnswer.Cell("1"),
