@@ -83,6 +83,19 @@ public static class OlderState
         && TimelineOf(primary) is > 0 and var timeline
         && TimelineOf(standby) == timeline;
 
+    /// <summary>
+    /// Whether a standby has received WAL beyond the position at which its primary started. That proves a loss only if
+    /// the standby was observed before the start, but it does so even while the standby has not replayed that WAL.
+    /// </summary>
+    public static bool HasReceivedBeyondStart(InstanceSnapshot primary, InstanceSnapshot standby) =>
+        primary is { Replication: null, XidMark: not null, StartPosition.IsEmpty: false }
+        && standby is { Replication: { UsesWal: true } status }
+        && standby.ServerId == primary.ServerId
+        && GtidSet.TryParse(standby.GtidKind, status.RetrievedGtidSet, out var set)
+        && set is WalSet received
+        && received.Timeline == TimelineOf(primary)
+        && received.End > (ulong)primary.StartPosition.Position + ShutdownRecord;
+
     /// <summary>Whether a primary runs on an older state of itself than its replicas had. Of PostgreSQL that is over when all its standbys have been built from it since.</summary>
     public static bool IsSeen(ClusterMember primary, IReadOnlyList<ClusterMember> replicas) =>
         primary.Snapshot.XidMark is null

@@ -34,7 +34,11 @@ public static class RestartedPrimary
     {
         if (now.XidMark is { } mark)
         {
-            return members.Any(m => OlderState.LacksWhatHas(now, m.Snapshot)) ? $"xid {mark.Next}" : "";
+            var hasLost = members.Any(m =>
+                OlderState.LacksWhatHas(now, m.Snapshot)
+                || (WasSeenBeforeStart(m.Snapshot, before, now) && OlderState.HasReceivedBeyondStart(now, m.Snapshot))
+            );
+            return hasLost ? $"xid {mark.Next}" : "";
         }
         var lost = OlderState.Lost(
             now,
@@ -59,6 +63,17 @@ public static class RestartedPrimary
         }
         var began = await ReadBeginningAsync(engine, now.Key, cancellationToken);
         return began is not { Length: > 0 } ? began : OlderState.Lost(now with { ExecutedGtidSet = began }, known);
+    }
+
+    // The start is derived from the uptime, so that only the manager's clock is involved.
+    private static bool WasSeenBeforeStart(InstanceSnapshot standby, ClusterMember before, InstanceSnapshot now)
+    {
+        var start = now.SeenAt - TimeSpan.FromSeconds(now.UptimeSeconds);
+        var wasInOutage =
+            !before.IsLastCheckValid
+            && standby.SeenAt <= before.LastChecked
+            && standby.Replication is { IsConnected: false };
+        return standby.SeenAt < (wasInOutage ? start + Inexact : start - Inexact);
     }
 
     // What a replica has of it, and cannot have got since.

@@ -188,6 +188,35 @@ public sealed class OlderStateTests
     }
 
     [Fact]
+    public async Task It_is_recognized_though_its_standbys_have_not_replayed_what_it_lacks()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(Patient, options =>
+            options with
+            {
+                RecoverMasterClusterFilters = [],
+            }
+        );
+        await WriteAsync(fleet.Topology.Primary, "before", 1);
+        var copy = await DataCopy.TakeAsync(fleet.Topology.Primary, Cancelled);
+        foreach (var standby in fleet.Topology.Nodes.Skip(1))
+        {
+            await standby.ExecuteAsync("SELECT pg_wal_replay_pause()", Cancelled);
+        }
+
+        await WriteAsync(fleet.Topology.Primary, "lost", Lost);
+        fleet.Topology.Primary.Kill();
+        await fleet.WaitForAsync("the standbys were seen without their primary", async () =>
+            (await fleet.MembersAsync()).All(m =>
+                !m.IsLastCheckValid || m.Snapshot.Replication is { IsConnected: false }
+            )
+        );
+        copy.Restore();
+        await fleet.Topology.Primary.StartAsync(Cancelled);
+
+        await WaitUntilToldAsync(fleet);
+    }
+
+    [Fact]
     public async Task One_that_is_killed_under_load_and_back_at_once_is_not_taken_for_one()
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(
