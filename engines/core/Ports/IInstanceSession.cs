@@ -27,6 +27,13 @@ public partial interface IInstanceSession : IAsyncDisposable
     void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) { }
 
     /// <summary>
+    /// Keeps absent replicas from replicating from this former primary when they return. Only PostgreSQL needs it: a
+    /// read-only primary still writes WAL, and a standby that replays it cannot follow the successor.
+    /// </summary>
+    Task TurnAwayReplicasAsync(IReadOnlyList<InstanceKey> replicas, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    /// <summary>
     /// Lets this session delete a relay log that holds unapplied transactions, because an operator asked for it or the
     /// caller knows of another copy. Otherwise resetting, repointing, detaching and restarting a replica throw
     /// <see cref="InstanceOperationException"/> unless everything received is applied or the source has it.

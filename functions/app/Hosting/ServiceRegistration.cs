@@ -23,6 +23,7 @@ using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.Recovery.Repair;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Recovery.Takeover;
 using Ham4Db.Functions.Retention;
 using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.Store;
@@ -148,6 +149,7 @@ public static class ServiceRegistration
         services.AddSingleton<RejoinReplica>();
         services.AddSingleton<ReplicaMover>();
         services.AddSingleton<AcknowledgerRescue>();
+        services.AddSingleton<AbsentReplicas>();
         services.AddSingleton<InstanceRepair>();
         services.AddSingleton<LostReplicaDetacher>();
         services.AddSingleton<RepointReplicas>();

@@ -250,12 +250,15 @@ public abstract class WatchedApp : IAsyncDisposable
     public async Task SetDesiredAsync(string json)
     {
         await WaitForDesiredAsync("it is learned", desired => desired.Primary is not null);
+        await PostAsync($"clusters/{ClusterId}/desired", json);
+    }
+
+    /// <summary>Sends a request to /api/v2, and fails unless it is accepted.</summary>
+    public async Task PostAsync(string path, string json)
+    {
         using var http = new HttpClient();
         using var body = new StringContent(json, System.Text.Encoding.UTF8, "application/json");
-        using var answer = await http.PostAsync(
-            $"http://{Options.ListenAddress}/api/v2/clusters/{ClusterId}/desired",
-            body
-        );
+        using var answer = await http.PostAsync($"http://{Options.ListenAddress}/api/v2/{path}", body);
         if (!answer.IsSuccessStatusCode)
         {
             throw new InvalidOperationException(await answer.Content.ReadAsStringAsync());

@@ -76,4 +76,20 @@ public sealed class DesiredStateTests
             )
         );
     }
+
+    [Fact]
+    public async Task A_standby_that_missed_a_takeover_replays_nothing_more_of_the_old_primary_and_follows_the_new()
+    {
+        var servers = new PostgreSqlTopologyOptions { Layout = TopologyLayout.ThreeNodes, UseSlots = true };
+        await using var fleet = await PostgreSqlFleet.StartAsync(servers);
+        var absent = fleet.Topology.Nodes[2];
+        absent.Kill();
+        await fleet.PostAsync($"instances/{fleet.Key(2)}/downtime", """{"reason":"disk"}""");
+
+        Assert.True((await fleet.TakeOverAsync(fleet.Key(1))).IsSuccessful);
+        await fleet.Topology.Primary.ExecuteAsync("CHECKPOINT", Cancelled);
+        await absent.StartAsync(Cancelled);
+
+        await fleet.WaitForFollowersAsync(fleet.Key(1), 2);
+    }
 }

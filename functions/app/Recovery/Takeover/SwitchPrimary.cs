@@ -20,6 +20,7 @@ public sealed class SwitchPrimary(
     PromotionOutcomes promotions,
     WriteFence fence,
     OldPrimaryFence oldPrimaries,
+    AbsentReplicas absent,
     RecoveryTimeline timeline,
     BinlogPositionMap place,
     FleetStore store,
@@ -93,6 +94,7 @@ public sealed class SwitchPrimary(
         {
             await PromotionSequence.PublishAsync(store, input.Plan!, cancellationToken);
             await fence.ResumeEventsAsync(input.Ticket, candidate, cancellationToken);
+            await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
             return PromotionResult.Promoted;
         }
 
@@ -128,10 +130,8 @@ public sealed class SwitchPrimary(
             moved = await siblings.EndAsync();
         }
 
-        return PromotionResult.Promoted with
-        {
-            Repointed = moved,
-        };
+        await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
+        return PromotionResult.Promoted with { Repointed = moved };
     }
 
     private async Task DemoteAsync(

@@ -44,6 +44,7 @@ export const steps = {
   'step.set-read-only': 'Make read-only',
   'step.set-writable': 'Make writable',
   'step.end-clients': 'Disconnect clients',
+  'step.turn-away-replicas': 'Drop the slots of absent standbys',
   'step.shut-out-clients': 'Lock clients out',
   'step.admit-clients': 'Admit clients',
   'step.kill-query': 'Kill the query',

@@ -45,6 +45,7 @@ export const stepsZhCN: Record<keyof typeof steps, string> = {
   'step.set-read-only': '设为只读',
   'step.set-writable': '设为可写',
   'step.end-clients': '断开客户端',
+  'step.turn-away-replicas': '删除缺席备库的复制槽',
   'step.shut-out-clients': '禁止客户端登录',
   'step.admit-clients': '允许客户端登录',
   'step.kill-query': '终止查询',

@@ -1,0 +1,38 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Recovery.Fencing;
+
+namespace Ham4Db.Functions.Recovery.Takeover;
+
+/// <summary>Keeps the standbys that missed a takeover from replaying the old primary's WAL past the promotion.</summary>
+public sealed class AbsentReplicas(FencedSessionFactory sessions)
+{
+    private const string Step = "turn-away-replicas";
+
+    /// <summary>Runs after the promotion, and therefore never fails the takeover.</summary>
+    public async Task TurnAwayAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken)
+    {
+        var absent = plan.LostReplicas.Select(lost => lost.Instance).Where(key => key != plan.OldPrimary).ToList();
+        if (absent.Count == 0 || plan.OldPrimary.Engine != DatabaseEngine.PostgreSql)
+        {
+            return;
+        }
+
+        try
+        {
+            await using var old = await sessions.OpenAsync(ticket, plan.OldPrimary, cancellationToken);
+            await old.ChangeAsync(
+                Step,
+                $"Drop the idle slots of {string.Join(", ", absent)} on {plan.OldPrimary}.",
+                session => session.TurnAwayReplicasAsync(absent, cancellationToken),
+                cancellationToken
+            );
+        }
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
+        {
+            // A standby that then diverges is reported by the health verdict.
+        }
+    }
+}
