@@ -131,18 +131,35 @@ public sealed class ClusterEntity(
     public async Task CloseRecovery(RecoveryOutcome outcome)
     {
         RecoveryRecord? ended = null;
+        RecoveryRecord? displaced = null;
         await DecideAsync(async state =>
         {
             ended = null;
-            if (!IsOurs(state, outcome.Uid))
+            var isOurs = IsOurs(state, outcome.Uid);
+            displaced ??= await FindDisplacedAsync(state, outcome.Uid);
+            if (!isOurs && displaced is null)
             {
                 return state;
             }
-            var closed = RecoveryTransitions.Close(state, outcome, options, Now);
+
+            var recovery = isOurs ? state.ActiveRecovery! : displaced!;
+            var closed = RecoveryTransitions.Close(state with { ActiveRecovery = recovery }, outcome, options, Now);
             ended = closed.LastRecovery!;
             await store.Steps.EndInterruptedAsync(ended.Uid, ended.EndedAt!.Value, CancellationToken.None);
             await RecordAsync(ended);
-            return closed with { Outbox = await outbox.AppendAsync(state, ended) };
+
+            // A displaced recovery changes decisions only if it did the work and nothing newer has begun.
+            var decides = isOurs || (outcome.IsSuccessful && recovery.Epoch == state.Epoch);
+            if (!decides)
+            {
+                return state;
+            }
+
+            return closed with
+            {
+                ActiveRecovery = isOurs ? null : state.ActiveRecovery,
+                Outbox = await outbox.AppendAsync(state, ended),
+            };
         });
         if (ended is not null && ended.ClusterId != StartupSelfTest.ClusterId)
         {
@@ -538,6 +555,18 @@ public sealed class ClusterEntity(
     }
 
     private bool IsOurs(ClusterState state, string uid) => RecoveryTransitions.IsRunBy(state, uid, managers.Name);
+
+    // Managers without their store can each open a recovery. When the store returns, the merged state keeps only one.
+    private async Task<RecoveryRecord?> FindDisplacedAsync(ClusterState state, string uid)
+    {
+        if (state.ActiveRecovery?.Uid == uid || state.LastRecovery?.Uid == uid)
+        {
+            return null;
+        }
+
+        var record = await store.Recoveries.FindAsync(uid, CancellationToken.None);
+        return record is { EndedAt: null } ? record : null;
+    }
 
     // What was accepted is opened once: who starts it again, not knowing whether it was started, changes nothing.
     private async Task<string?> WhyNotOpenAsync(string uid, Func<ClusterState, string?> active) =>

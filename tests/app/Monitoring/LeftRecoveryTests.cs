@@ -101,6 +101,36 @@ public sealed class LeftRecoveryTests
         Assert.Equal("foreign", (await host.Store.States.GetAsync(cluster, Token)).ActiveRecovery?.Uid);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task One_that_a_merge_has_displaced_is_recorded_as_it_ended(bool hasPromoted)
+    {
+        await using var host = await StartAsync();
+        var (keys, cluster) = await ClusterAsync(host);
+        await OpenAsync(host, cluster, keys[0]);
+        var (state, version) = await host.Store.States.GetVersionedAsync(cluster, Token);
+        var merged = state with { ActiveRecovery = state.ActiveRecovery! with { Uid = "twin" } };
+        Assert.True(await host.Store.States.TrySaveAsync(cluster, merged, version, Token));
+
+        var outcome = new RecoveryOutcome
+        {
+            Uid = "left",
+            WasAttempted = true,
+            Successor = hasPromoted ? keys[1] : null,
+        };
+        await CallClusterEntity.CallAsync<object?>(
+            host.Service<DurableTaskClient>(),
+            cluster,
+            ClusterOperations.CloseRecovery,
+            outcome,
+            Token
+        );
+
+        var record = await host.Store.Recoveries.FindAsync("left", Token);
+        Assert.Equal(hasPromoted ? RecoveryStatus.Succeeded : RecoveryStatus.Failed, record!.Status);
+        state = await host.Store.States.GetAsync(cluster, Token);
+        Assert.Equal(("twin", outcome.Successor), (state.ActiveRecovery?.Uid, state.LatestPromotion?.Key));
+    }
+
     private static Task<ApiHost> StartAsync() =>
         ApiHost.StartAsync(options => options with { RecoverMasterClusterFilters = ["*"] });
 
