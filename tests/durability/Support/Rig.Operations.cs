@@ -55,7 +55,11 @@ public sealed partial class Rig
         }
 
         // On a busy machine a server may not answer in time. The operation has failed and says so, and people ask for it again: it is done, or refused because there is nothing left to do.
-        Assert.Equal(OperationStatus.Failed, operation.Status);
+        // If the timeout came while it was planned, it was refused instead.
+        Assert.True(
+            operation.Status is OperationStatus.Failed or OperationStatus.Refused,
+            $"It is {operation.Status}."
+        );
         var again = await OperateAsync(kind, on, target, arguments);
         if (again is not { Status: OperationStatus.Refused, Errors.Count: > 0 })
         {

@@ -38,10 +38,7 @@ internal sealed class House : IAsyncDisposable
         {
             await store.InitializeAsync();
         }
-        var house = new House(
-            await Topology.StartAsync(new TopologyOptions { Layout = TopologyLayout.ThreeNodes }),
-            store
-        );
+        var house = new House(await Topology.StartAsync(Servers), store);
         try
         {
             var address = store?.NewAddress() ?? await house.MakeStoreAsync();
@@ -70,16 +67,9 @@ internal sealed class House : IAsyncDisposable
     /// <param name="isStoreOnCluster">The store is on the watched servers, rather than on another host.</param>
     public static async Task<House> StartApartAsync(bool isStoreOnCluster = false)
     {
-        var layout = TopologyLayout.ThreeNodes;
+        var layout = Servers.Layout;
         var house = new House(
-            await Topology.StartAsync(
-                new TopologyOptions
-                {
-                    Layout = layout,
-                    UseNetworkNamespaces = true,
-                    SpareHosts = 3,
-                }
-            ),
+            await Topology.StartAsync(Servers with { UseNetworkNamespaces = true, SpareHosts = 3 }),
             store: null
         );
         try
@@ -110,6 +100,17 @@ internal sealed class House : IAsyncDisposable
     /// <summary>The number of a manager's host in the network.</summary>
     public int HostOf(ManagerProcess manager) => Topology.Servers.Count + Managers.IndexOf(manager);
 
+    // Without init-rpl-role, a primary that is killed in mid-commit returns diverged and is rightly not rejoined.
+    private static readonly TopologyOptions Servers = new()
+    {
+        Layout = TopologyLayout.ThreeNodes,
+        ExtraSettings = Enumerable
+            .Range(0, 3)
+            .ToDictionary(server => server, IReadOnlyList<string> (_) => ["init-rpl-role=SLAVE"]),
+    };
+
+    private const int Shards = 6;
+
     private const string Account =
         "CREATE DATABASE ham4db; CREATE USER store@'%' IDENTIFIED BY 'secret'; GRANT ALL ON ham4db.* TO store@'%'";
 
@@ -120,6 +121,17 @@ internal sealed class House : IAsyncDisposable
             (await Task.WhenAll(Managers.Select(IsWellAsync))).All(isWell => isWell)
         );
         await UntilAsync("one of them leads", async () => await FindLeadAsync() is not null);
+        await UntilAsync("the shards are shared out", () =>
+        {
+            var counts = Managers.Select(CountShards).ToList();
+            return Task.FromResult(counts.Min() > 0 && counts.Max() == counts.Min() && counts.Sum() == Shards);
+        });
+    }
+
+    private static int CountShards(ManagerProcess manager)
+    {
+        var log = manager.ReadLog().AsSpan();
+        return log.Count("is probed by this process") - log.Count("is not probed by this process");
     }
 
     private async Task<string> MakeStoreAsync()

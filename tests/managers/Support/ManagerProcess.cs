@@ -122,6 +122,9 @@ internal sealed class ManagerProcess : IAsyncDisposable
         await ValueTask.CompletedTask;
     }
 
+    /// <summary>What it has logged since its last start.</summary>
+    public string ReadLog() => File.ReadAllText(Path.Combine(_folder, $"{_starts}.log"));
+
     public override string ToString() =>
         $"--- {Address}\n"
         + string.Join(
