@@ -11,6 +11,10 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
 {
     private const int Connections = 30;
     private const int Usual = 100;
+
+    // A server whose disk was full tries to write again once a minute, and holds the binary log's lock until then.
+    private static readonly TimeSpan DiskRetry = TimeSpan.FromSeconds(65);
+
     private readonly List<DbConnection> _clients = [];
     private DataCopy? _copy;
     private Task _slowness = Task.CompletedTask;
@@ -101,7 +105,21 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
                 break;
             case FaultKind.FullDisk:
                 fleet.LogDisk!.Free();
+                await Waits.ForAsync(IsBinaryLogFreeAsync, DiskRetry);
                 break;
+        }
+    }
+
+    private async Task<bool> IsBinaryLogFreeAsync()
+    {
+        try
+        {
+            await server.ExecuteAsync("SHOW BINARY LOGS");
+            return true;
+        }
+        catch (DbException)
+        {
+            return !server.IsRunning;
         }
     }
 
