@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Topologies;
@@ -100,6 +101,34 @@ public sealed class PositionTests
             );
 
         string Path(int server) => $"{fleet.Key(server).Host}/{fleet.Key(server).Port}";
+    }
+
+    [Fact]
+    public async Task The_loss_is_corrected_when_the_old_primary_returns_with_transactions_of_its_own()
+    {
+        var servers = new TopologyOptions
+        {
+            Layout = new TopologyLayout([-1, 0]),
+            UseGtid = false,
+            SemiSync = false,
+        };
+        await using var fleet = await Fleet.StartAsync(servers, cancellationToken: Cancelled);
+        fleet.Topology.Primary.Kill();
+        await fleet.WaitForRecoveryAsync();
+
+        await fleet.RestartHostAsync(whileStopped: async () =>
+        {
+            await fleet.Topology.Primary.RestartAsync(readOnly: false, Cancelled);
+            await fleet.Topology.Primary.ExecuteAsync(
+                "INSERT INTO ham4db_demo.writes (id, token) VALUES (1, 'alone')",
+                Cancelled
+            );
+        });
+
+        await fleet.WaitForAsync("the loss is known", async () =>
+            (await fleet.StateAsync()).LastRecovery!.Plan!.Loss
+                is { Verdict: LossVerdict.Known, Correction: "1 transaction" }
+        );
     }
 
     private static async Task<JsonElement> CallAsync(Fleet fleet, string call)

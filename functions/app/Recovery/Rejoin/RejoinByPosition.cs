@@ -17,8 +17,8 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
     /// <param name="primary">The cluster's primary.</param>
     /// <param name="hasRestarted">Whether it has started since it was the primary.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    /// <returns>The position, and whether what it wrote itself and has lost may follow there; or what it has alone, in words.</returns>
-    public async Task<(BinlogCoordinates? Position, bool MayLackOwn, string OwnLog)> FindAsync(
+    /// <returns>The position, and whether what it wrote itself and has lost may follow there; or what it has alone, in words and, if they could be counted, as a number of transactions.</returns>
+    public async Task<(BinlogCoordinates? Position, bool MayLackOwn, string OwnLog, int? OwnCount)> FindAsync(
         string uid,
         IInstanceSession old,
         InstanceKey primary,
@@ -36,23 +36,24 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
         {
             if (own == 0)
             {
-                return (known.SecondPosition, false, "");
+                return (known.SecondPosition, false, "", 0);
             }
             var end = (await old.ProbeAsync(cancellationToken)).BinlogPosition;
-            return (null, false, $"{own} changes in its binary log from {known.FirstPosition} to {end}");
+            return (null, false, $"{own} changes in its binary log from {known.FirstPosition} to {end}", own);
         }
 
         // The role has gone on to another since, or its log is shorter than what the successor got of it.
         try
         {
-            return ((await matching.MatchAsync(old, primary, cancellationToken)).Position, true, "");
+            return ((await matching.MatchAsync(old, primary, cancellationToken)).Position, true, "", 0);
         }
         catch (InstanceOperationException exception)
         {
             return (
                 null,
                 false,
-                $"it cannot be told what, because neither GTID nor Pseudo-GTID tells where it goes on: {exception.Message.TrimEnd('.')}"
+                $"it cannot be told what, because neither GTID nor Pseudo-GTID tells where it goes on: {exception.Message.TrimEnd('.')}",
+                null
             );
         }
     }

@@ -402,9 +402,9 @@ public sealed class RejoinOldPrimary(
             return new RejoinReport(old.Key, "", "");
         }
 
-        var (position, mayLackOwn, own) =
+        var (position, mayLackOwn, own, ownCount) =
             isFetching && mine.Replication?.Source == theirs.Key
-                ? (mine.Replication.Executed, true, "")
+                ? (mine.Replication.Executed, true, "", 0)
                 : await byPosition.FindAsync(
                     ticket.Uid,
                     old,
@@ -421,6 +421,7 @@ public sealed class RejoinOldPrimary(
             )
             {
                 OwnLog = own,
+                Lost = ownCount is { } count ? $"{count} transaction{(count == 1 ? "" : "s")}" : "",
             };
         }
 
