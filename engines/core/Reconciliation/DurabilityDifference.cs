@@ -5,7 +5,7 @@ namespace Ham4Db.Core.Reconciliation;
 
 /// <summary>A difference in the primary's durability, with the setting that repairs it.</summary>
 /// <param name="Difference">The difference.</param>
-/// <param name="Count">The number of replicas that commits should wait for now.</param>
+/// <param name="Count">The number of acknowledgments that a commit should currently require.</param>
 /// <param name="StandbyNames">The same as PostgreSQL's synchronous_standby_names; empty elsewhere.</param>
 internal sealed record DurabilityDifference(Difference Difference, int Count, string StandbyNames)
 {
