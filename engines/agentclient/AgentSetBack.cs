@@ -59,7 +59,8 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         var (_, status, failures) = await FindBuildAsync(agent, order, cancellationToken);
         var isUnderWay =
             instance.HalfBuilt || status is OperationStatus.OperationRunning or OperationStatus.OperationInterrupted;
-        return new SetBackState(instance.Fenced && !instance.Process.Alive, isUnderWay, IsStandby(instance), failures);
+        var isStopped = instance.Fenced && (!instance.Process.Alive || instance.WalEnd is not null);
+        return new SetBackState(isStopped, isUnderWay, IsStandby(instance), failures);
     }
 
     /// <inheritdoc/>
@@ -119,23 +120,11 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         ActRequest request,
         TimeSpan limit,
         CancellationToken cancellationToken
-    )
-    {
-        request.OperationId = $"{order.Uid}-{request.Action}-{Guid.NewGuid():N}";
-        (request.Epoch, request.Reason) = ((ulong)order.Epoch, order.Reason);
-        return client.ActAsync(AgentOf(key), request, limit, progress: null, cancellationToken);
-    }
+    ) => client.ActAsync(AgentOf(key), request.For(order), limit, progress: null, cancellationToken);
 
     /// <summary>The agent beside an instance.</summary>
     /// <exception cref="InstanceUnreachableException">None is known.</exception>
-    protected AgentAddress AgentOf(InstanceKey key) =>
-        directory.Find(key)
-        ?? throw new InstanceUnreachableException(
-            new ProbeFailure(
-                ProbeFailureKind.UnknownHost,
-                $"No agent is registered for {key}. Start ham4db-agent on its host."
-            )
-        );
+    protected AgentAddress AgentOf(InstanceKey key) => directory.Require(key);
 
     // What has failed is told again for ever, so that another attempt has another id. One that runs or was interrupted is gone on with.
     private async Task<(string Id, OperationStatus Status, int Failures)> FindBuildAsync(

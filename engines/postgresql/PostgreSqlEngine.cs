@@ -57,6 +57,9 @@ public sealed class PostgreSqlEngine(
     }
 
     /// <inheritdoc/>
+    public ICleanShutdown? CleanShutdown => (setBack as PostgreSqlSetBack)?.CleanShutdown;
+
+    /// <inheritdoc/>
     public IInstanceControl? Control => control;
 
     /// <inheritdoc/>

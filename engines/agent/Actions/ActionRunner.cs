@@ -15,6 +15,9 @@ internal sealed class ActionRunner(
     IHostApplicationLifetime lifetime
 )
 {
+    private readonly Lock _lock = new();
+    private (ActRequest Request, TaskCompletionSource Cancel)? _latest;
+
     /// <exception cref="RpcException">It is refused; nothing has been done.</exception>
     public async Task<Operation> ActAsync(ActRequest request, string caller, CancellationToken cancellationToken)
     {
@@ -22,7 +25,8 @@ internal sealed class ActionRunner(
         {
             throw Refuse(request, caller, refusal);
         }
-        var (known, taken) = desk.Begin(request);
+        var cancel = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var (known, taken) = await BeginAsync(request, cancel, cancellationToken);
         if (taken is not null)
         {
             throw Refuse(request, caller, taken);
@@ -31,12 +35,46 @@ internal sealed class ActionRunner(
         {
             return known;
         }
-        var work = known is null ? RunAsync(request, caller) : UntilEndedAsync(request.OperationId);
+        var work = known is null ? RunAsync(request, caller, cancel.Task) : UntilEndedAsync(request.OperationId);
         if (request.WaitMs > 0)
         {
             await Task.WhenAny(work, Task.Delay(TimeSpan.FromMilliseconds(request.WaitMs), cancellationToken));
         }
         return desk.Get(request.OperationId)!;
+    }
+
+    private async Task<(Operation? Known, Refusal? Refusal)> BeginAsync(
+        ActRequest request,
+        TaskCompletionSource cancel,
+        CancellationToken cancellationToken
+    )
+    {
+        while (true)
+        {
+            string awaited;
+            lock (_lock)
+            {
+                var begun = desk.Begin(request);
+                if (begun is (null, null))
+                {
+                    _latest = (request, cancel);
+                }
+
+                var isBusy = begun.Refusal?.Status == StatusCode.Aborted;
+                if (!isBusy || _latest is not { } running || !Precedence.Waits(request.Action, running.Request.Action))
+                {
+                    return begun;
+                }
+
+                if (Precedence.Cancels(request.Action, running.Request.Action))
+                {
+                    running.Cancel.TrySetResult();
+                }
+                awaited = running.Request.OperationId;
+            }
+
+            await UntilEndedAsync(awaited).WaitAsync(cancellationToken);
+        }
     }
 
     private static RpcException Rpc(Refusal refusal) => new(new Status(refusal.Status, refusal.Message));
@@ -62,7 +100,10 @@ internal sealed class ActionRunner(
             return new(StatusCode.FailedPrecondition, LeaseTable.RunOut);
         }
         var state = desk.State;
-        if (state.HalfBuiltBy is { } id && request.Action is Action.Start or Action.Restart or Action.SetRole)
+        if (
+            state.HalfBuiltBy is { } id
+            && request.Action is Action.Start or Action.Restart or Action.SetRole or Action.Resume
+        )
         {
             return new(
                 StatusCode.FailedPrecondition,
@@ -74,6 +115,7 @@ internal sealed class ActionRunner(
             state.FenceReason is { } reason
             && (
                 request.Action is Action.Failover or Action.Switchover or Action.Restart or Action.SetWritable
+                || request is { Action: Action.Resume, Role: Role.Primary }
                 || (
                     request.Action is Action.Start or Action.SetRole
                     && request.Role is not (Role.Standby or Role.CascadeStandby)
@@ -97,14 +139,27 @@ internal sealed class ActionRunner(
         }
     }
 
-    private async Task RunAsync(ActRequest request, string caller)
+    private async Task RunAsync(ActRequest request, string caller, Task canceled)
     {
         Log.Begun(logger, request.Action, request.OperationId, caller, request.Reason);
         try
         {
-            await Task.Run(() => DoAsync(request), lifetime.ApplicationStopping);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping);
+            var work = Task.Run(() => DoAsync(request, stop.Token), stop.Token);
+            await Task.WhenAny(work, canceled);
+            if (canceled.IsCompleted)
+            {
+                await stop.CancelAsync();
+            }
+            await work;
             desk.End(request.OperationId, OperationStatus.OperationSucceeded, "done");
             Log.Succeeded(logger, request.Action, request.OperationId);
+        }
+        catch (OperationCanceledException) when (canceled.IsCompleted)
+        {
+            const string Message = "A more urgent action canceled it.";
+            desk.End(request.OperationId, OperationStatus.OperationFailed, Message);
+            Log.Failed(logger, request.Action, request.OperationId, Message);
         }
         catch (OperationCanceledException)
         {
@@ -123,11 +178,18 @@ internal sealed class ActionRunner(
         }
     }
 
-    private async Task DoAsync(ActRequest request)
+    private async Task DoAsync(ActRequest request, CancellationToken stopping)
     {
-        var stopping = lifetime.ApplicationStopping;
+        var progress = new OperationProgress(desk, request.OperationId);
         switch (request.Action)
         {
+            case Action.Resume:
+                desk.Withdraw(request.Order);
+                await database.ActAsync(request, progress, stopping);
+                break;
+            case Action.Fence when request.Role == Role.Standby && database.CanDemote:
+                await database.ActAsync(request, progress, stopping);
+                break;
             case Action.Fence:
                 // Kept first: should the agent end now, the next one stops the database.
                 desk.SetFence(request.Reason.Length > 0 ? request.Reason : $"operation {request.OperationId}");
@@ -137,7 +199,7 @@ internal sealed class ActionRunner(
                 desk.SetFence(null);
                 break;
             default:
-                await database.ActAsync(request, new OperationProgress(desk, request.OperationId), stopping);
+                await database.ActAsync(request, progress, stopping);
                 if (request.Action == Action.Build)
                 {
                     desk.SetFence(null);

@@ -136,6 +136,13 @@ internal sealed class OperationDesk
                     )
                 );
             }
+            if (
+                request.Action is Protocol.Action.Demote or Protocol.Action.Hold
+                && request.Order == _state.WithdrawnOrder
+            )
+            {
+                return (null, new(StatusCode.FailedPrecondition, $"The demotion of order {request.Order} was undone."));
+            }
             if (_running is not null)
             {
                 return (
@@ -200,6 +207,26 @@ internal sealed class OperationDesk
                     )
                 );
             }
+        }
+    }
+
+    public void SetWalEnd(string id, WalEnd end)
+    {
+        lock (_lock)
+        {
+            if (_running?.OperationId == id)
+            {
+                _running.WalEnd = end;
+            }
+        }
+    }
+
+    /// <summary>Refuses any further demotion for an order.</summary>
+    public void Withdraw(string order)
+    {
+        lock (_lock)
+        {
+            Save(_state with { WithdrawnOrder = order });
         }
     }
 

@@ -1,4 +1,5 @@
 using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.OpenGaussAgent.Actions;
 
@@ -12,4 +13,6 @@ internal sealed class OperationProgress(OperationDesk desk, string id) : IAction
     public void FolderIsHalfBuilt() => desk.SetHalfBuilt(id);
 
     public void FolderIsWhole() => desk.SetHalfBuilt(null);
+
+    public void WalEndsAt(WalEnd end) => desk.SetWalEnd(id, end);
 }

@@ -34,6 +34,11 @@ internal static partial class RequestCheck
         {
             return Invalid("'role', 'build_mode' or 'stop_mode' has a value that this agent does not know.");
         }
+        var needsOrder = request.Action is Action.Demote or Action.Hold or Action.Resume;
+        if ((needsOrder || request.Order.Length > 0) && !IdPattern.IsMatch(request.Order))
+        {
+            return Invalid($"'order' must be 1 to 100 of A-Z a-z 0-9 . _ : - and is '{Short(request.Order)}'.");
+        }
         if (request.WaitMs > LongestWaitMs)
         {
             return Invalid($"'wait_ms' is {request.WaitMs}; it must be at most {LongestWaitMs}.");

@@ -6,7 +6,9 @@ namespace Ham4Db.OpenGaussAgent.Commands;
 /// <summary>Processes of this host, by what the kernel says of them.</summary>
 internal static partial class ProcessTable
 {
+    private const int SignalInterrupt = 2;
     private const int SignalKill = 9;
+    private const int SignalTerminate = 15;
 
     /// <summary>The state letter, and when it started in ticks since the host did: with the id, a name that is never used twice.</summary>
     public static (char State, long StartTicks)? Find(int pid)
@@ -37,6 +39,19 @@ internal static partial class ProcessTable
         foreach (var member in Descendants(pid))
         {
             _ = SendSignal(member, SignalKill);
+        }
+    }
+
+    /// <summary>Sends SIGINT.</summary>
+    /// <returns>Whether the signal was sent.</returns>
+    public static bool Interrupt(int pid) => pid > 0 && SendSignal(pid, SignalInterrupt) == 0;
+
+    /// <summary>Sends SIGTERM to a process if it is still the one that started then.</summary>
+    public static void Terminate(int pid, long startTicks)
+    {
+        if (Find(pid)?.StartTicks == startTicks)
+        {
+            _ = SendSignal(pid, SignalTerminate);
         }
     }
 

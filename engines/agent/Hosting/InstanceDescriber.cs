@@ -28,8 +28,9 @@ internal sealed class InstanceDescriber(AgentOptions options, IDatabase database
             : await ShareAsync(TimeSpan.FromMilliseconds(request.PatienceMs), cancellationToken);
         var state = desk.State;
         instance.Epoch = state.Epoch;
-        instance.Fenced = state.FenceReason is not null;
-        instance.FenceReason = state.FenceReason ?? "";
+        instance.CanDemote = database.CanDemote;
+        instance.Fenced |= state.FenceReason is not null;
+        instance.FenceReason = state.FenceReason ?? instance.FenceReason;
         instance.HalfBuilt = state.HalfBuiltBy is not null;
         instance.RunningOperation = desk.RunningId;
         instance.SelfFencingMs = options.Fencing.Enabled ? (uint)options.Fencing.Longest.TotalMilliseconds : 0;

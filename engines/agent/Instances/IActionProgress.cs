@@ -1,3 +1,5 @@
+using Ham4Db.OpenGaussAgent.Protocol;
+
 namespace Ham4Db.OpenGaussAgent.Instances;
 
 /// <summary>Is told how far an action is.</summary>
@@ -14,4 +16,7 @@ internal interface IActionProgress
     void FolderIsHalfBuilt();
 
     void FolderIsWhole();
+
+    /// <summary>Reports the result of a demotion.</summary>
+    void WalEndsAt(WalEnd end);
 }

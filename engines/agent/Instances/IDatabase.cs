@@ -5,6 +5,9 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 /// <summary>The instance beside this agent, by its engine's own programs.</summary>
 internal interface IDatabase
 {
+    /// <summary>Whether the data directory can be marked so that the server starts only as a standby.</summary>
+    bool CanDemote => false;
+
     /// <summary>What can be known of it now; never throws for a database that is down or hung.</summary>
     Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken);
 

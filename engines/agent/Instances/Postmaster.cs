@@ -11,6 +11,9 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 /// <param name="SocketFolder">Of its Unix socket; null for none.</param>
 internal sealed record Postmaster(DatabaseProcess Process, long? StartedUnixSeconds, int? Port, string? SocketFolder)
 {
+    /// <summary>Whether PostgreSQL reports that it accepts connections.</summary>
+    public bool IsReady { get; init; }
+
     public static Postmaster Read(string dataFolder)
     {
         string[] lines;
@@ -42,7 +45,10 @@ internal sealed record Postmaster(DatabaseProcess Process, long? StartedUnixSeco
             lines.Length > 4 && lines[4].Split(',')[0].Trim() is [not '@', ..] socket
                 ? Path.GetFullPath(Path.Combine(dataFolder, socket))
                 : null
-        );
+        )
+        {
+            IsReady = lines.Length > 7 && lines[7].Trim() == "ready",
+        };
     }
 
     private static long? Number(string[] lines, int at) =>

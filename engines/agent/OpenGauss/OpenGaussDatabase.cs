@@ -77,6 +77,10 @@ internal sealed class OpenGaussDatabase(
 
     public Refusal? Check(ActRequest request)
     {
+        if (request.Action is Action.Demote or Action.Hold or Action.Resume)
+        {
+            return new(StatusCode.Unimplemented, $"openGauss has no action {request.Action}; use Switchover or Fence.");
+        }
         if (request.Action == Action.Follow)
         {
             return new(

@@ -19,8 +19,12 @@ internal sealed class PostgreSqlDatabase(
 ) : IDatabase
 {
     private readonly PostgreSqlRejoin _rejoin = new(options, programs, time);
+    private readonly PostgreSqlServer _server = new(options, programs);
+    private readonly PostgreSqlDemotion _demotion = new(options.Database, new(options, programs), session, time);
     private readonly PostgreSqlLog _log = new(options.Database, programs);
     private string _systemIdentifier = "";
+
+    public bool CanDemote => true;
 
     public async Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken)
     {
@@ -31,7 +35,13 @@ internal sealed class PostgreSqlDatabase(
             options.Database.Manager is ClusterManager.ManagerUnknown
                 ? ClusterManager.ManagerNone
                 : options.Database.Manager;
-        if (postmaster.Process.Alive)
+        if (StandbyFence.Read(programs.DataFolder) is { } fence)
+        {
+            instance.Fenced = true;
+            instance.FenceReason = $"recovery {fence.Order}";
+            instance.WalEnd = ControlFile.Read(programs.DataFolder)?.WalEnd;
+        }
+        if (postmaster.Process.Alive && instance.WalEnd is null)
         {
             await QueryAsync(instance, postmaster, cancellationToken);
         }
@@ -52,7 +62,7 @@ internal sealed class PostgreSqlDatabase(
             // What it will be when it is started, which is not what it is; a folder that is none will be nothing.
             instance.RoleText =
                 control.SystemIdentifier.Length == 0 ? "Unknown"
-                : File.Exists(Path.Combine(programs.DataFolder, "standby.signal")) ? "Standby"
+                : StandbyFence.IsOrdinaryStandby(programs.DataFolder) ? "Standby"
                 : "Primary";
             instance.Role = StatusTerms.RoleOf(instance.RoleText);
         }
@@ -104,15 +114,27 @@ internal sealed class PostgreSqlDatabase(
                 await StartAsync(request.Role, progress, cancellationToken);
                 break;
             case Action.Stop:
-                await _rejoin.StopAsync(request.StopMode, progress, cancellationToken);
+                await _server.StopAsync(request.StopMode, progress, cancellationToken);
                 break;
             case Action.Restart:
-                await _rejoin.StopAsync(StopMode.StopFast, progress, cancellationToken);
-                await _rejoin.StartAsync(progress, cancellationToken);
+                await _server.StopAsync(StopMode.StopFast, progress, cancellationToken);
+                await _server.StartAsync(progress, cancellationToken);
                 break;
             case Action.SetRole:
-                await _rejoin.StopAsync(StopMode.StopFast, progress, cancellationToken);
+                await _server.StopAsync(StopMode.StopFast, progress, cancellationToken);
                 await StartAsync(request.Role, progress, cancellationToken);
+                break;
+            case Action.Demote:
+                progress.WalEndsAt(await _demotion.DemoteAsync(request, cancellationToken));
+                break;
+            case Action.Hold:
+                _demotion.Hold(request.Order);
+                break;
+            case Action.Fence:
+                await _demotion.FenceAsync(request.Order, cancellationToken);
+                break;
+            case Action.Resume:
+                await _demotion.ResumeAsync(request, progress, cancellationToken);
                 break;
             case Action.Failover:
                 await PromoteAsync(progress, cancellationToken);
@@ -133,7 +155,7 @@ internal sealed class PostgreSqlDatabase(
                 await SetAsync("default_transaction_read_only", "off", cancellationToken);
                 break;
             case Action.Checkpoint:
-                await _rejoin.SqlAsync("CHECKPOINT", cancellationToken);
+                await _server.SqlAsync("CHECKPOINT", cancellationToken);
                 break;
             default:
                 throw new ActionFailedException($"PostgreSQL has no action {request.Action}.");
@@ -143,19 +165,7 @@ internal sealed class PostgreSqlDatabase(
     public async Task<LogPart?> ReadLogAsync(uint timeline, ulong from, CancellationToken cancellationToken) =>
         await _log.ReadAsync(timeline, from, cancellationToken);
 
-    public Task StopHardAsync(CancellationToken cancellationToken) =>
-        HardStop.RunAsync(
-            programs.DataFolder,
-            (limit, token) =>
-                programs.TryAsync(
-                    "pg_ctl",
-                    ["stop", "-D", programs.DataFolder, "-m", "immediate", "-w", "-s"],
-                    limit,
-                    token
-                ),
-            options.Fencing.StopTimeout,
-            cancellationToken
-        );
+    public Task StopHardAsync(CancellationToken cancellationToken) => _server.StopHardAsync(cancellationToken);
 
     private async Task StartAsync(Role role, IActionProgress progress, CancellationToken cancellationToken)
     {
@@ -163,16 +173,16 @@ internal sealed class PostgreSqlDatabase(
         {
             return;
         }
-        if (role is Role.Standby or Role.CascadeStandby)
+        if (role is Role.Standby or Role.CascadeStandby && StandbyFence.Read(programs.DataFolder) is null)
         {
-            await _rejoin.MarkStandbyAsync(cancellationToken);
+            await _server.MarkStandbyAsync(cancellationToken);
         }
-        await _rejoin.StartAsync(progress, cancellationToken);
+        await _server.StartAsync(progress, cancellationToken);
     }
 
     private async Task PromoteAsync(IActionProgress progress, CancellationToken cancellationToken)
     {
-        if (await _rejoin.SqlAsync("SELECT pg_is_in_recovery()", cancellationToken) == "f")
+        if (await _server.SqlAsync("SELECT pg_is_in_recovery()", cancellationToken) == "f")
         {
             return;
         }
@@ -183,7 +193,7 @@ internal sealed class PostgreSqlDatabase(
             progress,
             cancellationToken
         );
-        if (await _rejoin.SqlAsync("SELECT pg_is_in_recovery()", cancellationToken) != "f")
+        if (await _server.SqlAsync("SELECT pg_is_in_recovery()", cancellationToken) != "f")
         {
             throw new ActionFailedException(
                 "pg_ctl promote succeeded, but the instance is still in recovery. Check the database's log."
@@ -193,8 +203,8 @@ internal sealed class PostgreSqlDatabase(
 
     private async Task SetAsync(string setting, string value, CancellationToken cancellationToken)
     {
-        await _rejoin.SqlAsync($"ALTER SYSTEM SET {setting} = '{value}'", cancellationToken);
-        await _rejoin.SqlAsync("SELECT pg_reload_conf()", cancellationToken);
+        await _server.SqlAsync($"ALTER SYSTEM SET {setting} = '{value}'", cancellationToken);
+        await _server.SqlAsync("SELECT pg_reload_conf()", cancellationToken);
     }
 
     private async Task QueryAsync(Instance instance, Postmaster postmaster, CancellationToken cancellationToken)
@@ -219,7 +229,7 @@ internal sealed class PostgreSqlDatabase(
             return;
         }
 
-        var answer = await programs.QueryAsync("psql", _rejoin.SqlArguments(PostgreSqlQuestion.Sql), cancellationToken);
+        var answer = await programs.QueryAsync("psql", _server.SqlArguments(PostgreSqlQuestion.Sql), cancellationToken);
         if (!answer.Succeeded)
         {
             instance.Notes.Add(

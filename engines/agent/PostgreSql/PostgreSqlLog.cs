@@ -15,7 +15,9 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
     /// <exception cref="ActionFailedException">It runs, or its log cannot be read.</exception>
     public async Task<LogPart> ReadAsync(uint timeline, ulong from, CancellationToken cancellationToken)
     {
-        if (Postmaster.Read(programs.DataFolder).Process.Alive)
+        var fence = StandbyFence.Read(programs.DataFolder);
+        var isFinal = fence is not null && ControlFile.Read(programs.DataFolder) is { IsShutDown: true };
+        if (Postmaster.Read(programs.DataFolder).Process.Alive && !isFinal)
         {
             throw new ActionFailedException(
                 "The instance is running and could write more WAL. Stop it before reading its WAL."
@@ -39,6 +41,7 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
             cancellationToken
         );
         var part = dump.Take();
+        part.FoundDown = fence is { StoppedPrimary: false };
         return part.Records == 0 && !part.Whole ? throw new ActionFailedException("pg_waldump", result) : part;
     }
 }

@@ -13,87 +13,30 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
 {
     private static readonly TimeSpan StreamTimeout = TimeSpan.FromSeconds(60);
     private readonly DatabaseOptions _database = options.Database;
+    private readonly PostgreSqlServer _server = new(options, programs);
     private readonly KeptFiles _kept = new(options.Database, options.StateFolder);
     private readonly ServerConfiguration _configuration = new(options.Database, options.StateFolder);
     private readonly SourceCheckpoint _checkpoint = new(programs, time);
 
-    public string[] SqlArguments(string sql) =>
-        SqlArguments(
-            ConnInfo.Build(
-                (
-                    "host",
-                    _database.SocketFolder.Length > 0
-                        ? _database.SocketFolder
-                        : Postmaster.Read(programs.DataFolder).SocketFolder ?? ""
-                ),
-                (
-                    "port",
-                    (Postmaster.Read(programs.DataFolder).Port ?? _database.Port).ToString(CultureInfo.InvariantCulture)
-                ),
-                ("user", _database.ManagerUser),
-                ("dbname", "postgres"),
-                ("passfile", _database.PassFile),
-                ("application_name", "ham4db-agent"),
-                ("connect_timeout", "5")
-            ),
-            sql
-        );
-
-    /// <returns>What it answered.</returns>
-    /// <exception cref="ActionFailedException">The database did not answer.</exception>
-    public async Task<string> SqlAsync(string sql, CancellationToken cancellationToken) =>
-        (await programs.DoAsync("psql", SqlArguments(sql), null, cancellationToken)).Output.Trim();
-
-    public async Task StartAsync(IActionProgress progress, CancellationToken cancellationToken)
-    {
-        var (program, arguments) = HowToStart();
-        await programs.DoAsync(program, arguments, progress, cancellationToken);
-    }
-
-    public async Task StopAsync(StopMode mode, IActionProgress? progress, CancellationToken cancellationToken)
-    {
-        if (!Postmaster.Read(programs.DataFolder).Process.Alive)
-        {
-            return;
-        }
-        var seconds = ((int)_database.ActionTimeout.TotalSeconds).ToString(CultureInfo.InvariantCulture);
-        await programs.DoAsync(
-            "pg_ctl",
-            [
-                "stop",
-                "-D",
-                programs.DataFolder,
-                "-m",
-                mode == StopMode.StopImmediate ? "immediate" : "fast",
-                "-w",
-                "-t",
-                seconds,
-                "-s",
-            ],
-            progress,
-            cancellationToken
-        );
-    }
-
-    public Task MarkStandbyAsync(CancellationToken cancellationToken) =>
-        File.WriteAllTextAsync(Path.Combine(programs.DataFolder, "standby.signal"), "", cancellationToken);
-
     /// <summary>Streams from another source from now on, without a restart.</summary>
     public async Task FollowAsync(ActRequest request, CancellationToken cancellationToken)
     {
-        await SqlAsync($"ALTER SYSTEM SET primary_conninfo = {Quote(SourceConnInfo(request))}", cancellationToken);
-        await SqlAsync($"ALTER SYSTEM SET primary_slot_name = {Quote(request.Slot)}", cancellationToken);
-        await SqlAsync("SELECT pg_reload_conf()", cancellationToken);
+        await _server.SqlAsync(
+            $"ALTER SYSTEM SET primary_conninfo = {Quote(SourceConnInfo(request))}",
+            cancellationToken
+        );
+        await _server.SqlAsync($"ALTER SYSTEM SET primary_slot_name = {Quote(request.Slot)}", cancellationToken);
+        await _server.SqlAsync("SELECT pg_reload_conf()", cancellationToken);
     }
 
     public async Task BuildAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
         progress.Say("stopping the database");
-        await StopAsync(StopMode.StopFast, progress, cancellationToken);
+        await _server.StopAsync(StopMode.StopFast, progress, cancellationToken);
         FinishSwap();
         _kept.Save();
         // Told by files that a build removes.
-        var (program, arguments) = HowToStart();
+        var (program, arguments) = _server.HowToStart();
         progress.FolderIsHalfBuilt();
         var rewound =
             request.BuildMode != BuildMode.BuildFull && await RewindAsync(request, progress, cancellationToken);
@@ -110,7 +53,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             },
             cancellationToken
         );
-        await MarkStandbyAsync(cancellationToken);
+        await _server.MarkStandbyAsync(cancellationToken);
         progress.FolderIsWhole();
         _kept.Forget();
         progress.Say("starting as a standby");
@@ -122,9 +65,6 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             Directory.Delete(OldFolder, recursive: true);
         }
     }
-
-    private (string Program, IReadOnlyList<string> Arguments) HowToStart() =>
-        _configuration.StartWith(((int)_database.ActionTimeout.TotalSeconds).ToString(CultureInfo.InvariantCulture));
 
     private async Task<bool> RewindAsync(
         ActRequest request,
@@ -141,7 +81,11 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             ("connect_timeout", "5")
         );
         if (
-            await _checkpoint.MakeAsync(sql => SqlArguments(source, sql), progress, cancellationToken) is
+            await _checkpoint.MakeAsync(
+                sql => PostgreSqlServer.SqlArguments(source, sql),
+                progress,
+                cancellationToken
+            ) is
             { Length: > 0 } problem
         )
         {
@@ -238,7 +182,10 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
     {
         var start = time.GetTimestamp();
         while (
-            await SqlAsync("SELECT coalesce((SELECT status FROM pg_stat_wal_receiver), 'none')", cancellationToken)
+            await _server.SqlAsync(
+                "SELECT coalesce((SELECT status FROM pg_stat_wal_receiver), 'none')",
+                cancellationToken
+            )
                 is var status
                     and not "streaming"
         )
@@ -262,9 +209,6 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             ("application_name", options.NodeName),
             ("connect_timeout", "5")
         );
-
-    private static string[] SqlArguments(string connInfo, string sql) =>
-        ["-X", "-A", "-t", "-q", "-v", "ON_ERROR_STOP=1", "-d", connInfo, "-c", sql];
 
     private static string Quote(string value) => $"'{value.Replace("'", "''", StringComparison.Ordinal)}'";
 }

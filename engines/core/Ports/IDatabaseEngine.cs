@@ -42,6 +42,9 @@ public interface IDatabaseEngine
     /// <summary>How former primaries are set back where that takes more than a connection; null where pointing them at another source is enough.</summary>
     IStandbyRebuilder? SetBack => null;
 
+    /// <summary>Shuts a primary down for a switchover; null if the engine stops writes in another way.</summary>
+    ICleanShutdown? CleanShutdown => null;
+
     /// <summary>Starts, stops and builds whole instances, by a program on their hosts; null where there is none.</summary>
     IInstanceControl? Control => null;
 

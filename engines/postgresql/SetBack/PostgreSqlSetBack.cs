@@ -15,6 +15,9 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
 {
     private static readonly TimeSpan ReadTime = TimeSpan.FromMinutes(3);
 
+    /// <summary>Shuts primaries down through the same agents.</summary>
+    public ICleanShutdown CleanShutdown { get; } = new AgentShutdown(client, directory);
+
     /// <inheritdoc/>
     public override async Task<OwnTransactions> ReadOwnAsync(
         InstanceSnapshot old,
@@ -48,6 +51,13 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
         if (order.StartedBehind)
         {
             fork = (ulong)old.StartPosition.Position;
+        }
+        else if (
+            await DescribeAsync(old.Key, cancellationToken) is { WalEnd: { } end }
+            && (end.Timeline, end.Position) == (own.Timeline, fork)
+        )
+        {
+            return new OwnTransactions(0, AreBeforeRestart: true, "the new primary has all of its WAL");
         }
         var part = await Client.ReadLogAsync(AgentOf(old.Key), own.Timeline, fork, ReadTime, cancellationToken);
         var place = $"beyond {WalSet.Position(fork)} of timeline {own.Timeline}";

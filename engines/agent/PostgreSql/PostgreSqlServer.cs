@@ -1,0 +1,99 @@
+using System.Globalization;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Protocol;
+
+namespace Ham4Db.OpenGaussAgent.PostgreSql;
+
+/// <summary>Starts, stops and queries the local server with PostgreSQL's own programs.</summary>
+internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms programs)
+{
+    // A stuck child process would delay an immediate shutdown by five seconds.
+    private static readonly TimeSpan QuitPatience = TimeSpan.FromMilliseconds(250);
+
+    private readonly DatabaseOptions _database = options.Database;
+    private readonly ServerConfiguration _configuration = new(options.Database, options.StateFolder);
+
+    public bool IsRunning => Postmaster.Read(programs.DataFolder).Process.Alive;
+
+    public static string[] SqlArguments(string connInfo, string sql) =>
+        ["-X", "-A", "-t", "-q", "-v", "ON_ERROR_STOP=1", "-d", connInfo, "-c", sql];
+
+    public string[] SqlArguments(string sql) =>
+        SqlArguments(
+            ConnInfo.Build(
+                (
+                    "host",
+                    _database.SocketFolder.Length > 0
+                        ? _database.SocketFolder
+                        : Postmaster.Read(programs.DataFolder).SocketFolder ?? ""
+                ),
+                (
+                    "port",
+                    (Postmaster.Read(programs.DataFolder).Port ?? _database.Port).ToString(CultureInfo.InvariantCulture)
+                ),
+                ("user", _database.ManagerUser),
+                ("dbname", "postgres"),
+                ("passfile", _database.PassFile),
+                ("application_name", "ham4db-agent"),
+                ("connect_timeout", "5")
+            ),
+            sql
+        );
+
+    /// <returns>What it answered.</returns>
+    /// <exception cref="ActionFailedException">The database did not answer.</exception>
+    public async Task<string> SqlAsync(string sql, CancellationToken cancellationToken) =>
+        (await programs.DoAsync("psql", SqlArguments(sql), null, cancellationToken)).Output.Trim();
+
+    public async Task StartAsync(IActionProgress progress, CancellationToken cancellationToken)
+    {
+        var (program, arguments) = HowToStart();
+        await programs.DoAsync(program, arguments, progress, cancellationToken);
+    }
+
+    public async Task StopAsync(StopMode mode, IActionProgress? progress, CancellationToken cancellationToken)
+    {
+        if (!Postmaster.Read(programs.DataFolder).Process.Alive)
+        {
+            return;
+        }
+        var seconds = ((int)_database.ActionTimeout.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+        await programs.DoAsync(
+            "pg_ctl",
+            [
+                "stop",
+                "-D",
+                programs.DataFolder,
+                "-m",
+                mode == StopMode.StopImmediate ? "immediate" : "fast",
+                "-w",
+                "-t",
+                seconds,
+                "-s",
+            ],
+            progress,
+            cancellationToken
+        );
+    }
+
+    public Task MarkStandbyAsync(CancellationToken cancellationToken) =>
+        File.WriteAllTextAsync(Path.Combine(programs.DataFolder, "standby.signal"), "", cancellationToken);
+
+    public Task StopHardAsync(CancellationToken cancellationToken) =>
+        HardStop.RunAsync(
+            programs.DataFolder,
+            (limit, token) =>
+                programs.TryAsync(
+                    "pg_ctl",
+                    ["stop", "-D", programs.DataFolder, "-m", "immediate", "-w", "-s"],
+                    limit < QuitPatience ? limit : QuitPatience,
+                    token
+                ),
+            options.Fencing.StopTimeout,
+            cancellationToken
+        );
+
+    public (string Program, IReadOnlyList<string> Arguments) HowToStart() =>
+        _configuration.StartWith(((int)_database.ActionTimeout.TotalSeconds).ToString(CultureInfo.InvariantCulture));
+}
