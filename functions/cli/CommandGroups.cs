@@ -16,7 +16,7 @@ internal static class CommandGroups
     [
         (
             "Most used",
-            ["status", "topology", "analysis", "plan", "recover", "takeover", "ack", "relocate", "discover", "up"]
+            ["status", "topology", "analysis", "plan", "recover", "switchover", "ack", "relocate", "discover", "up"]
         ),
         (
             "Look",
@@ -35,7 +35,7 @@ internal static class CommandGroups
                 "snapshot",
             ]
         ),
-        ("Recover", ["runbook", "recoveries", "rejoin", "accept-primary", "candidates"]),
+        ("Recover", ["runbook", "takeover", "recoveries", "rejoin", "accept-primary", "candidates"]),
         ("Move replicas", [.. Moves, "can-replicate-from"]),
         (
             "One instance",

@@ -108,6 +108,7 @@ internal static class CommandLine
             PlanCommand.Create(environment),
             SnapshotCommand.Create(environment),
             RecoverCommand.Create(environment),
+            SwitchoverCommand.Create(environment),
             TakeoverCommand.Create(environment),
             RecoveriesCommand.Create(environment),
             AckCommand.Create(environment),

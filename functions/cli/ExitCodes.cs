@@ -35,6 +35,9 @@ internal static class ExitCodes
     /// <summary>The API asks for credentials and got none, or wrong ones.</summary>
     public const int Unauthorized = 10;
 
+    /// <summary>A switchover promoted its candidate, and left something for an operator to do.</summary>
+    public const int Degraded = 11;
+
     /// <summary>Ended by Ctrl-C or SIGTERM before it was done.</summary>
     public const int Interrupted = 130;
 
@@ -52,6 +55,7 @@ internal static class ExitCodes
             8  the address cannot be listened on
             9  another process uses the data folder
            10  the API got no credentials, or wrong ones
+           11  switched over, but the cluster is degraded
           130  interrupted
         """;
 }

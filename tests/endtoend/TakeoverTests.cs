@@ -3,6 +3,7 @@ using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Topologies;
+using MySqlConnector;
 
 namespace Ham4Db.EndToEnd.Tests;
 
@@ -109,14 +110,9 @@ public sealed class TakeoverTests
         await using (await fleet.Server(1).LockTableAsManagerAsync())
         {
             var outcome = await fleet.TakeOverAsync(1);
-            Assert.Contains("did not execute everything", Assert.Single(outcome.Errors), StringComparison.Ordinal);
+            Assert.Contains("did not catch up", Assert.Single(outcome.Errors), StringComparison.Ordinal);
             await AssertStillPrimaryAsync(fleet, writer);
-            // The sibling was cut off to move ahead. It kept its relay log, since the candidate never had all of it, and receives again.
-            var steps = await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled);
-            Assert.Equal(
-                [RecoveryTimeline.StopReceiver, "restart-replication"],
-                steps.Where(s => s.Target == fleet.Key(2)).Select(s => s.Step)
-            );
+            Assert.Empty(await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled));
         }
 
         await fleet.WaitUntilWellAsync(0);
@@ -144,13 +140,19 @@ public sealed class TakeoverTests
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 20, Cancelled);
-        await using var blocker = await fleet.Server(1).LockTableAsync();
+
+        // This lock keeps the write stop from ending before the candidate is dead.
+        await fleet.Server(0).ExecuteAsync("CREATE TABLE ham4db_demo.locked (id INT PRIMARY KEY)", Cancelled);
+        await using var blocker = await fleet.Server(0).OpenAsync(Cancelled);
+        await using var locking = new MySqlCommand("LOCK TABLES ham4db_demo.locked WRITE", blocker);
+        await locking.ExecuteNonQueryAsync(Cancelled);
 
         var takeover = fleet.TakeOverAsync(1);
-        await fleet.WaitForAsync("the old primary is read-only", async () =>
-            await fleet.Topology.Primary.QueryAsync<int>("SELECT @@global.read_only") == 1
+        await fleet.WaitForAsync("writes are being stopped", async () =>
+            await fleet.Topology.Primary.QueryAsync<int>(
+                "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'SET GLOBAL read_only%'"
+            ) == 1
         );
-        await Task.Delay(100, Cancelled);
         fleet.Server(1).Kill();
         var outcome = await takeover;
 

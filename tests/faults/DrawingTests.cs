@@ -49,7 +49,11 @@ public sealed class DrawingTests
         Assert.Equal([1, 2, 3], Many.Select(round => round.Faults.Count).Distinct().Order());
         Assert.Equal([1, 2, 3], Many.Select(round => round.Placement.Managers.Count).Distinct().Order());
         Assert.Equal([0, 1, 2, 3], Many.Select(round => round.Placement.Neighbors).Distinct().Order());
-        Assert.Equal(Enum.GetValues<Trait>(), Many.SelectMany(round => round.Traits).Distinct().Order());
+        var switchovers = Enumerable.Range(1, 100).Select(seed => RoundDrawer.DrawSwitchover(seed));
+        Assert.Equal(
+            Enum.GetValues<Trait>(),
+            Many.Concat(switchovers).SelectMany(round => round.Traits).Distinct().Order()
+        );
         Assert.Equal(
             Enum.GetValues<Drift>(),
             Many.SelectMany(round => round.Faults).Select(fault => fault.Drift).Distinct().Order()

@@ -65,7 +65,7 @@ internal static class LabRun
         }
         story.Tell("all servers are known, and clients write");
         await Task.Delay(QuietBefore);
-        var background = new BackgroundWork(round, site.Fleets[0], story);
+        var background = new BackgroundWork(round, site.Fleets[0], clusters[0].Clients, story);
         await background.StartAsync();
         var faults = new FaultRunner(clusters[0], site.Managers, site.Network, story);
         await faults.RunAsync();

@@ -32,4 +32,13 @@ public static class CheckTopic
 
     /// <summary>Whether the replication account can log in.</summary>
     public const string ReplicationLogin = "replication-login";
+
+    /// <summary>Long transactions and locks, before a switchover.</summary>
+    public const string Transactions = "transactions";
+
+    /// <summary>Writers that read-only mode does not stop, before a switchover.</summary>
+    public const string Writers = "writers";
+
+    /// <summary>Whether the candidate of a switchover reaches the primary's position.</summary>
+    public const string Position = "position";
 }

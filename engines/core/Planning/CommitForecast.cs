@@ -54,6 +54,7 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
         var context = candidate.Context;
         var oldFollows =
             context.Kind == RecoveryKind.PlannedTakeover
+            && !context.Policy.OldPrimaryStaysPrimary
             && ReplicationCompatibility.CanReplicateFrom(context.Old, candidate.Member, context.Policy).Can;
         var replicas = candidate
             .Followers.Concat(context.Topology.ReplicasOf(candidate.Key))

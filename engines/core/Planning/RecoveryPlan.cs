@@ -59,6 +59,9 @@ public sealed record RecoveryPlan : StoredRecord
     /// <summary>The candidate replicates by file and position, so that the others find their places by positions too.</summary>
     public bool UsesPositions { get; init; }
 
+    /// <summary>The budget and preflight of a switchover; null for other plans, and if the servers were not checked.</summary>
+    public SwitchoverTerms? Switchover { get; init; }
+
     /// <summary>Whether it may run.</summary>
     public bool IsExecutable => Candidate is not null && Blockers.Count == 0;
 }

@@ -55,4 +55,7 @@ public sealed record RecoveryPolicy
 
     /// <summary>Priorities of semi-synchronous replicas are told, so that 0 means never.</summary>
     public bool HasSemiSyncPriorities { get; init; }
+
+    /// <summary>A switchover cannot make the old primary a replica, as on PostgreSQL without an agent.</summary>
+    public bool OldPrimaryStaysPrimary { get; init; }
 }

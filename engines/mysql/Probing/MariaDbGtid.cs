@@ -32,6 +32,19 @@ internal static class MariaDbGtid
         return string.Join(',', furthest.Values.Select(value => value.Text));
     }
 
+    /// <summary>
+    /// The position of a server without a source that logs everything that it applies. In a domain that it wrote last,
+    /// a higher gtid_slave_pos is left over from before a RESET MASTER, and no replica can ever reach it.
+    /// </summary>
+    public static string OfPrimary(string? server, string? logged, string? replicated)
+    {
+        var own = Split(logged)
+            .Select(gtid => gtid.Split('-'))
+            .Where(parts => parts is [_, var origin, _] && origin == server);
+        var domains = own.Select(parts => parts[0]).ToList();
+        return Union([logged, .. Split(replicated).Where(gtid => !domains.Contains(gtid.Split('-')[0]))]);
+    }
+
     /// <summary>What a server wrote itself and no more has: the last of its transactions in each domain that another server's gtid_binlog_state tells and that is past its own position.</summary>
     public static string LostOf(string? server, string position, string? state) =>
         string.Join(

@@ -63,7 +63,7 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
                 : GtidKind.Oracle,
             GtidMode = gtidMode,
             ExecutedGtidSet = isMariaDb
-                ? MariaDbGtid.Union(values.Text("gtid_binlog_pos"), values.Text("gtid_slave_pos"))
+                ? MariaDbPosition(values, connection.Dialect, hasSource: channels.All.Count > 0)
                 : ChannelReader.OneLine(values.Text("gtid_executed")),
             PurgedGtidSet = isMariaDb ? facts.PurgedGtidSet : ChannelReader.OneLine(values.Text("gtid_purged")),
             UsesPseudoGtid = memory.Answer(Question.PseudoGtid) == "1",
@@ -94,6 +94,14 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
             : answers.TryGetValue(Question.GroupMembers, out var members)
                 ? GroupReader.WithGroup(snapshot, values, members)
             : snapshot;
+    }
+
+    private static string MariaDbPosition(ServerValues values, MySqlDialect dialect, bool hasSource)
+    {
+        var (logged, replicated) = (values.Text("gtid_binlog_pos"), values.Text("gtid_slave_pos"));
+        return hasSource || replicated.Length == 0 || !values.Flag(dialect.LogReplicaUpdates)
+            ? MariaDbGtid.Union(logged, replicated)
+            : MariaDbGtid.OfPrimary(values.Text("server_id"), logged, replicated);
     }
 
     private static IReadOnlyList<SettingRisk> Risks(InstanceSnapshot snapshot, ServerFacts facts, ResultTable channels)

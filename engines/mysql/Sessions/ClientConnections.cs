@@ -19,9 +19,11 @@ internal static class ClientConnections
 
     private const string IsFull = "SELECT COUNT(*) >= @@global.max_connections - 1 FROM information_schema.PROCESSLIST";
 
-    private const string ListClients = $"""
-        SELECT ID, USER, HOST FROM information_schema.PROCESSLIST
-        WHERE ID <> CONNECTION_ID() AND COMMAND NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Register Slave', 'Register Replica', 'Slave_IO', 'Slave_SQL', 'Slave_worker', 'Killed')
+    private const string ListClients = $"SELECT ID, USER, HOST FROM information_schema.PROCESSLIST WHERE {IsClient}";
+
+    /// <summary>The condition that a row of the process list is such a client.</summary>
+    public const string IsClient = $"""
+        ID <> CONNECTION_ID() AND COMMAND NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Register Slave', 'Register Replica', 'Slave_IO', 'Slave_SQL', 'Slave_worker', 'Killed')
         AND USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user', 'mysql.session', 'mysql.sys', 'mysql.infoschema', 'mariadb.sys', SUBSTRING_INDEX(USER(), '@', 1))
         AND USER NOT IN (SELECT USER FROM information_schema.PROCESSLIST WHERE {ChannelOptionReader.IsApplierThread})
         """;

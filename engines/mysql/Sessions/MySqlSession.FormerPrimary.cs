@@ -157,12 +157,12 @@ internal sealed partial class MySqlSession
             var positions = (
                 await RunAsync(
                     "reading positions",
-                    "SELECT @@global.gtid_binlog_pos, @@global.gtid_slave_pos",
+                    "SELECT @@global.gtid_binlog_pos, @@global.gtid_slave_pos, IF(@@global.log_slave_updates, @@global.server_id, NULL)",
                     cancellationToken
                 )
             ).Tables[0];
             var (logged, replicated) = (MariaDbGtid.Union(positions.At(0, 0)), MariaDbGtid.Union(positions.At(0, 1)));
-            var position = MariaDbGtid.Union(logged, replicated);
+            var position = MariaDbGtid.OfPrimary(positions.At(0, 2), logged, replicated);
             if (position == replicated)
             {
                 return;

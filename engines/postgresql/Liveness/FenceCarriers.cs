@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.PostgreSql.Connections;
+using Ham4Db.Engines.PostgreSql.Sessions;
 using Npgsql;
 
 namespace Ham4Db.Engines.PostgreSql.Liveness;
@@ -82,6 +83,9 @@ internal sealed class FenceCarriers(InstanceKey key, ConnectionOpener opener)
             {
                 await AskAsync("ALTER SYSTEM SET default_transaction_read_only = 'off'");
                 await AskAsync("SELECT pg_reload_conf()::text");
+
+                // An operator who fails back with SQL may have reset only the read-only default.
+                await new CommitBlock(connection, EndPatience, cancellationToken).LiftAsync();
             }
         }
         catch (PostgresException exception)

@@ -19,7 +19,7 @@ internal sealed class HeartbeatConnections(
 ) : IDisposable
 {
     private const string Question =
-        "SELECT (NOT pg_is_in_recovery() AND current_setting('default_transaction_read_only') = 'off')::text";
+        $"SELECT (NOT pg_is_in_recovery() AND current_setting('default_transaction_read_only') = 'off')::text, {CommitBlock.IsSet}::text";
 
     /// <summary>How long a request to become read-only waits for a hung server.</summary>
     private static readonly TimeSpan FencePatience = TimeSpan.FromHours(1);
@@ -66,6 +66,11 @@ internal sealed class HeartbeatConnections(
             }
 
             var isWritable = answer[0][0] is "true" or "t";
+            if (answer[0][1] == "true")
+            {
+                await LogFailureAsync(new CommitBlock(connection, Left(), cancellationToken).DisconnectWaitersAsync());
+            }
+
             _kept.Give(connection);
             _watch.Answered();
             if (isWritable)
@@ -142,6 +147,18 @@ internal sealed class HeartbeatConnections(
         _watch.Dispose();
     }
 
+    private async Task LogFailureAsync(Task partOfFence)
+    {
+        try
+        {
+            await partOfFence;
+        }
+        catch (InstanceOperationException exception)
+        {
+            Log.FenceFailed(logger, key, exception.Message);
+        }
+    }
+
     private async Task<bool> SendAsync(ServerConnection connection, CancellationToken withdrawal)
     {
         var isFenced = false;
@@ -182,6 +199,7 @@ internal sealed class HeartbeatConnections(
             {
                 await Task.Delay(5, withdrawal);
             }
+            await LogFailureAsync(new CommitBlock(connection, FencePatience, withdrawal).SetAsync());
             var clients = await ClientConnections.EndAsync(connection, FencePatience, withdrawal);
             Log.Fenced(logger, key, (long)Stopwatch.GetElapsedTime(started).TotalMilliseconds, clients.Ended);
             if (clients.Left.Count > 0)

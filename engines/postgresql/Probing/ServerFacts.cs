@@ -49,7 +49,11 @@ internal sealed class ServerFacts(string?[] row, InstanceKey? lastSender = null)
     public string SlotName => IsInRecovery ? PrimarySlotName : "";
 
     public long ApplyDelaySeconds => (Number(15) ?? 0) / 1000;
-    public string SynchronousStandbyNames => Text(16);
+
+    /// <summary>The operator's value, also while a fence replaces it.</summary>
+    public string SynchronousStandbyNames => FencedStandbyNames.Without(Text(16));
+
+    public bool AreCommitsBlocked => FencedStandbyNames.IsIn(Text(16));
     public string SynchronousCommit => Text(17);
 
     /// <summary>A role or a database has its own synchronous_commit, with which its commits wait for no standby.</summary>

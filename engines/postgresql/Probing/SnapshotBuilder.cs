@@ -45,6 +45,9 @@ internal sealed class SnapshotBuilder(
             StartedAt = facts.StartedAt,
             UptimeSeconds = facts.UptimeSeconds,
             IsReadOnly = facts.IsInRecovery || facts.IsDefaultReadOnly,
+            WriteBarrier = facts is { AreCommitsBlocked: true, IsInRecovery: false, IsDefaultReadOnly: false }
+                ? "The fence in synchronous_standby_names"
+                : "",
             IsSuperReadOnly = facts.IsInRecovery,
             LogBin = true,
             LogReplicaUpdates = true,

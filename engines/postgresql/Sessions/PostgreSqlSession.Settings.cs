@@ -10,7 +10,7 @@ internal sealed partial class PostgreSqlSession
     /// <inheritdoc/>
     /// <remarks>
     /// A standby that has forgotten its source is promoted when it is to accept writes. On a primary, default_transaction_read_only keeps out whoever
-    /// does not deliberately ask for a writing transaction: PostgreSQL has nothing stronger but to stop the server.
+    /// does not deliberately ask for a writing transaction: a fence also calls <see cref="BlockCommitsAsync"/>.
     /// </remarks>
     public async Task SetReadOnlyAsync(bool readOnly, CancellationToken cancellationToken)
     {
@@ -20,6 +20,11 @@ internal sealed partial class PostgreSqlSession
         }
 
         var facts = await ReadFactsAsync(cancellationToken);
+        if (facts.AreCommitsBlocked && (facts.IsInRecovery || !readOnly))
+        {
+            await Commits(cancellationToken).LiftAsync();
+        }
+
         if (facts.IsInRecovery && !readOnly)
         {
             if (facts.PrimaryConnInfo.HasSource)
@@ -41,6 +46,11 @@ internal sealed partial class PostgreSqlSession
         if (readOnly && !facts.IsInRecovery)
         {
             await FlushAsync(cancellationToken);
+        }
+        else if (!readOnly)
+        {
+            // An interrupted fence may have written its setting without a reload, so that it took effect only now.
+            await Commits(cancellationToken).LiftAsync();
         }
     }
 

@@ -108,4 +108,17 @@ public sealed partial record Ham4DbOptions
     /// <summary>Replicas that are delayed by more minutes than this are moved after all others. Default 0: never. <c>PostponeSlaveRecoveryOnLagMinutes</c> is its older name.</summary>
     [OptionRule(Alias = "PostponeSlaveRecoveryOnLagMinutes", Max = int.MaxValue / 60)]
     public int PostponeReplicaRecoveryOnLagMinutes { get; init; }
+
+    /// <summary>Milliseconds for which a switchover may stop writes. After that time it is undone, and the old primary accepts writes again. Default 5000.</summary>
+    [OptionRule(Min = MinSwitchoverBudget, Max = MaxSwitchoverBudget)]
+    public int SwitchoverBudgetMilliseconds { get; init; } = DefaultSwitchoverBudget;
+
+    /// <summary>The switchover budget of single clusters: maps a filter as in <see cref="RecoverMasterClusterFilters"/> to milliseconds. The first matching filter applies. Default none.</summary>
+    [OptionRule(Numbers = true)]
+    public IReadOnlyDictionary<string, string> SwitchoverBudgetMillisecondsByCluster { get; init; } =
+        new Dictionary<string, string>(StringComparer.Ordinal);
+
+    internal const int DefaultSwitchoverBudget = 5000;
+    internal const int MinSwitchoverBudget = 500;
+    internal const int MaxSwitchoverBudget = 600_000;
 }

@@ -86,6 +86,13 @@ public static class Policies
         };
     }
 
+    /// <summary>The milliseconds for which a switchover may stop the writes of a cluster.</summary>
+    public static int SwitchoverBudgetOf(Ham4DbOptions options, ClusterTopology topology)
+    {
+        var chosen = Choose(options.SwitchoverBudgetMillisecondsByCluster, options, topology);
+        return chosen is null ? options.SwitchoverBudgetMilliseconds : int.Parse(chosen);
+    }
+
     /// <summary>What may be lost in a cluster.</summary>
     public static DataLossPolicy DataLossOf(Ham4DbOptions options, ClusterTopology topology)
     {

@@ -150,6 +150,10 @@ public static class ServiceRegistration
         services.AddSingleton<ReplicaMover>();
         services.AddSingleton<AcknowledgerRescue>();
         services.AddSingleton<AbsentReplicas>();
+        services.AddSingleton<SwitchoverPreflight>();
+        services.AddSingleton<SwitchoverCatchUp>();
+        services.AddSingleton<SwitchoverUndo>();
+        services.AddSingleton<WriteStop>();
         services.AddSingleton<InstanceRepair>();
         services.AddSingleton<LostReplicaDetacher>();
         services.AddSingleton<RepointReplicas>();

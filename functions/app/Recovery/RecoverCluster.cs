@@ -106,6 +106,12 @@ public static class RecoverCluster
         }
 
         outcome = await run.RepointAsync(step, outcome, promotion!.Repointed);
+        if (promotion.PossibleLoss is { } doubt)
+        {
+            var loss = step.Plan!.Loss with { Verdict = LossVerdict.Possible, Description = doubt };
+            outcome = outcome.With(doubt) with { Plan = step.Plan with { Loss = loss } };
+        }
+
         var rejoins = step.Plan!.Steps.Any(s => s.Kind == PlanStepKind.RejoinOldPrimary);
         return rejoins ? await RejoinAsync(run, step, outcome) : outcome;
     }

@@ -91,4 +91,7 @@ public sealed record RecoveryRequest : StoredRecord
 
     /// <summary>The primary is read-only because it has restarted, and not because somebody made it so.</summary>
     public bool FollowsRestart { get; init; }
+
+    /// <summary>How long a switchover may stop writes; null for the cluster's budget.</summary>
+    public int? BudgetMilliseconds { get; init; }
 }

@@ -25,8 +25,13 @@ internal sealed record PlanModel
 
     public IReadOnlyList<string> Omissions { get; init; } = [];
 
+    public SwitchoverModel? Switchover { get; init; }
+
     public bool IsExecutable { get; init; }
 }
+
+/// <summary>The budget and the preflight of a switchover.</summary>
+internal sealed record SwitchoverModel(int BudgetMilliseconds, IReadOnlyList<CheckLineModel> Preflight);
 
 /// <summary>Whether the commits of a new primary would be acknowledged.</summary>
 internal sealed record CommitForecastModel(string Outcome, string Description);

@@ -11,7 +11,22 @@ internal static class OperationCommand
 {
     /// <summary>The commands of all operations.</summary>
     public static IEnumerable<Command> CreateAll(CliEnvironment environment) =>
-        OperationRules.All.Select(rule => Create(rule, environment));
+        OperationRules.All.Where(rule => rule.Kind != SwitchoverCommand.Name).Select(rule => Create(rule, environment));
+
+    /// <summary>Runs or plans an operation that takes nothing but its instance.</summary>
+    public static Task RunPlainAsync(
+        CommandRun run,
+        string kind,
+        InstanceAddress key,
+        bool isDryRun,
+        CancellationToken cancellationToken
+    )
+    {
+        Dictionary<string, string> words = new() { ["kind"] = kind, ["instance"] = key.ToString() };
+        return isDryRun
+            ? ShowPlanAsync(run, key, words, cancellationToken)
+            : RunAsync(run, key, words, [], cancellationToken);
+    }
 
     private static Command Create(IOperationRule rule, CliEnvironment environment)
     {

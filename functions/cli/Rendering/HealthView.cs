@@ -28,7 +28,12 @@ internal static class HealthView
     public static void ShowCheck(Screen screen, CheckModel check)
     {
         screen.Line($"{SafeText.Markup(check.Alias, "bold")}: {Status(check.Status)}");
-        foreach (var line in check.Lines)
+        ShowLines(screen, check.Lines);
+    }
+
+    public static void ShowLines(Screen screen, IEnumerable<CheckLineModel> lines)
+    {
+        foreach (var line in lines)
         {
             screen.Line($"  {Status(line.Status)}  {SafeText.Markup(line.Description)}");
             if (line.Fix.Length > 0)

@@ -22,6 +22,13 @@ internal static class PlanView
         {
             screen.Line(SafeText.Markup(omission, "yellow"));
         }
+        if (plan.Switchover is { } switchover)
+        {
+            screen.Line($"Preflight, for a write stop of at most {switchover.BudgetMilliseconds / 1000.0} s:");
+
+            // Failures follow as blockers.
+            HealthView.ShowLines(screen, switchover.Preflight.Where(line => line.Status != "fail"));
+        }
         foreach (var blocker in plan.Blockers)
         {
             screen.Line($"[red]Blocked ({SafeText.Markup(blocker.Code)}):[/] {SafeText.Markup(blocker.Reason)}");

@@ -64,6 +64,17 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
             session.SetReadOnlyAsync(readOnly, cancellationToken)
         );
 
+    public Task<ServerActivity?> ReadActivityAsync(CancellationToken cancellationToken) =>
+        session.ReadActivityAsync(cancellationToken);
+
+    public Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken) =>
+        breakpoints.AroundAsync(Key, "server read-only", () => session.StopWritesAsync(budget, cancellationToken));
+
+    public Task BlockCommitsAsync(CancellationToken cancellationToken) => session.BlockCommitsAsync(cancellationToken);
+
+    public Task VerifyWriteStopAsync(TimeSpan budget, CancellationToken cancellationToken) =>
+        session.VerifyWriteStopAsync(budget, cancellationToken);
+
     public Task<EndedClients> KillClientConnectionsAsync(CancellationToken cancellationToken) =>
         breakpoints.AroundAsync(Key, "server end clients", () => session.KillClientConnectionsAsync(cancellationToken));
 

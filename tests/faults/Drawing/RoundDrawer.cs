@@ -36,6 +36,33 @@ internal static class RoundDrawer
         return round with { Faults = FaultDrawer.Draw(draws, round) };
     }
 
+    /// <summary>A round in which a busy cluster is switched over once or twice, and nothing fails.</summary>
+    public static Round DrawSwitchover(long seed, LabEngine? only = null)
+    {
+        var draws = new Draws(~seed);
+        var engine = only ?? draws.Of((3, LabEngine.MariaDb), (2, LabEngine.MySql), (5, LabEngine.PostgreSql));
+        var round = Draw(seed, engine);
+        (Trait Trait, int Percent)[] common = [(Trait.TableLock, 15), (Trait.PrivilegedWriter, 20)];
+        (Trait Trait, int Percent)[] chances =
+            engine == LabEngine.PostgreSql
+                ? [.. common, (Trait.Autovacuum, 50), (Trait.SlowArchive, 20), (Trait.ServerDefaults, 70)]
+                : common;
+        var traits = round
+            .Traits.Concat(chances.Where(one => draws.Chance(one.Percent)).Select(one => one.Trait))
+            .ToList();
+        var first = new Fault(FaultKind.Takeover, FaultTarget.Primary, 0, null);
+        return round with
+        {
+            Placement = Placement.Simple(round.SourceOf.Count),
+            Traits = traits.Contains(Trait.SlowArchive) ? [.. traits.Union([Trait.WalArchive])] : traits,
+            Strangers = [.. round.Strangers.Where(one => one.Kind is StrangerKind.Delayed or StrangerKind.Subscribed)],
+            BacklogSeconds = 6,
+            Faults = draws.Chance(30)
+                ? [first, first with { AfterMilliseconds = draws.Between(8000, 13_000) }]
+                : [first],
+        };
+    }
+
     private static Placement DrawPlacement(Draws draws, int servers)
     {
         var sides = draws.Of((3, 2), (4, 3), (1, 4));
@@ -57,7 +84,7 @@ internal static class RoundDrawer
     private static List<Trait> DrawTraits(Draws draws, LabEngine engine) =>
         [
             .. Enum.GetValues<Trait>()
-                .Where(trait => trait != Trait.WalArchive || engine == LabEngine.PostgreSql)
+                .Where(trait => trait <= (engine == LabEngine.PostgreSql ? Trait.WalArchive : Trait.ReadWriteClients))
                 .Where(_ => draws.Chance(22)),
         ];
 

@@ -23,4 +23,19 @@ internal enum Trait
 
     /// <summary>PostgreSQL: the primary archives its WAL, and standbys have a <c>restore_command</c>.</summary>
     WalArchive,
+
+    /// <summary>An administrator holds a write lock on a table of the primary that clients do not use.</summary>
+    TableLock,
+
+    /// <summary>An administrator's account writes a heartbeat on the first primary, and reconnects when it fails.</summary>
+    PrivilegedWriter,
+
+    /// <summary>PostgreSQL: autovacuum runs every second and writes WAL.</summary>
+    Autovacuum,
+
+    /// <summary>PostgreSQL: each command of the WAL archive takes 0.4 s.</summary>
+    SlowArchive,
+
+    /// <summary>PostgreSQL: WAL retention and replication timing have the server's defaults.</summary>
+    ServerDefaults,
 }

@@ -47,6 +47,7 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
             wrongs.AddRange(FindLosses(facts, contents));
         }
         wrongs.AddRange([.. WriterRules.Judge(facts), .. PromotionRules.Judge(facts), .. OutageRules.Judge(facts)]);
+        wrongs.AddRange(SwitchoverRules.Judge(facts));
         return (facts, wrongs);
     }
 

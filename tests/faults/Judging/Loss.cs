@@ -29,6 +29,9 @@ internal sealed record Loss(Acknowledged Row, Settings Settings)
     /// <summary>The plan had said, after the row was acknowledged, that nothing would be lost.</summary>
     public bool WasRuledOut { get; init; }
 
+    /// <summary>The round had switchovers and no fault.</summary>
+    public bool IsBySwitchover { get; init; }
+
     public static Loss Of(Acknowledged row, RoundFacts facts)
     {
         var later = facts.Promotions.Where(promotion => promotion.At >= row.SentAt).ToList();
@@ -49,6 +52,7 @@ internal sealed record Loss(Acknowledged Row, Settings Settings)
         return new Loss(row, facts.Settings)
         {
             IsByFormerPrimary = isByFormerPrimary,
+            IsBySwitchover = facts.HasOnlySwitchovers,
             IsSetBack = isSetBack,
             IsAfterRestart = isAfterRestart,
             OthersFailed = facts.Strikes.Any(strike =>

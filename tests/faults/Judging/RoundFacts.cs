@@ -33,6 +33,9 @@ internal sealed record RoundFacts(Round Round, IReadOnlyList<string> Servers, Ti
 
     public Settings Settings => Round.Settings;
 
+    /// <summary>Nothing failed: an operator only requested switchovers.</summary>
+    public bool HasOnlySwitchovers => Strikes.Count > 0 && Strikes.All(strike => strike.Kind == FaultKind.Takeover);
+
     public IEnumerable<string> Managers => Round.Placement.Managers.Select((_, index) => Addresses.Manager(index));
 
     /// <summary>The server that has the primary role at a moment.</summary>

@@ -29,6 +29,9 @@ internal static class Rules
     /// <summary>How long nobody may be able to commit, beyond the tolerance. This finds what is stuck, not what is slow.</summary>
     public static readonly TimeSpan Outage = TimeSpan.FromSeconds(12);
 
+    /// <summary>How long a switchover may stop writes: its default budget and one second.</summary>
+    public static readonly TimeSpan WriteStop = TimeSpan.FromSeconds(6);
+
     /// <summary>How long a cluster may take to come to rest after the last fault, beyond the tolerance.</summary>
     public static readonly TimeSpan Rest = TimeSpan.FromSeconds(25);
 
@@ -36,6 +39,7 @@ internal static class Rules
     /// <remarks>A loss that is allowed must still be reported; see <see cref="LossRules"/>.</remarks>
     public static readonly IReadOnlyList<LossRule> Losses =
     [
+        new("a switchover loses nothing", loss => loss.IsBySwitchover, MayBeMissing: false),
         new("the fault destroyed it, and nobody was promoted", loss => loss.IsSetBack, MayBeMissing: true),
         new("DataLossPolicy is require", loss => loss.Settings.LossPolicy == "require", MayBeMissing: false),
         new("a former primary acknowledged it", loss => loss.IsByFormerPrimary, MayBeMissing: true),

@@ -14,6 +14,7 @@ internal sealed record Wrong(WrongKind Kind, string Text)
             WrongKind.NeedlessFailover or WrongKind.SlowFailover => Guarantee.G3,
             WrongKind.StaleDecision => Guarantee.G4,
             WrongKind.NoCommitAfterPromotion or WrongKind.FalseSuccess => Guarantee.G5,
+            WrongKind.OverBudget or WrongKind.NeedlessRefusal => Guarantee.G6,
             WrongKind.LongOutage or WrongKind.SilentDifference or WrongKind.SilentDrift => Guarantee.G7,
             WrongKind.FalseHealth or WrongKind.WrongPrimary or WrongKind.SilentAbsence or WrongKind.NotFound =>
                 Guarantee.G8,
@@ -40,6 +41,9 @@ internal enum Guarantee
 
     /// <summary>Success means a commit.</summary>
     G5,
+
+    /// <summary>A switchover does no harm.</summary>
+    G6,
 
     /// <summary>Convergence.</summary>
     G7,
@@ -89,6 +93,12 @@ internal enum WrongKind
 
     /// <summary>A recovery succeeded, and its successor never acknowledged a commit although nothing else went wrong.</summary>
     FalseSuccess,
+
+    /// <summary>A switchover stopped writes for longer than its budget.</summary>
+    OverBudget,
+
+    /// <summary>A switchover did not happen, although nothing was in its way.</summary>
+    NeedlessRefusal,
 
     /// <summary>A replica has lost a setting, and the verdict does not name it.</summary>
     SilentDrift,

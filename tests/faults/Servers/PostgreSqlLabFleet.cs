@@ -135,6 +135,21 @@ internal sealed class PostgreSqlLabFleet : LabFleet
         {
             yield return "wal_level = logical";
         }
+        if (round.Has(Trait.ServerDefaults))
+        {
+            yield return "wal_keep_size = 0";
+            yield return "max_wal_size = 1GB";
+            yield return "wal_sender_timeout = 60s";
+            yield return "wal_receiver_timeout = 60s";
+            yield return "wal_receiver_status_interval = 10s";
+            yield return "wal_retrieve_retry_interval = 5s";
+        }
+        if (round.Has(Trait.Autovacuum))
+        {
+            yield return "autovacuum = on";
+            yield return "autovacuum_naptime = 1s";
+            yield return "autovacuum_vacuum_insert_threshold = 10";
+        }
         if (round.Has(Trait.Compression))
         {
             yield return "wal_compression = on";
@@ -143,10 +158,11 @@ internal sealed class PostgreSqlLabFleet : LabFleet
         {
             // Relative to each data directory. The rename keeps standbys from reading half a segment.
             const string Archive = "../../archive";
+            var delay = round.Has(Trait.SlowArchive) ? "sleep 0.4; " : "";
             yield return "archive_mode = on";
             yield return "archive_timeout = 2s";
-            yield return $"archive_command = 'cp %p {Archive}/%f.$$ && mv -n {Archive}/%f.$$ {Archive}/%f'";
-            yield return $"restore_command = 'cp {Archive}/%f %p 2>/dev/null'";
+            yield return $"archive_command = '{delay}cp %p {Archive}/%f.$$ && mv -n {Archive}/%f.$$ {Archive}/%f'";
+            yield return $"restore_command = '{delay}cp {Archive}/%f %p 2>/dev/null'";
         }
     }
 

@@ -2,11 +2,12 @@ using System.Data.Common;
 using Ham4Db.Faults.Tests.Drawing;
 using Ham4Db.Faults.Tests.Reporting;
 using Ham4Db.Faults.Tests.Servers;
+using Ham4Db.Topologies;
 
 namespace Ham4Db.Faults.Tests.Workload;
 
 /// <summary>The traits that are under way when the first fault strikes: an apply backlog, a backup, a long write.</summary>
-internal sealed class BackgroundWork(Round round, LabFleet fleet, Story story)
+internal sealed class BackgroundWork(Round round, LabFleet fleet, Clients clients, Story story)
 {
     private const int BackupSeconds = 8;
     private const int LongWriteSeconds = 12;
@@ -21,6 +22,19 @@ internal sealed class BackgroundWork(Round round, LabFleet fleet, Story story)
     {
         var isPostgreSql = round.Engine == LabEngine.PostgreSql;
         var primary = fleet.Servers[0];
+        if (round.Has(Trait.TableLock))
+        {
+            var table = $"{fleet.Schema}locked";
+            await primary.ExecuteAsync($"CREATE TABLE {table} (id int PRIMARY KEY)");
+            var locking = isPostgreSql
+                ? $"BEGIN; LOCK TABLE {table}; SELECT pg_sleep({LongWriteSeconds}); COMMIT"
+                : $"LOCK TABLES {table} WRITE; DO SLEEP({LongWriteSeconds}); UNLOCK TABLES";
+            Start("a table lock", primary, locking);
+        }
+        if (round.Has(Trait.PrivilegedWriter))
+        {
+            _running.Add(WriteHeartbeatAsync(primary));
+        }
         if (round.Has(Trait.BackupLock))
         {
             var backup = isPostgreSql
@@ -38,9 +52,40 @@ internal sealed class BackgroundWork(Round round, LabFleet fleet, Story story)
             var sleep = isPostgreSql ? $"pg_sleep({LongWriteSeconds})::text" : $"SLEEP({LongWriteSeconds})";
             Start("a long write", primary, $"INSERT INTO {Bulk} VALUES (-2, {sleep})", asClient: true);
         }
-        if (round.Traits.Any(trait => trait is Trait.ApplyBacklog or Trait.LongWrite))
+        if (
+            round.Traits.Any(trait =>
+                trait is Trait.ApplyBacklog or Trait.LongWrite or Trait.TableLock or Trait.PrivilegedWriter
+            )
+        )
         {
             await Task.Delay(500);
+        }
+    }
+
+    // Its rows are judged like those of any client.
+    private async Task WriteHeartbeatAsync(LabServer server)
+    {
+        var end = RunClock.Now + TimeSpan.FromSeconds(BackupSeconds);
+        var pause = TimeSpan.FromMilliseconds(200);
+        while (RunClock.Now < end)
+        {
+            try
+            {
+                await using var connection = await server.ConnectAsync();
+                while (RunClock.Now < end)
+                {
+                    var (id, table, sentAt) = (clients.NextId(), LabFleet.Tables[0], RunClock.Now);
+                    await using var command = connection.CreateCommand();
+                    command.CommandText = $"INSERT INTO {fleet.Schema}{table} VALUES ({id}, 0, 'heartbeat')";
+                    await command.ExecuteNonQueryAsync();
+                    clients.Record(new Acknowledged(id, table, server.Host, sentAt, RunClock.Now));
+                    await Task.Delay(pause);
+                }
+            }
+            catch (Exception exception) when (exception is DbException or IOException or InvalidOperationException)
+            {
+                await Task.Delay(pause);
+            }
         }
     }
 

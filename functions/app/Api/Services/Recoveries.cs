@@ -55,6 +55,7 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
     /// <param name="cluster">The cluster.</param>
     /// <param name="designated">The new primary; null for the only replica, or for any when <paramref name="isAutomatic"/>.</param>
     /// <param name="isAutomatic">Choose among several replicas, and start replication on the old primary afterwards.</param>
+    /// <param name="budgetMilliseconds">How long writes may stop; null for the cluster's budget.</param>
     /// <param name="caller">Who asks.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>What is to be asked for.</returns>
@@ -63,6 +64,7 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
         ClusterRecord cluster,
         InstanceKey? designated,
         bool isAutomatic,
+        int? budgetMilliseconds,
         Caller caller,
         CancellationToken cancellationToken
     )
@@ -75,6 +77,7 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
             Designated = designated,
             ChooseSuccessor = isAutomatic,
             StartOldPrimary = isAutomatic,
+            BudgetMilliseconds = budgetMilliseconds,
         };
         return Wanted(isAutomatic ? "graceful-master-takeover-auto" : "graceful-master-takeover", request);
     }

@@ -31,22 +31,22 @@ internal static class RecoveryPreview
             : RecoveryPlanner.PlanDeadIntermediate(topology, failed, policy);
     }
 
-    /// <summary>The plan of a planned takeover.</summary>
+    /// <summary>The plan of a switchover without its preflight, which needs the running servers.</summary>
     /// <param name="view">The cluster.</param>
     /// <param name="designated">The new primary; null leaves the choice to the planner.</param>
-    /// <param name="choose">Choose among several where none is designated.</param>
     /// <exception cref="OperationException">The instance is not one of the cluster.</exception>
-    public static RecoveryPlan TakesOver(ClusterView view, InstanceKey? designated, bool choose = true)
+    public static RecoveryPlan TakesOver(ClusterView view, InstanceKey? designated)
+    {
+        EnsureMember(view, designated);
+        return RecoveryPlanner.PlanTakeover(view.Topology, view.Rules.Recovery, designated, choose: true);
+    }
+
+    /// <summary>Throws if an instance is named that is not one of the cluster.</summary>
+    public static void EnsureMember(ClusterView view, InstanceKey? designated)
     {
         if (designated is { } key && !view.Topology.Members.ContainsKey(key))
         {
             throw OperationException.Refused($"{key} is not an instance of cluster {view.Record.Name}.");
         }
-        return RecoveryPlanner.PlanTakeover(
-            view.Topology,
-            view.Rules.Recovery,
-            designated,
-            choose: choose && designated is null
-        );
     }
 }

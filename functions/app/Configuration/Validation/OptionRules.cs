@@ -127,15 +127,27 @@ internal sealed class OptionRules(
             value => value.ToLowerInvariant() is FailoverQuorums.Majority or FailoverQuorums.Any,
             "majority, any"
         );
-        CheckByCluster(
+        CheckNumbersByCluster(
             nameof(options.HangToleranceMillisecondsByCluster),
             options.HangToleranceMillisecondsByCluster,
-            value =>
-                int.TryParse(value, out var milliseconds)
-                && milliseconds is >= Ham4DbOptions.MinHangTolerance and <= Ham4DbOptions.MaxHangTolerance,
-            $"a whole number from {Ham4DbOptions.MinHangTolerance} to {Ham4DbOptions.MaxHangTolerance}"
+            Ham4DbOptions.MinHangTolerance,
+            Ham4DbOptions.MaxHangTolerance
+        );
+        CheckNumbersByCluster(
+            nameof(options.SwitchoverBudgetMillisecondsByCluster),
+            options.SwitchoverBudgetMillisecondsByCluster,
+            Ham4DbOptions.MinSwitchoverBudget,
+            Ham4DbOptions.MaxSwitchoverBudget
         );
     }
+
+    private void CheckNumbersByCluster(string key, IReadOnlyDictionary<string, string> byCluster, int min, int max) =>
+        CheckByCluster(
+            key,
+            byCluster,
+            value => int.TryParse(value, out var number) && number >= min && number <= max,
+            $"a whole number from {min} to {max}"
+        );
 
     private void CheckByCluster(
         string key,

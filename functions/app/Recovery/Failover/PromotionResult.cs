@@ -14,6 +14,9 @@ public sealed record PromotionResult(string Error, bool MayTryAnother, bool MayB
     /// <summary>How the replicas fared that moved meanwhile; null when they have not moved yet.</summary>
     public RepointResult? Repointed { get; init; }
 
+    /// <summary>Why a switchover may have lost commits although its plan ruled that out; otherwise null.</summary>
+    public string? PossibleLoss { get; init; }
+
     /// <summary>The report of a promotion that is not known to be done. No other candidate may follow an unknown one.</summary>
     public static PromotionResult Of(StepResult result, bool mayTryAnother = false)
     {

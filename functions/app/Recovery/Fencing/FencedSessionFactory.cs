@@ -28,9 +28,23 @@ public sealed class FencedSessionFactory(
     /// <summary>Opens an instance for changes.</summary>
     /// <exception cref="InstanceUnreachableException">It cannot be reached.</exception>
     /// <exception cref="RecoverySupersededException">Another operator holds it.</exception>
-    public async Task<FencedSession> OpenAsync(
+    public Task<FencedSession> OpenAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken) =>
+        OpenAsync(ticket, key, endsOwn: false, cancellationToken);
+
+    /// <summary>
+    /// Kills the recovery's own earlier session on an instance, and opens a new one. Holding the lock then proves that
+    /// no queued or delayed statement of that session can take effect.
+    /// </summary>
+    public Task<FencedSession> ReplaceAsync(
         FencingToken ticket,
         InstanceKey key,
+        CancellationToken cancellationToken
+    ) => OpenAsync(ticket, key, endsOwn: true, cancellationToken);
+
+    private async Task<FencedSession> OpenAsync(
+        FencingToken ticket,
+        InstanceKey key,
+        bool endsOwn,
         CancellationToken cancellationToken
     )
     {
@@ -40,6 +54,14 @@ public sealed class FencedSessionFactory(
         try
         {
             session.ActFor(ticket.Uid, ticket.Epoch);
+            if (endsOwn)
+            {
+                await session.EndLockHoldersAsync(
+                    [LockMark.Of(ticket.LockName, ticket.Uid, ticket.Epoch)],
+                    cancellationToken
+                );
+            }
+
             if (!await session.TryLockAsync(ticket.LockName, Moment, cancellationToken))
             {
                 await TakeOverAsync(session, ticket, cancellationToken);

@@ -76,6 +76,11 @@ public sealed class PrimaryClaim : IAsyncDisposable
         }
     }
 
+    /// <summary>Whether the lock on one server has been held without interruption.</summary>
+    public async Task<bool> IsHeldOnAsync(InstanceKey key) =>
+        _locks.FirstOrDefault(s => s.Key == key) is { IsHeld: true } held
+        && await held.IsStillHeldAsync(CancellationToken.None);
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

@@ -32,14 +32,20 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
             async session => left = await CloseAsync(session, cancellationToken),
             cancellationToken
         );
+        await RecordLeftAsync(ticket, instance.Key, left);
+    }
+
+    /// <summary>Records who may keep writing on a fenced instance, if anybody.</summary>
+    public async Task RecordLeftAsync(FencingToken ticket, InstanceKey key, IReadOnlyList<string> left)
+    {
         if (left.Count > 0)
         {
             await timeline.RecordAsync(
                 ticket,
                 ClientsLeft,
-                instance.Key,
-                $"End the clients of {instance.Key} that may write though it is read-only.",
-                Describe(instance.Key, left)
+                key,
+                $"End the clients of {key} that may write though it is read-only.",
+                Describe(key, left)
             );
         }
     }
@@ -81,10 +87,11 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
             await EndHoldersAsync(session.Key, cancellationToken);
         }
         await switching;
+        var commits = await BlockCommitsAsync(session, cancellationToken);
         await session.KillClientConnectionsAsync(cancellationToken);
         var events = await SwitchEventsAsync(session, enabled: false, cancellationToken);
         var left = (await session.KillClientConnectionsAsync(cancellationToken)).Left;
-        return events.Length == 0 ? left : [.. left, events];
+        return [.. left.Append(events).Append(commits).Where(writers => writers.Length > 0)];
     }
 
     /// <summary>Withdraws fence requests that are still on their way, because the demotion that sent them has ended.</summary>
@@ -137,6 +144,19 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
     /// <summary>Those who may go on writing, as a sentence.</summary>
     public static string Describe(InstanceKey key, IReadOnlyList<string> left) =>
         $"{key} is read-only, but these may go on writing there: {string.Join("; ", left)}.";
+
+    private static async Task<string> BlockCommitsAsync(IInstanceSession session, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await session.BlockCommitsAsync(cancellationToken);
+            return "";
+        }
+        catch (InstanceOperationException exception)
+        {
+            return $"clients that send BEGIN READ WRITE ({exception.Message.TrimEnd('.')})";
+        }
+    }
 
     // The session itself waits for them.
     private async Task EndHoldersAsync(InstanceKey key, CancellationToken cancellationToken)

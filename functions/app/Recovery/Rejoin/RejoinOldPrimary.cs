@@ -48,7 +48,7 @@ public sealed class RejoinOldPrimary(
             input.Ticket,
             old,
             input.Plan.Candidate!.Value,
-            input.Request.StartOldPrimary,
+            input.Request.StartOldPrimary || SwitchoverRules.NeedsOldPrimary(input.Plan),
             ShortSetBackWait,
             context.CancellationToken
         );

@@ -10,12 +10,21 @@ public sealed class AbsentReplicas(FencedSessionFactory sessions)
     private const string Step = "turn-away-replicas";
 
     /// <summary>Runs after the promotion, and therefore never fails the takeover.</summary>
-    public async Task TurnAwayAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken)
+    /// <returns>What went wrong.</returns>
+    public async Task<IReadOnlyList<string>> TurnAwayAsync(
+        FencingToken ticket,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    )
     {
         var absent = plan.LostReplicas.Select(lost => lost.Instance).Where(key => key != plan.OldPrimary).ToList();
-        if (absent.Count == 0 || plan.OldPrimary.Engine != DatabaseEngine.PostgreSql)
+        if (
+            absent.Count == 0
+            || plan.OldPrimary.Engine != DatabaseEngine.PostgreSql
+            || plan.Switchover is { ShutsDown: true }
+        )
         {
-            return;
+            return [];
         }
 
         try
@@ -27,12 +36,16 @@ public sealed class AbsentReplicas(FencedSessionFactory sessions)
                 session => session.TurnAwayReplicasAsync(absent, cancellationToken),
                 cancellationToken
             );
+            return [];
         }
         catch (Exception exception)
             when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
             )
         {
-            // A standby that then diverges is reported by the health verdict.
+            return
+            [
+                $"Stop {plan.OldPrimary} before {string.Join(", ", absent)} can connect to it: {exception.Message}",
+            ];
         }
     }
 }

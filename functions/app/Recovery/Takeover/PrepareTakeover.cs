@@ -1,5 +1,3 @@
-using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -12,7 +10,7 @@ public sealed class PrepareTakeover(
     TopologyReader reader,
     FencedSessionFactory guard,
     ReplicationCredentialSource credentials,
-    Ham4DbOptions options
+    SwitchoverPreflight preflight
 )
 {
     /// <summary>Runs the activity; it changes nothing.</summary>
@@ -21,11 +19,13 @@ public sealed class PrepareTakeover(
     {
         var cancellationToken = context.CancellationToken;
         var topology = await reader.ProbeAsync(input.Ticket.ClusterId, Evidence.Patient, dead: null, cancellationToken);
-        var plan = RecoveryPlanner.PlanTakeover(
+        var request = input.Request;
+        var plan = await preflight.PlanAsync(
             topology,
-            Policies.ForRecovery(options, topology),
-            input.Request.Designated,
-            input.Request.ChooseSuccessor
+            request.Designated,
+            request.ChooseSuccessor,
+            request.BudgetMilliseconds,
+            cancellationToken
         );
         var serverId = topology.Members.TryGetValue(plan.OldPrimary, out var old)
             ? DirectoryEntry.IdentityOf(old.Snapshot)

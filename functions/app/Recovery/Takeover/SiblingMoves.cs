@@ -6,19 +6,17 @@ using Ham4Db.Functions.Recovery.Replicas;
 namespace Ham4Db.Functions.Recovery.Takeover;
 
 /// <summary>
-/// The moves of the candidate's siblings in one takeover. Their sessions are opened at once. Those that the plan moves ahead go while clients still write;
-/// the others, and any that was not ready for that, while the candidate is promoted.
+/// The moves of the candidate's siblings in one switchover. Their sessions are opened at once. Those that the plan moves
+/// ahead go while clients still write, and the others while the candidate is promoted.
 /// </summary>
 internal sealed class SiblingMoves
 {
-    // A sibling that is slow delays no takeover for longer.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    // Clients still write during this wait.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    private readonly TaskCompletionSource<bool> _cutOff = Signal();
     private readonly TaskCompletionSource<bool> _promoting = Signal();
-    private readonly Dictionary<InstanceKey, Sibling> _ahead;
-    private readonly Task<RepointResult> _early;
-    private readonly Task<RepointResult> _late;
+    private readonly List<Sibling> _siblings = [];
+    private readonly RecoveryPlan _plan;
     private readonly TimeProvider _time;
     private readonly CancellationToken _cancellationToken;
 
@@ -30,104 +28,125 @@ internal sealed class SiblingMoves
         CancellationToken cancellationToken
     )
     {
-        (_time, _cancellationToken) = (time, cancellationToken);
-        _ahead = plan
-            .Steps.Where(s => s.Kind == PlanStepKind.StopReceiver)
-            .ToDictionary(s => s.Target, s => new Sibling(s, Signal(), Signal()));
-        _early = replicas.RepointAsync(
-            ticket,
-            plan with
-            {
-                Steps = [.. plan.Steps.Where(s => _ahead.ContainsKey(s.Target))],
-            },
-            cancellationToken,
-            CutOffAsync
-        );
-        _late = replicas.RepointAsync(
-            ticket,
-            plan with
-            {
-                Steps = [.. plan.Steps.Where(s => !_ahead.ContainsKey(s.Target))],
-            },
-            cancellationToken,
-            _ => _promoting.Task
-        );
+        (_plan, _time, _cancellationToken) = (plan, time, cancellationToken);
+        foreach (var step in plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint))
+        {
+            var goesAhead = plan.Steps.Any(s => s.Kind == PlanStepKind.StopReceiver && s.Target == step.Target);
+            var sibling = new Sibling(step, goesAhead);
+            var earlier = _siblings
+                .Where(s => !s.GoesAhead && s.Step.Stage < step.Stage)
+                .Select(s => s.Moving)
+                .ToList();
+            sibling.Moving = replicas.RepointAsync(ticket, plan with { Steps = [step] }, cancellationToken, replica =>
+                AwaitTurnAsync(sibling, earlier, replica)
+            );
+            _siblings.Add(sibling);
+        }
     }
 
-    /// <summary>Moves those that go ahead.</summary>
-    /// <param name="catchUpAsync">Waits until the candidate has what the old primary has at that moment, and says whether it does.</param>
-    public async Task MoveAheadAsync(Func<Task<bool>> catchUpAsync)
+    /// <summary>Moves those that go ahead, which also proves that they can follow the candidate.</summary>
+    /// <param name="catchUpAsync">Waits until the candidate has what the old primary has at that moment.</param>
+    /// <exception cref="InstanceOperationException">One of them does not follow the candidate.</exception>
+    public async Task MoveAheadAsync(Func<Task> catchUpAsync)
     {
-        _cutOff.SetResult(true);
-        await WaitAsync(Task.WhenAny(Task.WhenAll(_ahead.Values.Select(s => s.IsCutOff.Task)), _early));
-        // A move drops the relay log, which may hold the only copy of an acknowledged commit: the candidate must have that first.
-        var cutOff = _ahead.Values.Where(s => s.IsCutOff.Task is { IsCompleted: true, Result: true }).ToList();
-        if (!await catchUpAsync())
+        var ahead = _siblings.FindAll(sibling => sibling.GoesAhead);
+        if (ahead.Count == 0)
         {
             return;
         }
-        foreach (var sibling in cutOff)
+
+        try
         {
-            sibling.MayMove.SetResult(true);
+            await Task.WhenAll(ahead.Select(StopAsync)).WaitAsync(Patience, _time, _cancellationToken);
+
+            // A move drops the relay log, which may hold the only copy of an acknowledged commit.
+            await catchUpAsync();
+            await Task.WhenAll(ahead.Select(MoveAsync)).WaitAsync(Patience, _time, _cancellationToken);
         }
-        if (cutOff.Count == _ahead.Count)
+        catch (TimeoutException)
         {
-            await WaitAsync(_early);
+            var slow = string.Join(", ", ahead.Where(s => !s.Moving.IsCompleted).Select(s => s.Step.Target));
+            throw new InstanceOperationException(
+                $"{slow} did not follow {_plan.Candidate} within {Patience.TotalSeconds:F0} s. A lock or a long transaction may hold up replication there. Writes were not stopped."
+            );
         }
     }
+
+    /// <summary>
+    /// Stops the receivers of PostgreSQL standbys. A primary that keeps running keeps writing WAL, and a standby that
+    /// receives more of it than the candidate can never follow.
+    /// </summary>
+    /// <exception cref="InstanceOperationException">A receiver was not stopped.</exception>
+    public Task StopReceivingAsync(CancellationToken deadline) =>
+        _plan.OldPrimary.Engine == DatabaseEngine.PostgreSql
+            ? Task.WhenAll(_siblings.Select(StopAsync)).WaitAsync(deadline)
+            : Task.CompletedTask;
 
     /// <summary>Lets all others move: the candidate has everything.</summary>
     public void MoveRest() => _promoting.SetResult(true);
 
-    /// <summary>Lets nobody else begin, and waits for those that have.</summary>
+    /// <summary>Lets no further move begin, and waits for those that have.</summary>
     public async Task<RepointResult> EndAsync()
     {
-        _cutOff.TrySetResult(false);
         _promoting.TrySetResult(false);
-        var results = await Task.WhenAll(_early, _late);
+        var results = await Task.WhenAll(_siblings.Select(sibling => sibling.Moving));
         return new RepointResult([.. results.SelectMany(r => r.Lost)], [.. results.SelectMany(r => r.Errors)]);
     }
 
     private static TaskCompletionSource<bool> Signal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private async Task WaitAsync(Task task)
+    private static async Task StopAsync(Sibling sibling)
     {
-        await task.WaitAsync(Patience, _time, _cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _cancellationToken.ThrowIfCancellationRequested();
+        sibling.MustStop.SetResult(true);
+        await Task.WhenAny(sibling.IsStopped.Task, sibling.Moving);
+        if (!sibling.IsStopped.Task.IsCompleted)
+        {
+            ThrowIfFailed(await sibling.Moving);
+        }
     }
 
-    private async Task<bool> CutOffAsync(FencedSession replica)
+    private static async Task MoveAsync(Sibling sibling)
     {
-        var sibling = _ahead[replica.Key];
-        try
-        {
-            if (await await Task.WhenAny(_cutOff.Task, _promoting.Task) && !_promoting.Task.IsCompleted)
-            {
-                await replica.ChangeAsync(
-                    RecoveryTimeline.StopReceiver,
-                    sibling.Stop.Description,
-                    session => session.StopReceiverAsync(_cancellationToken),
-                    _cancellationToken
-                );
-                sibling.IsCutOff.SetResult(true);
-            }
-        }
-        catch (InstanceOperationException)
-        {
-            // It moves with the rest.
-        }
-        finally
-        {
-            sibling.IsCutOff.TrySetResult(false);
-        }
-
-        return await await Task.WhenAny(sibling.MayMove.Task, _promoting.Task);
+        sibling.MayMove.SetResult(true);
+        ThrowIfFailed(await sibling.Moving);
     }
 
-    private sealed record Sibling(
-        PlanStep Stop,
-        TaskCompletionSource<bool> IsCutOff,
-        TaskCompletionSource<bool> MayMove
-    );
+    private static void ThrowIfFailed(RepointResult result)
+    {
+        if (result.Errors is [var error, ..])
+        {
+            throw new InstanceOperationException($"{error.TrimEnd('.')}.");
+        }
+    }
+
+    /// <returns>Whether the replica is to move.</returns>
+    private async Task<bool> AwaitTurnAsync(Sibling sibling, IEnumerable<Task> earlier, FencedSession replica)
+    {
+        await Task.WhenAny(sibling.MustStop.Task, _promoting.Task);
+        if (!_promoting.Task.IsCompleted)
+        {
+            await replica.ChangeAsync(
+                RecoveryTimeline.StopReceiver,
+                $"Stop {replica.Key} receiving from {_plan.OldPrimary}.",
+                session => session.StopReceiverAsync(_cancellationToken),
+                _cancellationToken
+            );
+            sibling.IsStopped.SetResult(true);
+        }
+
+        var mayMove = await await Task.WhenAny(sibling.MayMove.Task, _promoting.Task);
+        await Task.WhenAll(earlier);
+        return mayMove;
+    }
+
+    private sealed record Sibling(PlanStep Step, bool GoesAhead)
+    {
+        public TaskCompletionSource<bool> MustStop { get; } = Signal();
+
+        public TaskCompletionSource<bool> IsStopped { get; } = Signal();
+
+        public TaskCompletionSource<bool> MayMove { get; } = Signal();
+
+        public Task<RepointResult> Moving { get; set; } = null!;
+    }
 }

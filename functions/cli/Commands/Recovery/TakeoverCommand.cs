@@ -18,11 +18,12 @@ internal static class TakeoverCommand
         {
             Description = "Choose among several replicas, and start replication on the old primary afterwards.",
         };
+        var budget = BudgetOption.Create();
         return ClientCommand.Create(
             "takeover",
             "Hand the primary's role over to a replica, without loss.",
             environment,
-            [cluster, target, isAutomatic],
+            [cluster, target, isAutomatic, budget],
             async (run, cancellationToken) =>
             {
                 var call = run.Parsed.GetValue(isAutomatic)
@@ -33,6 +34,7 @@ internal static class TakeoverCommand
                     run.Parsed.GetRequiredValue(cluster),
                     .. run.Parsed.GetValue(target)?.Parts ?? [],
                 ]);
+                path += run.Parsed.GetValue(budget) is { } milliseconds ? $"?budgetMilliseconds={milliseconds}" : "";
                 await run.ShowAsync(
                     await run.ChangeAsync(path, "Handing the primary's role over", cancellationToken),
                     done => OutcomeView.Show(run.Screen, done.Message, done.Message)

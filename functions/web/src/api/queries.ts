@@ -67,11 +67,13 @@ export const useAnalysisChanges = (page: number, filter: Record<string, string>,
     placeholderData: keepPreviousData,
   });
 
-export const usePlan = (id: string, choice: { failed?: string; takeover?: string }) =>
+export const usePlan = (id: string, choice: { failed?: string; takeover?: string; budgetMilliseconds?: string }) =>
   useQuery({
     queryKey: ['plan', id, choice],
     queryFn: ({ signal }) => get<T.RecoveryPlan>(paths.cluster(id, `/plan${query(choice)}`), signal),
     enabled: !!choice.failed || !!choice.takeover,
+    // The preflight depends on running transactions, whose end raises no event.
+    refetchInterval: choice.takeover ? 10_000 : false,
     placeholderData: keepPreviousData,
   });
 

@@ -1828,6 +1828,8 @@ export interface components {
             omissions?: string[];
             /** @description The candidate replicates by file and position, so that the others find their places by positions too. */
             usesPositions?: boolean;
+            /** @description The budget and preflight of a switchover; null for other plans, and if the servers were not checked. */
+            switchover?: components["schemas"]["SwitchoverTerms"] | null;
             /** @description Whether it may run. */
             isExecutable?: boolean;
         };
@@ -1867,6 +1869,8 @@ export interface components {
             exactSemiSyncReplicas?: boolean;
             /** @description Priorities of semi-synchronous replicas are told, so that 0 means never. */
             hasSemiSyncPriorities?: boolean;
+            /** @description A switchover cannot make the old primary a replica, as on PostgreSQL without an agent. */
+            oldPrimaryStaysPrimary?: boolean;
         };
         /** @description One recovery of a cluster, from its opening to its acknowledgement. */
         RecoveryRecord: {
@@ -2263,6 +2267,15 @@ export interface components {
          * @enum {string}
          */
         StructureWarning: "noLoggingReplicas" | "noFailoverSupport" | "statementAndMixedLoggingReplicas" | "statementAndRowLoggingReplicas" | "mixedAndRowLoggingReplicas" | "multipleMajorVersionsLoggingReplicas" | "differentGtidModes" | "errantGtid" | "noWriteablePrimary" | "notEnoughValidSemiSyncReplicas";
+        /** @description How a switchover stops writes, and what its preflight found on the running servers. */
+        SwitchoverTerms: {
+            /** @description How long writes may stop before the switchover is undone. */
+            budgetMilliseconds: number;
+            /** @description The old primary's agent shuts it down before the promotion. */
+            shutsDown?: boolean;
+            /** @description The results of the preflight. Each failure is also a blocker of the plan. */
+            preflight?: components["schemas"]["CheckLine"][];
+        };
         /** @description A tag that is put on an instance. */
         TagBody: {
             /** @description Name. */
@@ -2290,6 +2303,8 @@ export interface components {
             to: string | null;
             /** @description Choose among several replicas, and start replication on the old primary afterwards. */
             auto: boolean;
+            /** @description How long writes may stop; null for the cluster's budget. */
+            budgetMilliseconds?: number | null;
         };
         /** @description An instance with those that replicate from it. */
         TopologyNode: {
@@ -2510,5 +2525,3 @@ export interface components {
     headers: never;
     pathItems: never;
 }
-export type $defs = Record<string, never>;
-export type operations = Record<string, never>;

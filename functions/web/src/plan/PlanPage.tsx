@@ -11,6 +11,8 @@ import { RecoveryPlanView } from './RecoveryPlanView';
 import { RunProgress } from './RunProgress';
 import { TakeoverConfirm } from './TakeoverConfirm';
 
+const budgets = [1, 2, 5, 10, 30, 60].map((seconds) => ({ value: String(seconds * 1000), label: `${seconds} s` }));
+
 /** What would happen if an instance died now, or if the primary handed its role over. */
 export function PlanPage({ id }: { id: string }) {
   const t = useT();
@@ -22,7 +24,8 @@ export function PlanPage({ id }: { id: string }) {
   const primary = detail.data?.cluster.primary;
   const failed = params.get('failed') ?? (primary ? keyText(primary) : '');
   const takeover = params.get('takeover') || 'auto';
-  const plan = usePlan(id, isTakeover ? { takeover } : { failed });
+  const [budget, setBudget] = useState('');
+  const plan = usePlan(id, isTakeover ? { takeover, budgetMilliseconds: budget || undefined } : { failed });
   const members = detail.data?.members ?? [];
   const options = members.map((m) => ({ value: keyText(m.key), label: `${keyText(m.key)} (${t(`role.${m.role}`)})` }));
   return (
@@ -36,6 +39,7 @@ export function PlanPage({ id }: { id: string }) {
         {isTakeover
           ? <NativeSelect label={t('plan.newPrimary')} value={takeover} onChange={(e) => setParams({ takeover: e.currentTarget.value })} data={[{ value: 'auto', label: t('plan.auto') }, ...options.filter((o) => !primary || o.value !== keyText(primary))]} />
           : <NativeSelect label={t('plan.instance')} value={failed} onChange={(e) => setParams({ failed: e.currentTarget.value })} data={options} />}
+        {isTakeover && <NativeSelect label={t('plan.budget')} value={budget} onChange={(e) => setBudget(e.currentTarget.value)} data={[{ value: '', label: t('plan.clusterBudget') }, ...budgets]} />}
       </Group>
       {started && <Card withBorder><RunProgress uid={started} /></Card>}
       {plan.isPlaceholderData && <Text c="dimmed">{t('loading')}</Text>}

@@ -2,6 +2,7 @@ import { Alert, Badge, Card, List, SimpleGrid, Stack, Table, Text, Title } from 
 import type { ReactNode } from 'react';
 import { keyText } from '../api/key';
 import type { RecoveryPlan } from '../api/types';
+import { CheckLines } from '../common/CheckLines';
 import { Name } from '../common/Name';
 import { Risks } from '../common/Risks';
 import { Said } from '../common/Said';
@@ -17,6 +18,12 @@ export function RecoveryPlanView({ plan, isDone = false, children }: { plan: Rec
       {!isDone && plan.commits && plan.commits.outcome !== 'acknowledged' && <Alert color="orange"><Said text={plan.commits.description} /></Alert>}
       {!isDone && plan.omissions.map((omission) => <Alert key={omission} color="orange"><Said text={omission} /></Alert>)}
       {children}
+      {plan.switchover && (
+        <section>
+          <Title order={2} size="h4" mb="xs">{t('plan.preflight', { seconds: plan.switchover.budgetMilliseconds / 1000 })}</Title>
+          <CheckLines lines={plan.switchover.preflight} />
+        </section>
+      )}
       <SimpleGrid cols={{ base: 1, lg: 2 }} spacing="xl">
         <section>
           <Title order={2} size="h4">{t('plan.steps')}</Title>

@@ -22,7 +22,7 @@ export function TakeoverConfirm({ cluster, plan, onStarted }: { cluster: Cluster
         <ErrorNotice error={start.error} />
         <Group align="end" gap="xs">
           <TypeName name={cluster.alias} value={typed} onChange={setTyped} />
-          <ActionButton type="submit" size="sm" role="operator" refusal={plan.blockers[0]?.reason ?? null} disabled={typed !== cluster.alias} loading={start.isPending} onClick={() => start.mutate({ path: paths.cluster(cluster.clusterId, '/takeover'), body: { to, auto: true } })}>
+          <ActionButton type="submit" size="sm" role="operator" refusal={plan.blockers[0]?.reason ?? null} disabled={typed !== cluster.alias} loading={start.isPending} onClick={() => start.mutate({ path: paths.cluster(cluster.clusterId, '/takeover'), body: { to, auto: true, budgetMilliseconds: plan.switchover?.budgetMilliseconds } })}>
             {t('plan.takeoverNow')}
           </ActionButton>
         </Group>

@@ -83,6 +83,7 @@ internal sealed class RecoveryCalls(
             await targets.ClusterAsync(call),
             await targets.KeyAsync(call),
             isAutomatic: true,
+            SwitchoverBudget.Parse(call.Query(SwitchoverBudget.Name)),
             call.Caller,
             call.Cancellation
         );
@@ -113,6 +114,22 @@ internal sealed class RecoveryCalls(
         return [DegradedMark, .. recovery.Errors, .. recovery.LostReplicas.Select(key => $"{key} was left behind.")];
     }
 
+    // As in orchestrator, only the automatic takeover starts replication on the old primary.
+    private static IEnumerable<string> LeftStopped(OperationRun run)
+    {
+        if (
+            run
+                is {
+                    Accepted.Recovery.StartOldPrimary: false,
+                    Recovery.Plan: { Kind: RecoveryKind.PlannedTakeover, OldPrimary.Engine: DatabaseEngine.MySql } plan
+                }
+            && !SwitchoverRules.NeedsOldPrimary(plan)
+        )
+        {
+            yield return $"Replication on {plan.OldPrimary} is stopped: start it with 'ham4db start-replica {plan.OldPrimary}'.";
+        }
+    }
+
     private static string Errors(OperationRun run) => string.Join(' ', run.Errors);
 
     private async Task<LegacyAnswer> TakeOverAsync(LegacyCall call, bool isAutomatic)
@@ -122,6 +139,7 @@ internal sealed class RecoveryCalls(
             cluster,
             await targets.DesignatedAsync(call),
             isAutomatic,
+            SwitchoverBudget.Parse(call.Query(SwitchoverBudget.Name)),
             call.Caller,
             call.Cancellation
         );
@@ -132,7 +150,10 @@ internal sealed class RecoveryCalls(
     {
         var details = run.Recovery is { } record ? RecoveryMapper.Map(record, options, time.GetUtcNow()) : null;
         return run.Recovery?.Successor is { } successor
-            ? LegacyAnswer.Ok(string.Join(' ', Shortcomings(run).Prepend($"{successor} is the new primary.")), details)
+            ? LegacyAnswer.Ok(
+                string.Join(' ', [$"{successor} is the new primary.", .. LeftStopped(run), .. Shortcomings(run)]),
+                details
+            )
             : LegacyAnswer.Error($"No instance promoted: {Errors(run)}", details);
     }
 

@@ -10,7 +10,8 @@ internal sealed record RecoverBody(string? Instance, string? Candidate);
 /// <summary>A planned takeover that is asked for.</summary>
 /// <param name="To">The new primary, as <c>host:port</c>; null for the only replica, or for the best with <paramref name="Auto"/>.</param>
 /// <param name="Auto">Choose among several replicas, and start replication on the old primary afterwards.</param>
-internal sealed record TakeoverBody(string? To, bool Auto);
+/// <param name="BudgetMilliseconds">How long writes may stop; null for the cluster's budget.</param>
+internal sealed record TakeoverBody(string? To, bool Auto, int? BudgetMilliseconds = null);
 
 /// <summary>A failover that is asked for though the primary may live.</summary>
 /// <param name="Candidate">The new primary, as <c>host:port</c>; null leaves the choice to the planner.</param>

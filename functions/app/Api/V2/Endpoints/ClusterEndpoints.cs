@@ -9,6 +9,7 @@ using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Takeover;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -23,6 +24,7 @@ internal sealed class ClusterEndpoints(
     FleetReader reader,
     FleetLookup lookup,
     FleetStore store,
+    SwitchoverPreflight preflight,
     Ham4DbOptions options
 ) : IEndpointGroup
 {
@@ -234,6 +236,7 @@ internal sealed class ClusterEndpoints(
         string id,
         string? failed,
         string? takeover,
+        string? budgetMilliseconds,
         HttpContext context,
         CancellationToken cancellationToken
     )
@@ -245,9 +248,15 @@ internal sealed class ClusterEndpoints(
             );
         }
         var view = await FindAsync(id, context, cancellationToken);
-        var plan = failed is { Length: > 0 }
-            ? RecoveryPreview.Fails(view, Parse(failed, view))
-            : RecoveryPreview.TakesOver(view, takeover == Choose ? null : Parse(takeover!, view));
+        if (failed is { Length: > 0 })
+        {
+            return TypedResults.Json(RecoveryPreview.Fails(view, Parse(failed, view)), V2Json.Options);
+        }
+
+        InstanceKey? designated = takeover == Choose ? null : Parse(takeover!, view);
+        RecoveryPreview.EnsureMember(view, designated);
+        var budget = SwitchoverBudget.Parse(budgetMilliseconds);
+        var plan = await preflight.PlanAsync(view.Topology, designated, choose: true, budget, cancellationToken);
         return TypedResults.Json(plan, V2Json.Options);
     }
 

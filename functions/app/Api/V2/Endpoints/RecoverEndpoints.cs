@@ -6,6 +6,7 @@ using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Recovery.Takeover;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -17,7 +18,8 @@ internal sealed class RecoverEndpoints(
     Recoveries recoveries,
     OperationAnswers answers,
     FleetReader reader,
-    FleetLookup lookup
+    FleetLookup lookup,
+    SwitchoverPreflight preflight
 ) : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group)
@@ -64,7 +66,7 @@ internal sealed class RecoverEndpoints(
         }
         return await StartAsync(
             cluster,
-            view => RecoveryPreview.Fails(view, failed),
+            view => Task.FromResult(RecoveryPreview.Fails(view, failed)),
             recoveries.RecoverAsync(failed, candidate, context.Caller(), cancellationToken),
             context,
             cancellationToken
@@ -81,10 +83,11 @@ internal sealed class RecoverEndpoints(
         );
         var cluster = await ClusterAsync(id, context, cancellationToken);
         var to = await KeyAsync(body.To, context, cancellationToken);
+        var budget = SwitchoverBudget.Parse($"{body.BudgetMilliseconds}");
         return await StartAsync(
             cluster,
-            view => RecoveryPreview.TakesOver(view, to, choose: body.Auto),
-            recoveries.TakeOverAsync(cluster, to, body.Auto, context.Caller(), cancellationToken),
+            view => preflight.PlanAsync(view.Topology, to, body.Auto, budget, cancellationToken),
+            recoveries.TakeOverAsync(cluster, to, body.Auto, budget, context.Caller(), cancellationToken),
             context,
             cancellationToken
         );
@@ -103,10 +106,12 @@ internal sealed class RecoverEndpoints(
         return await StartAsync(
             cluster,
             view =>
-                RecoveryPreview.Fails(
-                    view,
-                    view.Primary?.Key
-                        ?? throw OperationException.Refused($"Cluster {cluster.Name} has no known primary.")
+                Task.FromResult(
+                    RecoveryPreview.Fails(
+                        view,
+                        view.Primary?.Key
+                            ?? throw OperationException.Refused($"Cluster {cluster.Name} has no known primary.")
+                    )
                 ),
             recoveries.ForceAsync(cluster, candidate, context.Caller(), cancellationToken),
             context,
@@ -116,7 +121,7 @@ internal sealed class RecoverEndpoints(
 
     private async Task<IResult> StartAsync(
         ClusterRecord cluster,
-        Func<ClusterView, RecoveryPlan> plan,
+        Func<ClusterView, Task<RecoveryPlan>> plan,
         Task<AcceptedOperation> wanted,
         HttpContext context,
         CancellationToken cancellationToken
@@ -125,7 +130,8 @@ internal sealed class RecoverEndpoints(
         var accepted = await wanted;
         if (DryRun.IsAsked(context.Request))
         {
-            return TypedResults.Json(plan(await reader.ReadAsync(cluster, cancellationToken)), V2Json.Options);
+            var view = await reader.ReadAsync(cluster, cancellationToken);
+            return TypedResults.Json(await plan(view), V2Json.Options);
         }
         var started = await recoveries.StartAsync(
             accepted,

@@ -24,6 +24,7 @@ internal static class ParameterTexts
         ["size"] = ("Rows of a page.", "20"),
         ["failed"] = ("What if this instance, as host:port, were dead?", "db1:3306"),
         ["takeover"] = ("What would a planned takeover by this instance do? auto for the best.", "auto"),
+        ["budgetMilliseconds"] = ("How long the takeover may stop writes. Default: the cluster's budget.", "5000"),
         ["at"] = ("What it looked like at this time (UTC).", "2026-11-25T03:15:00Z"),
         ["until"] = ("The last moment that is listed (UTC).", "2026-11-25T03:15:00Z"),
         ["role"] = ("Only instances with this role.", "replica"),

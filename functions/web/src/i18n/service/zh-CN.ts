@@ -6,7 +6,8 @@ import operations from './zh-CN-operations.json';
 import plans from './zh-CN-plans.json';
 import recoveries from './zh-CN-recoveries.json';
 import servers from './zh-CN-servers.json';
+import switchover from './zh-CN-switchover.json';
 
-export const catalogue: Record<string, string> = { ...agents, ...analysis, ...health, ...operations, ...plans, ...recoveries, ...servers };
+export const catalogue: Record<string, string> = { ...agents, ...analysis, ...health, ...operations, ...plans, ...recoveries, ...servers, ...switchover };
 
 export const say = translator(catalogue, '。');

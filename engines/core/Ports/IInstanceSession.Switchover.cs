@@ -1,0 +1,27 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Ports;
+
+/// <content>Stopping the writes of a healthy primary.</content>
+public partial interface IInstanceSession
+{
+    /// <summary>What the server's clients are doing; null if the engine cannot tell.</summary>
+    Task<ServerActivity?> ReadActivityAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<ServerActivity?>(null);
+
+    /// <summary>
+    /// Makes the server read-only, and gives running writes a part of <paramref name="budget"/> to finish. It kills no
+    /// write whose rollback would outlast the budget. A request that cannot be withdrawn ignores the cancellation.
+    /// </summary>
+    Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken) =>
+        SetReadOnlyAsync(readOnly: true, CancellationToken.None);
+
+    /// <summary>
+    /// Keeps a read-only primary from acknowledging the commits of clients that override read-only mode, until it is
+    /// made writable. Only PostgreSQL needs and has this.
+    /// </summary>
+    Task BlockCommitsAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Throws if clients can still commit on this read-only server. It takes a part of <paramref name="budget"/> at most.</summary>
+    Task VerifyWriteStopAsync(TimeSpan budget, CancellationToken cancellationToken) => Task.CompletedTask;
+}

@@ -1,0 +1,35 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Recovery.Fencing;
+
+namespace Ham4Db.Functions.Recovery.Takeover;
+
+/// <summary>What the phases of one switchover share.</summary>
+internal sealed record Switchover(
+    RecoveryStepInput Input,
+    FencedSession Candidate,
+    SiblingMoves Siblings,
+    PrimaryClaim Claim
+)
+{
+    public FencingToken Ticket => Input.Ticket;
+
+    public RecoveryPlan Plan => Input.Plan!;
+
+    /// <summary>A plan that an earlier release stored has no terms.</summary>
+    public TimeSpan Budget =>
+        TimeSpan.FromMilliseconds(Plan.Switchover?.BudgetMilliseconds ?? Ham4DbOptions.DefaultSwitchoverBudget);
+
+    public bool ShutsDown => Plan.Switchover is { ShutsDown: true };
+
+    public SetBackOrder Order => OrderOf(Input);
+
+    /// <summary>On whose behalf the old primary's agent acts.</summary>
+    public static SetBackOrder OrderOf(RecoveryStepInput input) =>
+        new(
+            input.Ticket.Uid,
+            input.Ticket.Epoch,
+            $"{input.Plan!.Candidate} takes its role in switchover {input.Ticket.Uid}"
+        );
+}

@@ -1,0 +1,99 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Recovery.Failover;
+
+namespace Ham4Db.Functions.Recovery.Takeover;
+
+/// <summary>Everything that a switchover can wait for while clients still write. None of it uses the budget.</summary>
+public sealed class SwitchoverCatchUp(EngineRegistry engines, Ham4DbOptions options, TimeProvider time)
+{
+    // InnoDB refreshes its list of transactions only if nobody has read it for 100 ms.
+    private static readonly TimeSpan ActivityPause = TimeSpan.FromMilliseconds(120);
+
+    /// <summary>Waits until the candidate has applied what the old primary had at a probe.</summary>
+    public static Task<bool> ReachesAsync(
+        IInstanceSession candidate,
+        InstanceSnapshot old,
+        RecoveryPlan plan,
+        TimeSpan within,
+        CancellationToken cancellationToken
+    ) =>
+        plan.UsesPositions
+            ? candidate.WaitForPositionAsync(old.BinlogPosition, within, cancellationToken)
+            : candidate.WaitForGtidSetAsync(old.ExecutedGtidSet, within, cancellationToken);
+
+    /// <summary>Returns when the write stop can be expected to fit into its budget.</summary>
+    /// <exception cref="InstanceOperationException">It cannot.</exception>
+    internal async Task RunAsync(Switchover switchover, IInstanceSession old, CancellationToken cancellationToken)
+    {
+        if (switchover.ShutsDown)
+        {
+            await engines.For(old.Key).CleanShutdown!.PrepareAsync(old.Key, switchover.Order, cancellationToken);
+        }
+
+        await DrainAsync(old, switchover.Budget, cancellationToken);
+
+        // Where commits are stuck, the probes of the catch-up would be too.
+        var probed = await engines.For(old.Key).ProbeAsync(old.Key, FailoverTimeouts.Probe, cancellationToken);
+        if (probed.Succeeded)
+        {
+            await CatchUpAsync(switchover, old, cancellationToken);
+            await switchover.Siblings.MoveAheadAsync(() => CatchUpAsync(switchover, old, cancellationToken));
+        }
+
+        // A long write may have begun since the preflight, which a webhook's approval can precede by minutes.
+        var activity = await old.ReadActivityAsync(cancellationToken);
+        var lines = activity is null ? [] : ActivityRules.OfPrimary(old.Key, activity, switchover.Budget);
+        if (lines.FirstOrDefault(line => line.Status == CheckStatus.Fail) is { } harm)
+        {
+            throw new InstanceOperationException($"{harm.Description} Writes were not stopped.");
+        }
+    }
+
+    // A transaction that is open on a read-only MySQL server cannot commit, so it gets its time beforehand.
+    private async Task DrainAsync(IInstanceSession old, TimeSpan budget, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        var open = await ListAsync();
+        while (open.Count > 0 && time.GetElapsedTime(started) < budget)
+        {
+            await Task.Delay(ActivityPause, time, cancellationToken);
+            open.IntersectWith(await ListAsync());
+        }
+
+        async Task<HashSet<string>> ListAsync()
+        {
+            var clients = (await old.ReadActivityAsync(cancellationToken))?.Clients ?? [];
+            return [.. clients.Select(client => client.WriteTransaction).Where(id => id.Length > 0)];
+        }
+    }
+
+    // Each round takes as long as the candidate is behind, which is what the write stop will have to wait.
+    private async Task CatchUpAsync(Switchover switchover, IInstanceSession old, CancellationToken cancellationToken)
+    {
+        var candidate = switchover.Candidate.Session;
+        var limit = TimeSpan.FromSeconds(options.ReasonableMaintenanceReplicationLagSeconds);
+        var started = time.GetTimestamp();
+        for (var left = limit; left > TimeSpan.Zero; left = limit - time.GetElapsedTime(started))
+        {
+            var snapshot = await old.ProbeAsync(cancellationToken);
+            var round = time.GetTimestamp();
+            var isReached = await ApplierWait.ForTakeoverAsync(
+                candidate,
+                within => ReachesAsync(candidate, snapshot, switchover.Plan, within, cancellationToken),
+                left,
+                cancellationToken
+            );
+            if (isReached && time.GetElapsedTime(round) < switchover.Budget / 3)
+            {
+                return;
+            }
+        }
+
+        throw new InstanceOperationException(
+            $"{candidate.Key} did not catch up with {old.Key} within {limit.TotalSeconds:F0} s. Writes were not stopped."
+        );
+    }
+}

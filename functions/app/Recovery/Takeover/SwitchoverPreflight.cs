@@ -1,0 +1,187 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.Recovery.Replicas;
+
+namespace Ham4Db.Functions.Recovery.Takeover;
+
+/// <summary>Plans a switchover and checks it against the running servers. It changes nothing, so a dry run uses it too.</summary>
+public sealed class SwitchoverPreflight(
+    EngineRegistry engines,
+    AccessChecks access,
+    ReplicationCredentialSource credentials,
+    AgentDirectory agents,
+    Ham4DbOptions options
+)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>The plan, with a blocker for each check that failed.</summary>
+    /// <param name="topology">The cluster.</param>
+    /// <param name="designated">The new primary; null leaves the choice to the planner.</param>
+    /// <param name="choose">Whether the planner may choose among several replicas.</param>
+    /// <param name="budgetMilliseconds">The budget of this call; null for the cluster's.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public async Task<RecoveryPlan> PlanAsync(
+        ClusterTopology topology,
+        InstanceKey? designated,
+        bool choose,
+        int? budgetMilliseconds,
+        CancellationToken cancellationToken
+    )
+    {
+        var (shutsDown, staysPrimary) = await AskAgentAsync(topology.Primary?.Key, cancellationToken);
+        var policy = Policies.ForRecovery(options, topology) with { OldPrimaryStaysPrimary = staysPrimary };
+        var plan = RecoveryPlanner.PlanTakeover(topology, policy, designated, choose);
+        if (!plan.IsExecutable)
+        {
+            return plan;
+        }
+
+        var terms = new SwitchoverTerms(budgetMilliseconds ?? Policies.SwitchoverBudgetOf(options, topology))
+        {
+            ShutsDown = shutsDown,
+        };
+        var logins = CheckAccountsAsync(topology, plan, cancellationToken);
+        var (lines, unstoppable) = await InspectAsync(
+            plan,
+            TimeSpan.FromMilliseconds(terms.BudgetMilliseconds),
+            cancellationToken
+        );
+        terms = terms with { Preflight = [.. lines, .. await logins] };
+        return SwitchoverRules.Complete(plan, topology, policy, terms, unstoppable);
+    }
+
+    private async Task<(bool ShutsDown, bool StaysPrimary)> AskAgentAsync(
+        InstanceKey? primary,
+        CancellationToken cancellationToken
+    )
+    {
+        if (primary is not { Engine: DatabaseEngine.PostgreSql } key)
+        {
+            return (false, false);
+        }
+
+        await agents.RefreshAsync(cancellationToken);
+        var engine = engines.For(key);
+        var shutsDown = engine.CleanShutdown is { } shutdown && await shutdown.IsAvailableAsync(key, cancellationToken);
+        var hasAgent = engine.SetBack is { } rebuilder && rebuilder.WhyNot(key) is null;
+        return (shutsDown, !shutsDown && !hasAgent);
+    }
+
+    private async Task<(List<CheckLine> Lines, List<string> Unstoppable)> InspectAsync(
+        RecoveryPlan plan,
+        TimeSpan budget,
+        CancellationToken cancellationToken
+    )
+    {
+        List<CheckLine> lines = [];
+        List<string> unstoppable = [];
+        var engine = engines.For(plan.OldPrimary);
+        try
+        {
+            await using var old = await engine.OpenSessionAsync(plan.OldPrimary, Timeout, cancellationToken);
+            await using var candidate = await engine.OpenSessionAsync(
+                plan.Candidate!.Value,
+                Timeout,
+                cancellationToken
+            );
+            if (await old.ReadActivityAsync(cancellationToken) is { } activity)
+            {
+                lines.AddRange(ActivityRules.OfPrimary(old.Key, activity, budget));
+                unstoppable.AddRange(activity.Unstoppable);
+            }
+
+            if (await candidate.ReadActivityAsync(cancellationToken) is { } readers)
+            {
+                lines.AddRange(ActivityRules.OfCandidate(candidate.Key, readers, budget));
+            }
+
+            // Where commits are stuck, a probe is too. The write stop then frees them.
+            var probed = await engine.ProbeAsync(old.Key, FailoverTimeouts.Probe, cancellationToken);
+            if (probed.Snapshot is { } snapshot)
+            {
+                var feeds = snapshot.OtherChannels.Where(channel => channel.IsRunning);
+                unstoppable.AddRange(feeds.Select(channel => $"the channel from {channel.Source}"));
+                lines.Add(await CheckPositionAsync(candidate, snapshot, plan, cancellationToken));
+            }
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            lines.Add(
+                new(
+                    CheckTopic.Connection,
+                    CheckStatus.Fail,
+                    $"The preflight could not finish: {exception.Message.TrimEnd('.')}."
+                )
+            );
+        }
+
+        return (lines, unstoppable);
+    }
+
+    private static async Task<CheckLine> CheckPositionAsync(
+        IInstanceSession candidate,
+        InstanceSnapshot old,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = candidate.Key;
+        var isReached = await SwitchoverCatchUp.ReachesAsync(candidate, old, plan, CatchUpTime, cancellationToken);
+        var now = await candidate.ProbeAsync(cancellationToken);
+        isReached =
+            isReached || await SwitchoverCatchUp.ReachesAsync(candidate, old, plan, TimeSpan.Zero, cancellationToken);
+        if (isReached)
+        {
+            return new(CheckTopic.Position, CheckStatus.Pass, $"{key} keeps up with {old.Key}.", "", key);
+        }
+
+        var hasWholeLog =
+            key.Engine == DatabaseEngine.MySql && now.Replication?.Executed.CompareTo(old.BinlogPosition) >= 0;
+        var never =
+            $"{key} has applied the whole binary log of {old.Key}, and can never reach its position {old.ExecutedGtidSet}. Remove the GTIDs that were never replicated, such as an outdated gtid_slave_pos.";
+        var behind = $"{key} is behind {old.Key}. Writes are stopped only after it has caught up.";
+        return hasWholeLog
+            ? new(CheckTopic.Position, CheckStatus.Fail, never, "", key)
+            : new(CheckTopic.Position, CheckStatus.Warn, behind, "", key);
+    }
+
+    private async Task<IReadOnlyList<CheckLine>> CheckAccountsAsync(
+        ClusterTopology topology,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    )
+    {
+        var candidate = plan.Candidate!.Value;
+        var account = await credentials.FindAsync(topology, cancellationToken);
+        var logins = await access.CheckLoginsAsync(plan.OldPrimary, [candidate], account, cancellationToken);
+        var privileges = await access.CheckPrivilegesAsync(candidate, cancellationToken);
+        List<CheckLine> lines = [.. logins.TakeLast(1)];
+        if (privileges is not null)
+        {
+            lines.Add(privileges);
+        }
+
+        if (CommitCheck.FindBarrier(topology.Members[candidate].Snapshot) is { } barrier)
+        {
+            lines.Add(new(CheckTopic.Settings, CheckStatus.Fail, barrier, "", candidate));
+        }
+
+        foreach (var step in plan.Steps.Where(step => step.Kind == PlanStepKind.Repoint))
+        {
+            var user = topology.Members[step.Target].Snapshot.Replication?.User;
+            if (account is { User.Length: > 0 } && user is { Length: > 0 } && user != account.User)
+            {
+                var untested = $"{step.Target} replicates as '{user}', whose login to {candidate} was not tested.";
+                lines.Add(new(CheckTopic.ReplicationLogin, CheckStatus.Warn, untested, "", step.Target));
+            }
+        }
+
+        return lines;
+    }
+}

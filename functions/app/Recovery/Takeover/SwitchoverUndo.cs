@@ -1,0 +1,204 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Recovery.Takeover;
+
+/// <summary>Undoes a switchover. It reads what was done from the timeline, which also covers a process that has died.</summary>
+public sealed class SwitchoverUndo(
+    EngineRegistry engines,
+    PrimaryLock primaryLock,
+    FencedSessionFactory sessions,
+    TopologyReader reader,
+    RepointReplicas replicas,
+    ReplicationRestarter restarter,
+    PromotionOutcomes promotions,
+    WriteFence fence,
+    RecoveryTimeline timeline,
+    FleetStore store
+)
+{
+    /// <summary>The step that makes the old primary writable again.</summary>
+    public const string Step = "undo-demotion";
+
+    /// <summary>Finds a promotion by another manager, which may have held the locks since the switchover was planned.</summary>
+    public async Task<ForeignPromotion?> FindForeignPromotionAsync(
+        RecoveryStepInput input,
+        PrimaryClaim claim,
+        InstanceKey? begun,
+        CancellationToken cancellationToken
+    )
+    {
+        var topology = await reader.LookAsync(
+            input.Ticket.ClusterId,
+            claim.Living,
+            FailoverTimeouts.Probe,
+            cancellationToken
+        );
+        return ForeignPromotion.Find(topology, input.Plan!, input.Request.Replicas, begun is { } own ? [own] : []);
+    }
+
+    /// <summary>
+    /// Lets the old primary serve again before any promotion has begun. While the locks are held, it need not wait for
+    /// the other servers, one of which may be the reason for the undo.
+    /// </summary>
+    public async Task ReopenAtOnceAsync(RecoveryStepInput input, PrimaryClaim claim)
+    {
+        try
+        {
+            var isHeld = await claim.IsHeldOnAsync(input.Plan!.OldPrimary);
+            if (!isHeld)
+            {
+                await claim.EnsureAsync(CancellationToken.None);
+            }
+
+            await ReopenAsync(input);
+        }
+        catch (Exception exception) when (IsExpected(exception))
+        {
+            // RunAsync tries again under new locks, and reports the outcome.
+        }
+    }
+
+    /// <summary>Undoes everything that can be undone. The switchover must have closed its sessions.</summary>
+    public async Task<PromotionResult> RunAsync(RecoveryStepInput input, string cause)
+    {
+        var (key, old) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
+        var steps = await store.Steps.ListAsync(input.Ticket.Uid, CancellationToken.None);
+        if (!steps.Exists(step => step.Step == RecoveryTimeline.Demote))
+        {
+            return PromotionResult.Of(StepResult.NotDone(await MoveBackAsync(input, cause)));
+        }
+
+        try
+        {
+            var isReopened = steps.Exists(step => step is { Step: Step, EndedAt: not null, Error: "" });
+            var doubt = isReopened ? null : await ReopenIfSafeAsync(input);
+            if (doubt is not null)
+            {
+                return PromotionResult.Of(StepResult.Unknown($"{cause} {doubt}"));
+            }
+
+            cause = $"{cause} The switchover was undone, and {old} accepts writes again.";
+        }
+        catch (Exception exception) when (IsExpected(exception))
+        {
+            cause = $"{cause} This could not be undone: {exception.Message}";
+        }
+
+        // The old primary's commits may need the acknowledgments of either.
+        var movingBack = MoveBackAsync(input, cause);
+        var problems = await ResumeCandidateAsync(input.Ticket, key);
+        return PromotionResult.Of(StepResult.NotDone(string.Join(' ', [await movingBack, .. problems])));
+    }
+
+    private static bool IsExpected(Exception exception) =>
+        exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException;
+
+    /// <returns>Why the old primary stays read-only; null if it was reopened.</returns>
+    private async Task<string?> ReopenIfSafeAsync(RecoveryStepInput input)
+    {
+        var (key, old) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
+        var promotion = await promotions.ResolveAsync(input.Ticket, key, CancellationToken.None);
+        if (promotion != StepOutcome.NotDone)
+        {
+            return $"{key} is writable, or cannot be checked, or its promotion may still complete: {old} stays read-only.";
+        }
+
+        await using var claim = primaryLock.Begin(input.Ticket, doubtful: [], CancellationToken.None);
+        await claim.TakenAsync();
+        var foreign = await FindForeignPromotionAsync(input, claim, begun: null, CancellationToken.None);
+        if (foreign is not null)
+        {
+            return $"{foreign.Reason} {old} stays read-only.";
+        }
+
+        await ReopenAsync(input);
+        return null;
+    }
+
+    private Task ReopenAsync(RecoveryStepInput input)
+    {
+        var (ticket, key) = (input.Ticket, input.Plan!.OldPrimary);
+        return timeline.StepAsync(
+            ticket,
+            Step,
+            key,
+            $"The takeover failed: make {key} writable again.",
+            ChangeAsync,
+            CancellationToken.None
+        );
+
+        async Task ChangeAsync()
+        {
+            if (input.Plan.Switchover is { ShutsDown: true })
+            {
+                await FencedSession.EnsureInChargeAsync(store, ticket, CancellationToken.None);
+                await engines
+                    .For(key)
+                    .CleanShutdown!.ResumeAsync(key, Switchover.OrderOf(input), CancellationToken.None);
+            }
+
+            await using var old = await sessions.ReplaceAsync(ticket, key, CancellationToken.None);
+            await old.EnsureInChargeAsync(CancellationToken.None);
+            await old.Session.SetReadOnlyAsync(readOnly: false, CancellationToken.None);
+            await fence.ResumeEventsAsync(ticket, old, CancellationToken.None);
+        }
+    }
+
+    private async Task<IReadOnlyList<string>> ResumeCandidateAsync(FencingToken ticket, InstanceKey key)
+    {
+        try
+        {
+            await using var candidate = await sessions.ReplaceAsync(ticket, key, CancellationToken.None);
+            await candidate.EnsureInChargeAsync(CancellationToken.None);
+            var snapshot = await candidate.Session.ProbeAsync(CancellationToken.None);
+            if (snapshot.IsReplica)
+            {
+                await candidate.Session.StartReplicationAsync(CancellationToken.None);
+            }
+
+            return [];
+        }
+        catch (Exception exception) when (IsExpected(exception))
+        {
+            return [$"Replication on {key} could not be restarted: {exception.Message}"];
+        }
+    }
+
+    // The other replicas may have moved already, in this run or in one whose process died.
+    private async Task<string> MoveBackAsync(RecoveryStepInput input, string cause)
+    {
+        var (plan, old) = (input.Plan!, input.Plan!.OldPrimary);
+        var moved = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Repoint, CancellationToken.None);
+        var back = plan with
+        {
+            Steps =
+            [
+                .. plan
+                    .Steps.Where(s => s.Kind == PlanStepKind.Repoint && moved.Contains(s.Target))
+                    .Select(s =>
+                        s with
+                        {
+                            Source = old,
+                            Description = $"The takeover failed: point {s.Target} at {old} again.",
+                        }
+                    ),
+            ],
+        };
+        var result = await replicas.RepointAsync(input.Ticket, back, CancellationToken.None);
+        return string.Join(' ', [cause, .. result.Errors]);
+    }
+
+    /// <summary>Restarts the replicas that were stopped for a move that did not happen.</summary>
+    public async Task<IReadOnlyList<string>> RestartReceiversAsync(RecoveryStepInput input)
+    {
+        var stopped = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.StopReceiver, CancellationToken.None);
+        var moved = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Repoint, CancellationToken.None);
+        return await restarter.RestartAsync(input.Ticket, stopped.Except(moved), CancellationToken.None);
+    }
+}

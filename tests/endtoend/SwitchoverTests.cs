@@ -1,0 +1,144 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Model;
+using Ham4Db.EndToEnd.Tests.Support;
+using Ham4Db.Topologies;
+using MySqlConnector;
+
+namespace Ham4Db.EndToEnd.Tests;
+
+/// <summary>A switchover does no harm: it refuses, or keeps its budget.</summary>
+public sealed class SwitchoverTests
+{
+    private const string CreateTable = "CREATE TABLE ham4db_demo.jobs (id INT PRIMARY KEY AUTO_INCREMENT)";
+    private const string Insert = "INSERT INTO ham4db_demo.jobs VALUES ()";
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_preflight_names_what_would_do_harm_and_changes_nothing()
+    {
+        await using var fleet = await StartAsync(ServerFlavor.MariaDb);
+        await using (var job = await ConnectAsync(fleet.Server(0)))
+        {
+            await RunAsync(job, "BEGIN; INSERT INTO ham4db_demo.jobs SELECT seq FROM ham4db_demo.seq_1_to_60000");
+            await AssertRefusedAsync(fleet, CheckTopic.Transactions, $"Connection {job.ServerThread} of application@");
+            await RunAsync(job, "ROLLBACK");
+        }
+
+        await fleet
+            .Server(0)
+            .ExecuteAsync("SET GLOBAL gtid_slave_pos = CONCAT(@@gtid_binlog_pos, ',7-9-5000')", Cancelled);
+        await AssertRefusedAsync(fleet, CheckTopic.Position, "can never reach");
+
+        await fleet.Server(1).ExecuteUnloggedAsync($"DROP USER '{fleet.Options.MySQLReplicationUser}'@'%'");
+        await AssertRefusedAsync(fleet, CheckTopic.ReplicationLogin, $"cannot log in to {fleet.Key(1)}");
+    }
+
+    [Fact]
+    public async Task A_privileged_heartbeat_is_found_and_an_outdated_position_is_no_obstacle()
+    {
+        await using var fleet = await StartAsync(ServerFlavor.MariaDb);
+        await fleet
+            .Server(0)
+            .ExecuteAsync(
+                "CREATE USER beat IDENTIFIED BY 'beat'; GRANT INSERT, READ_ONLY ADMIN ON *.* TO beat",
+                Cancelled
+            );
+        await using (var heartbeat = await ConnectAsync(fleet.Server(0), "beat", "beat"))
+        {
+            var switching = fleet.TakeOverAsync(1);
+            while (!switching.IsCompleted)
+            {
+                await RunAsync(heartbeat, Insert);
+                await Task.Delay(200, Cancelled);
+            }
+
+            Assert.Matches(
+                "privileged account keeps writing.*beat.*was undone",
+                Assert.Single((await switching).Errors)
+            );
+        }
+
+        await fleet.WaitUntilWellAsync(0);
+        await fleet.Server(0).ExecuteAsync("SET GLOBAL gtid_slave_pos = '0-9-500000'", Cancelled);
+        var outcome = await fleet.TakeOverAsync(1);
+        Assert.Empty(outcome.Errors);
+        await fleet.WaitUntilWellAsync(1);
+    }
+
+    [Fact]
+    public async Task A_lock_that_cannot_be_ended_costs_the_budget_and_leaves_no_queued_statement()
+    {
+        await using var fleet = await StartAsync(ServerFlavor.MySql);
+        await fleet.Server(0).ExecuteAsync("CREATE TABLE ham4db_demo.locked (id INT PRIMARY KEY)", Cancelled);
+        await using (var root = await fleet.Server(0).OpenAsync(Cancelled))
+        {
+            await RunAsync(root, "LOCK TABLES ham4db_demo.locked WRITE");
+            var outcome = await fleet.TakeOverAsync(1);
+            Assert.Matches("within the budget.*root.*was undone", Assert.Single(outcome.Errors));
+            Assert.Empty(
+                await fleet
+                    .Server(0)
+                    .QueryRowsAsync(
+                        "SELECT ID FROM information_schema.PROCESSLIST WHERE INFO LIKE 'SET GLOBAL%'",
+                        Cancelled
+                    )
+            );
+            await RunAsync(root, "UNLOCK TABLES");
+        }
+
+        await fleet.WaitUntilWellAsync(0);
+        await fleet.Server(0).ExecuteAsync(Insert, Cancelled);
+    }
+
+    [Fact]
+    public async Task An_open_transaction_gets_time_to_commit()
+    {
+        await using var fleet = await StartAsync(ServerFlavor.MariaDb);
+        await using var application = await ConnectAsync(fleet.Server(0));
+        await RunAsync(application, $"BEGIN; {Insert}");
+
+        var switching = fleet.TakeOverAsync(1);
+        await fleet.WaitForAsync("the switchover is planned", async () => (await fleet.StateAsync()).Demoted.Count > 0);
+        await RunAsync(application, "DO SLEEP(1.5); COMMIT");
+
+        Assert.Equal(fleet.Key(1), (await switching).Successor);
+        Assert.Equal(1, await fleet.Server(1).QueryAsync<int>("SELECT COUNT(*) FROM ham4db_demo.jobs", Cancelled));
+    }
+
+    private static async Task<Fleet> StartAsync(ServerFlavor flavor)
+    {
+        var topology = new TopologyOptions { Flavor = flavor, Layout = new TopologyLayout([-1, 0]) };
+        var fleet = await Fleet.StartAsync(topology, options => options with { InstancePollSeconds = 1 }, Cancelled);
+        await fleet.Server(0).ExecuteAsync(CreateTable, Cancelled);
+        return fleet;
+    }
+
+    private static async Task AssertRefusedAsync(Fleet fleet, string code, string reason)
+    {
+        var outcome = await fleet.TakeOverAsync(1);
+        Assert.Contains(outcome.Plan!.Blockers, blocker =>
+            blocker.Code == code && blocker.Reason.Contains(reason, StringComparison.Ordinal)
+        );
+        Assert.Empty(await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled));
+    }
+
+    private static async Task<MySqlConnection> ConnectAsync(
+        DatabaseServer server,
+        string user = "application",
+        string password = "application-password"
+    )
+    {
+        var connection = new MySqlConnection(
+            $"Server={server.Host};Port={server.Port};User ID={user};Password={password};Pooling=false;AllowPublicKeyRetrieval=true"
+        );
+        await connection.OpenAsync(Cancelled);
+        return connection;
+    }
+
+    private static async Task RunAsync(MySqlConnection connection, string sql)
+    {
+        await using var command = new MySqlCommand(sql, connection);
+        await command.ExecuteNonQueryAsync(Cancelled);
+    }
+}
