@@ -96,7 +96,7 @@ public static class FailureAnalysis
     static FindingAction ActionFor(DecisionRow row, ClusterTopology topology, ClusterMember member) =>
         row.Action switch
         {
-            not FindingAction.None when ManagerOf(topology) is not null => FindingAction.Detect,
+            not FindingAction.None when OtherManagers.Of(topology) is not null => FindingAction.Detect,
             FindingAction.RecoverPrimary
             or FindingAction.MakeWritable when member.IsDemoted || topology.Primary?.Key != member.Key =>
                 FindingAction.Detect,
@@ -118,16 +118,11 @@ public static class FailureAnalysis
         }
 
         var manager =
-            row.Code != AnalysisCode.NoProblem && ManagerOf(topology) is { } name
+            row.Code != AnalysisCode.NoProblem && OtherManagers.Of(topology) is { } name
                 ? $" {name} decides over this cluster's roles: it is observed only."
                 : "";
         return row.Sentence + words + guess + manager;
     }
-
-    static string? ManagerOf(ClusterTopology topology) =>
-        topology
-            .Members.Values.Select(m => m.Snapshot.Condition?.ManagedBy)
-            .FirstOrDefault(manager => !string.IsNullOrEmpty(manager));
 
     // The two of a circle are two primaries on purpose.
     internal static IReadOnlyList<InstanceKey> WritableRoots(ClusterTopology topology) =>

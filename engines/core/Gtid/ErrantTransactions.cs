@@ -64,7 +64,7 @@ public static class ErrantTransactions
 
     /// <summary>
     /// What a demoted primary has and its successor lacks. MariaDB's positions hide what is before them: once the successor has written more,
-    /// only the position at which it was promoted still tells what the old primary wrote alone.
+    /// only its gtid_binlog_state and the position at which it was promoted tell what the old primary wrote alone.
     /// </summary>
     /// <param name="old">The demoted primary.</param>
     /// <param name="successor">Its successor, seen after it.</param>
@@ -72,7 +72,7 @@ public static class ErrantTransactions
     public static GtidSet LeftBehind(InstanceSnapshot old, InstanceSnapshot successor, string promotedAt)
     {
         var own = GtidSet.Parse(old.GtidKind, old.ExecutedGtidSet);
-        var errant = own.Subtract(GtidSet.Parse(successor.GtidKind, successor.ExecutedGtidSet));
+        var errant = MissingOn(successor, own);
         if (promotedAt.Length == 0 || own is not MariaDbGtidSet position)
         {
             return errant;
@@ -96,7 +96,7 @@ public static class ErrantTransactions
             held = held.Union(received);
         }
 
-        var errant = held.Subtract(GtidSet.Parse(successor.GtidKind, successor.ExecutedGtidSet));
+        var errant = MissingOn(successor, held);
         if (promotedAt.Length == 0 || held is not MariaDbGtidSet)
         {
             return errant;
@@ -140,4 +140,13 @@ public static class ErrantTransactions
 
     static GtidSet? Read(InstanceSnapshot snapshot, string text) =>
         GtidSet.TryParse(snapshot.GtidKind, text, out var set) ? set : null;
+
+    static GtidSet MissingOn(InstanceSnapshot successor, GtidSet held)
+    {
+        var missing = held.Subtract(GtidSet.Parse(successor.GtidKind, successor.ExecutedGtidSet));
+        var hasState = successor.LogReplicaUpdates && Read(successor, successor.BinlogState) is not null;
+        return held is MariaDbGtidSet position && hasState
+            ? missing.Union(position.BeyondState(successor.BinlogState))
+            : missing;
+    }
 }

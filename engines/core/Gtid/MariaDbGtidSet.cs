@@ -110,6 +110,24 @@ public sealed class MariaDbGtidSet : GtidSet
                 .Where(d => d.Value.Servers.Count > 0)
         );
 
+    /// <summary>
+    /// The positions that are later than the last transaction of the same domain and server in a gtid_binlog_state.
+    /// A server that the state does not name proves nothing, because the binary log may have been reset.
+    /// </summary>
+    public MariaDbGtidSet BeyondState(string state)
+    {
+        var logged = state
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Select(ParseOne)
+            .ToLookup(last => last.Key, last => last.Value);
+        return new(
+            _domains.Where(own =>
+                logged[own.Key]
+                    .Any(last => last.Servers.Overlaps(own.Value.Servers) && last.Sequence < own.Value.Sequence)
+            )
+        );
+    }
+
     /// <summary>The set without the domains in which <paramref name="other"/> has a position.</summary>
     public MariaDbGtidSet WithoutDomainsOf(MariaDbGtidSet other) =>
         new(_domains.Where(d => !other._domains.ContainsKey(d.Key)));

@@ -40,13 +40,41 @@ public static class OlderState
         [server.ExecutedGtidSet, server.Replication?.RetrievedGtidSet ?? ""];
 
     /// <summary>Whether a primary is known to lack transactions of its own that it had before or that a replica has.</summary>
-    public static bool HasLostTransactions(ClusterTopology topology, ClusterMember primary)
+    /// <param name="topology">The cluster.</param>
+    /// <param name="primary">The primary.</param>
+    /// <param name="failedStart">During a failover, the start time of the server process that failed.</param>
+    public static bool HasLostTransactions(
+        ClusterTopology topology,
+        ClusterMember primary,
+        DateTimeOffset? failedStart = null
+    )
     {
+        var now = primary.Snapshot;
         var replicas = topology.DescendantsOf(primary.Key).Select(m => m.Snapshot).ToList();
+        var hasRestarted = failedStart is not null && now.StartedAt != failedStart;
+
+        // The replicas of a writable primary can have transactions that it is still committing.
         return primary.LostAtRestart.Length > 0
-            || Lost(primary.Snapshot, replicas.SelectMany(SetsOf)).Length > 0
-            || replicas.Exists(replica => LacksWhatHas(primary.Snapshot, replica));
+            || (now.IsReadOnly && Lost(now, replicas.SelectMany(SetsOf)).Length > 0)
+            || replicas.Exists(replica => IsBehind(now, replica, hasRestarted && IsCutOff(replica)));
+
+        static bool IsCutOff(InstanceSnapshot replica) =>
+            replica.Replication?.Receiver == ReplicationThreadState.Stopped;
     }
+
+    /// <summary>Whether a PostgreSQL primary started without WAL of its own that a standby has replayed or received.</summary>
+    /// <param name="primary">The primary.</param>
+    /// <param name="standby">The standby.</param>
+    /// <param name="receivedBeforeStart">The standby has streamed nothing from the primary's present process.</param>
+    public static bool IsBehind(InstanceSnapshot primary, InstanceSnapshot standby, bool receivedBeforeStart) =>
+        LacksWhatHas(primary, standby) || (receivedBeforeStart && HasReceivedBeyondStart(primary, standby));
+
+    /// <summary>
+    /// Whether a standby at the end of its replay may have replayed archived WAL in place of what it received. PostgreSQL
+    /// prefers the archive to pg_wal, and a primary with an older state archives other WAL under the same names.
+    /// </summary>
+    public static bool MayHaveRestoredOtherWal(InstanceSnapshot standby) =>
+        standby.Replication is { UsesArchive: true } status && status.Executed != status.Read;
 
     /// <summary>Transactions that a former primary wrote after it had come back with an older state: they have the GTIDs of others that its successor has.</summary>
     /// <param name="now">The former primary.</param>
@@ -87,14 +115,14 @@ public static class OlderState
     /// Whether a standby has received WAL beyond the position at which its primary started. That proves a loss only if
     /// the standby was observed before the start, but it does so even while the standby has not replayed that WAL.
     /// </summary>
-    public static bool HasReceivedBeyondStart(InstanceSnapshot primary, InstanceSnapshot standby) =>
+    static bool HasReceivedBeyondStart(InstanceSnapshot primary, InstanceSnapshot standby) =>
         primary is { Replication: null, XidMark: not null, StartPosition.IsEmpty: false }
         && standby is { Replication: { UsesWal: true } status }
         && standby.ServerId == primary.ServerId
         && GtidSet.TryParse(standby.GtidKind, status.RetrievedGtidSet, out var set)
         && set is WalSet received
         && received.Timeline == TimelineOf(primary)
-        && received.End > (ulong)primary.StartPosition.Position + ShutdownRecord;
+        && (ulong)status.Read.Position > (ulong)primary.StartPosition.Position + ShutdownRecord;
 
     /// <summary>Whether a primary runs on an older state of itself than its replicas had. Of PostgreSQL that is over when all its standbys have been built from it since.</summary>
     public static bool IsSeen(ClusterMember primary, IReadOnlyList<ClusterMember> replicas) =>

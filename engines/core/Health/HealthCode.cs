@@ -7,6 +7,8 @@ internal static class HealthCode
     public const string NoNewConnections = "no-new-connections";
     public const string CommitsBlocked = "commits-blocked";
     public const string NotMonitored = "not-monitored";
+    public const string StoreUnreachable = "store-unreachable";
+    public const string ManagedElsewhere = "managed-elsewhere";
     public const string Recovering = "recovering";
     public const string NoPrimary = "no-primary";
     public const string PrimaryProblem = "primary-problem";

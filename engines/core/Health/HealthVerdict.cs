@@ -43,6 +43,16 @@ public static class HealthVerdict
             );
         }
 
+        if (facts.IsDetached)
+        {
+            yield return new(
+                HealthCode.StoreUnreachable,
+                HealthState.AtRisk,
+                "This manager cannot reach the shared store. See the service's log.",
+                ""
+            );
+        }
+
         if (facts.IsRecovering)
         {
             yield return new(
@@ -182,6 +192,18 @@ public static class HealthVerdict
 
     private static IEnumerable<HealthReason> OfFailover(HealthFacts facts)
     {
+        // The signs may be leftovers, and then nobody would replace a dead primary.
+        if (OtherManagers.Explain(facts.Topology) is { } managed)
+        {
+            yield return new(
+                HealthCode.ManagedElsewhere,
+                HealthState.AtRisk,
+                managed,
+                $"ham4db analysis {facts.Topology.ClusterId}"
+            );
+            yield break;
+        }
+
         // Another manager's failovers are not ours to judge.
         if (
             facts.Blockers.Any(blocker =>

@@ -103,7 +103,10 @@ internal static class MemberHealth
             || topology
                 .AncestorsOf(member.Key)
                 .Any(above => above.Key == primary.Key || above.Snapshot.GroupName.Length > 0);
-        return member.Snapshot.Replication is { IsRunning: true } && leadsToPrimary && !followsFormerPrimary;
+        return member.Snapshot.Replication is { IsRunning: true }
+            && leadsToPrimary
+            && !followsFormerPrimary
+            && !ReplicationPath.IsInterrupted(topology, member);
     }
 
     private static string Topology(HealthFacts facts, ClusterMember _) => $"ham4db topology {facts.Topology.ClusterId}";

@@ -72,6 +72,12 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>It answers on open connections, and the periodic check could not open a new one.</summary>
     public bool RefusesNewConnections { get; init; }
 
+    /// <summary>It has received nothing for some time, although its source has kept writing.</summary>
+    public bool IsReceiverStalled { get; init; }
+
+    /// <summary>The configuration declares the signs of another manager on this server to be leftovers.</summary>
+    public bool IgnoresOtherManager { get; init; }
+
     /// <summary>The timeout that a distant server needs; zero if the usual timeouts suffice.</summary>
     public TimeSpan Patience { get; init; }
 

@@ -66,6 +66,9 @@ public sealed record InstanceSnapshot
     /// <summary>Everything that the instance has executed: gtid_executed, or MariaDB's binlog and replica positions together.</summary>
     public string ExecutedGtidSet { get; init; } = "";
 
+    /// <summary>MariaDB's gtid_binlog_state: the last logged transaction of each domain and server. Empty elsewhere.</summary>
+    public string BinlogState { get; init; } = "";
+
     /// <summary>What its binary logs no longer hold.</summary>
     public string PurgedGtidSet { get; init; } = "";
 
@@ -131,6 +134,9 @@ public sealed record InstanceSnapshot
 
     /// <summary>What its own tools say of it; null where there is nothing of the kind.</summary>
     public ServerCondition? Condition { get; init; }
+
+    /// <summary>The other high-availability manager of which a PostgreSQL server shows signs; empty for none.</summary>
+    public string OtherManager { get; init; } = "";
 
     /// <summary>Which transactions a PostgreSQL server has, by their numbers: a primary as it started, a standby as it is; null elsewhere, and where that cannot be told.</summary>
     public XidMark? XidMark { get; init; }

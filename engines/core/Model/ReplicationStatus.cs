@@ -81,6 +81,9 @@ public sealed record ReplicationStatus
     /// <summary>Whether it is physical replication, where the position in the write-ahead log says everything.</summary>
     public bool UsesWal { get; init; }
 
+    /// <summary>Whether the standby also restores WAL from an archive.</summary>
+    public bool UsesArchive { get; init; }
+
     /// <summary>Whether the replica finds its place in the log of a source by itself.</summary>
     public bool UsesGtid => GtidKind != GtidKind.None;
 

@@ -148,8 +148,10 @@ sealed class FailoverContext
     }
 
     // What a sibling has only received helps nobody unless its applier gets through it now.
+    // A PostgreSQL standby also sends WAL that it has not replayed.
     GtidSet? OfferOf(ClusterMember sibling) =>
-        sibling.Snapshot.Replication is { Applier: ReplicationThreadState.Running, DelaySeconds: 0 }
+        sibling.Key.Engine == DatabaseEngine.PostgreSql
+        || sibling.Snapshot.Replication is { Applier: ReplicationThreadState.Running, DelaySeconds: 0 }
             ? TransactionsOf(sibling).Held
             : TransactionsOf(sibling).Executed;
 }

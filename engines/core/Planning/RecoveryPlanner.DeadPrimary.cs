@@ -80,11 +80,10 @@ public static partial class RecoveryPlanner
 
     /// <summary>Why nothing is changed in a cluster that somebody else looks after; null when nobody does. One member that says so speaks for all.</summary>
     static PlanBlocker? ManagedElsewhere(ClusterTopology topology) =>
-        topology.Members.Values.Select(m => m.Snapshot).FirstOrDefault(s => s.Condition is { ManagedBy.Length: > 0 })
-            is { Condition: { } condition } managed
+        topology.Members.Values.FirstOrDefault(member => OtherManagers.Of(member).Length > 0) is { } managed
             ? new(
                 BlockerCode.ManagedElsewhere,
-                $"{condition.ManagedBy} decides over the roles of this cluster, as {managed.Key} says: Ham4Db observes it and changes nothing."
+                $"{OtherManagers.Of(managed)} decides over the roles of this cluster, as {managed.Key} says: Ham4Db observes it and changes nothing."
             )
             : null;
 

@@ -52,6 +52,16 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <summary>Starts both replication threads and waits until they run or report an error.</summary>
     Task StartReplicationAsync(CancellationToken cancellationToken);
 
+    /// <summary>Resumes the paused replay of a PostgreSQL standby, unless that would shut the server down.</summary>
+    Task ResumeReplayAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Whether a former PostgreSQL primary provably has commits that its successor lacks.</summary>
+    /// <param name="successor">The successor.</param>
+    /// <param name="firstOwnXid">The successor has none of its transactions from this ID on.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    Task<bool> HasOwnCommitsAsync(InstanceKey successor, long firstOwnXid, CancellationToken cancellationToken) =>
+        Task.FromResult(false);
+
     /// <summary>Stops and starts the receiver, so that a hung or cut connection to the source shows itself. Received transactions are kept.</summary>
     Task ReconnectReceiverAsync(CancellationToken cancellationToken);
 

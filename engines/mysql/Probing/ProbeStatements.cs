@@ -83,7 +83,7 @@ internal static class ProbeStatements
             "binlog_format",
             "binlog_row_image",
             .. dialect.IsMariaDb
-                ? (string[])["gtid_binlog_pos", "gtid_slave_pos"]
+                ? (string[])["gtid_binlog_pos", "gtid_slave_pos", "gtid_binlog_state"]
                 : ["server_uuid", "gtid_mode", "gtid_executed", "gtid_purged"],
             .. dialect.HasSuperReadOnly ? (string[])["super_read_only"] : [],
         ];

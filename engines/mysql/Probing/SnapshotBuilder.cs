@@ -65,6 +65,7 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
             ExecutedGtidSet = isMariaDb
                 ? MariaDbPosition(values, connection.Dialect, hasSource: channels.All.Count > 0)
                 : ChannelReader.OneLine(values.Text("gtid_executed")),
+            BinlogState = isMariaDb ? values.Text("gtid_binlog_state") : "",
             PurgedGtidSet = isMariaDb ? facts.PurgedGtidSet : ChannelReader.OneLine(values.Text("gtid_purged")),
             UsesPseudoGtid = memory.Answer(Question.PseudoGtid) == "1",
             Replication =

@@ -77,9 +77,19 @@ internal sealed class ConnInfo
             : new ConnInfo(ParseList(trimmed));
     }
 
+    /// <summary>Whether the source is a server that pg_stat_wal_receiver shows, by its address or its name.</summary>
+    public bool Names(InstanceKey sender) =>
+        Source == sender || (Source.Port == sender.Port && First(RawHost) == sender.Host);
+
     /// <summary>The same settings with <paramref name="sender"/> as the first of several hosts, if it is one of them.</summary>
     public ConnInfo Preferring(InstanceKey? sender)
     {
+        // A service file or the server's environment supplies the host.
+        if (!HasSource && _settings.Count > 0 && sender is { } actual)
+        {
+            return To(actual);
+        }
+
         var hosts = RawHost.Split(',');
         var ports = Get("port").Split(',');
         var index = Enumerable

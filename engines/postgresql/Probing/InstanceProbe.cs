@@ -31,6 +31,7 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
                     ProbeStatements.Slots,
                     ProbeStatements.Settings,
                     ProbeStatements.Writers,
+                    ProbeStatements.OtherManager,
                 ],
                 timeout,
                 cancellationToken
@@ -57,6 +58,7 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
             ) with
             {
                 Risks = risks.Find(),
+                OtherManager = answers[6][0][0] ?? "",
             };
         }
         catch (PostgresException exception)

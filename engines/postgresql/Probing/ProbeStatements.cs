@@ -27,7 +27,13 @@ internal static class ProbeStatements
           next_xid, redo_lsn::text, timeline_id::text,
           EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) setting
             WHERE setting ~* '^synchronous_commit=(off|local|false|no|0)$')::text,
-          (SELECT sender_host FROM pg_stat_wal_receiver), (SELECT sender_port::text FROM pg_stat_wal_receiver)
+          (SELECT sender_host FROM pg_stat_wal_receiver), (SELECT sender_port::text FROM pg_stat_wal_receiver),
+          (SELECT status FROM pg_stat_wal_receiver),
+          CASE WHEN pg_is_in_recovery() THEN (SELECT wait_event_type || ':' || wait_event FROM pg_stat_activity WHERE backend_type = 'startup') END,
+          CASE WHEN NOT pg_is_in_recovery() THEN NULL WHEN pg_is_wal_replay_paused() THEN
+            (SELECT string_agg(name || ' = ' || current_setting(name), ', ')
+            FROM pg_control_recovery(), unnest('{max_connections,max_worker_processes,max_wal_senders,max_prepared_transactions,max_locks_per_transaction}'::text[]) name
+            WHERE min_recovery_end_lsn > pg_last_wal_replay_lsn()) END
         FROM pg_control_checkpoint()
         """;
 
@@ -65,6 +71,25 @@ internal static class ProbeStatements
     public const string Slots = """
         SELECT slot_name, slot_type, active::text, wal_status, restart_lsn::text,
           pg_size_pretty(pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, restart_lsn)) FROM pg_replication_slots
+        """;
+
+    /// <summary>
+    /// The other manager that is connected to the server or has set it up; null for none. Any client can choose its
+    /// application_name, so only privileged accounts count. Patroni passes cluster_name on the command line, which
+    /// identifies its server while Patroni itself restarts.
+    /// </summary>
+    public const string OtherManager = """
+        WITH client AS (SELECT application_name FROM pg_stat_activity JOIN pg_roles r ON r.oid = usesysid
+          WHERE datid IS NOT NULL AND (rolsuper OR rolreplication))
+        SELECT CASE
+          WHEN EXISTS (SELECT FROM client WHERE application_name IN ('Patroni', 'Patroni heartbeat', 'Patroni restapi')) THEN 'Patroni'
+          WHEN EXISTS (SELECT FROM client WHERE application_name IN ('repmgr', 'repmgrd'))
+            OR current_setting('shared_preload_libraries') ~ '\mrepmgr\M' THEN 'repmgr'
+          WHEN starts_with(current_setting('primary_slot_name'), 'pgautofailover_standby')
+            OR EXISTS (SELECT FROM pg_replication_slots WHERE starts_with(slot_name, 'pgautofailover_standby')) THEN 'pg_auto_failover'
+          WHEN current_setting('cluster_name') = '' THEN NULL
+          WHEN (SELECT bool_or(name = 'cluster_name' AND source = 'command line') AND bool_or(sourcefile LIKE '%/postgresql.base.conf') FROM pg_settings) THEN 'Patroni'
+        END
         """;
 
     /// <summary>The newest segment of each timeline that the server holds.</summary>

@@ -43,6 +43,25 @@ internal sealed class ServerFacts(string?[] row, InstanceKey? lastSender = null)
     /// <summary>The setting. Of several hosts, the one that the standby really uses comes first.</summary>
     public ConnInfo PrimaryConnInfo => ConnInfo.Parse(Text(13)).Preferring(Sender);
 
+    /// <summary>The receiver streams, whatever the setting says by now.</summary>
+    public bool IsStreaming => Text(29) == "streaming";
+
+    /// <summary>The server that the standby streams from, or else the one that it is set to.</summary>
+    public InstanceKey Source =>
+        IsStreaming && Sender is { } sender && !PrimaryConnInfo.Names(sender) ? sender : PrimaryConnInfo.Source;
+
+    /// <summary>What the startup process of a standby is doing.</summary>
+    public StartupState Startup => StartupStates.Of(Text(30));
+
+    /// <summary>
+    /// Why replay must not be resumed; empty if it may be. A requested pause lies between two records. The pause for a
+    /// setting that is too low lies within a record that has already advanced the minimum recovery point.
+    /// </summary>
+    public string ReplayError =>
+        Startup == StartupState.Paused && Text(31) is { Length: > 0 } settings
+            ? $"One of these settings is lower than on the primary: {settings}. Raise it and restart the standby, which would shut down if its replay were resumed."
+            : "";
+
     public string PrimarySlotName => Text(14);
 
     /// <summary>The slot that a standby streams through; a primary keeps the setting of its days as one.</summary>

@@ -86,25 +86,28 @@ internal sealed class SnapshotBuilder(
     {
         var source = facts.PrimaryConnInfo;
         // A primary keeps the settings of its days as a standby; they mean nothing there.
-        if (!facts.IsInRecovery || !source.HasSource)
+        if (!facts.IsInRecovery || !(source.HasSource || facts.IsStreaming))
         {
             return null;
         }
         var isConnected = receiver is ["streaming", ..];
         var isStopped = source.IsStopped || source.Source.IsDetached;
+        var cause = facts.Startup.Obstacle() ?? "the server's log says why";
         return new ReplicationStatus
         {
-            Source = source.Source,
+            Source = facts.Source,
             User = source.User,
             Receiver =
-                isConnected && !isStopped ? ReplicationThreadState.Running
+                isConnected ? ReplicationThreadState.Running
                 : isStopped ? ReplicationThreadState.Stopped
                 : ReplicationThreadState.Other,
             Applier = facts.IsReplayPaused ? ReplicationThreadState.Stopped : ReplicationThreadState.Running,
             ReceiverError =
                 isConnected || isStopped
                     ? ""
-                    : $"error connecting to {source.Source}: the WAL receiver is not streaming; the server's log says why",
+                    : $"error connecting to {source.Source}: the WAL receiver is not streaming; {cause}",
+            ApplierError = facts.ReplayError,
+            UsesArchive = facts.HasArchive,
             RetrievedGtidSet = received,
             UsesWal = true,
             LagSeconds = facts.Received <= facts.Replayed ? 0 : facts.SecondsSinceReplayedCommit,
@@ -164,7 +167,8 @@ internal sealed class SnapshotBuilder(
             IsAvailable = true,
             SourceEnabled = waits && !facts.IsInRecovery,
             SourceActive = waits && !facts.IsInRecovery,
-            ReplicaEnabled = facts.IsInRecovery && (_waited.Count == 0 || _waited.Includes(facts.StandbyName)),
+            // A standby's own list is not in force. SynchronousStandbys applies that of its source.
+            ReplicaEnabled = facts.IsInRecovery,
             ReplicaActive = facts.IsInRecovery && receiver is ["streaming", ..],
             WaitForReplicaCount = _waited.Count,
             ConnectedReplicas = senders.Count(s => s is { IsStandby: true, IsStreaming: true, IsWaitedFor: true }),

@@ -83,11 +83,12 @@ internal sealed class CommitBlock(ServerConnection connection, TimeSpan timeout,
             $"SELECT pg_cancel_backend(pid)::text FROM pg_stat_activity WHERE pid = {prepared[0][0]} AND wait_event = 'SyncRep'";
         for (var isBlocked = false; !isBlocked; )
         {
-            var committing = tester.AskAsync(
-                "SELECT pg_logical_emit_message(true, 'ham4db', '')::text",
-                timeout,
-                cancellationToken
-            );
+            foreach (var statement in EmptyTransaction.Body.Prepend("BEGIN"))
+            {
+                await tester.AskAsync(statement, timeout, cancellationToken);
+            }
+
+            var committing = tester.AskAsync("COMMIT", timeout, cancellationToken);
             while (!isBlocked && !committing.IsCompleted)
             {
                 await Task.Delay(Pause, cancellationToken);

@@ -13,112 +13,7 @@ namespace Ham4Db.Engines.PostgreSql.Sessions;
 /// </content>
 internal sealed partial class PostgreSqlSession
 {
-    private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan ArchivePatience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan SlotPatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SlotRefusal = TimeSpan.FromMilliseconds(100);
     private IReadOnlyList<LeftSlot> _left = [];
-
-    /// <inheritdoc/>
-    public Task StopReplicationAsync(CancellationToken cancellationToken) => StopReceiverAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public async Task StopReceiverAsync(CancellationToken cancellationToken)
-    {
-        var facts = await ReadFactsAsync(cancellationToken);
-        if (!facts.IsInRecovery)
-        {
-            return;
-        }
-        await SetSourceAsync(facts.PrimaryConnInfo.Stopped(), cancellationToken);
-        // The receiver writes down what it has before it ends.
-        if (
-            !await UntilAsync(
-                async () =>
-                    (await AskAsync(ProbeStatements.Receiver, cancellationToken)) is not ([["streaming", ..], ..]),
-                options.OperationTimeout,
-                Pause,
-                cancellationToken
-            )
-        )
-        {
-            throw new InstanceOperationException($"The WAL receiver of {key} does not stop.");
-        }
-        // One that is behind on purpose is not waited for.
-        if (
-            facts is { HasArchive: true, IsReplayPaused: false, ApplyDelaySeconds: 0 }
-            && !await WaitForReplayAsync(target: null, ArchivePatience, cancellationToken)
-        )
-        {
-            throw new InstanceOperationException(
-                $"{key} receives nothing any more and still replays from its archive (restore_command): its position is not final after {ArchivePatience.TotalSeconds:F0} s."
-            );
-        }
-    }
-
-    /// <inheritdoc/>
-    public async Task StartReplicationAsync(CancellationToken cancellationToken)
-    {
-        var facts = await StandbyAsync(cancellationToken);
-        if (!facts.PrimaryConnInfo.HasSource)
-        {
-            throw new InstanceOperationException(
-                $"{key} has no source that it could replicate from (primary_conninfo is empty)."
-            );
-        }
-        if (facts.PrimaryConnInfo.Source.IsDetached)
-        {
-            throw new InstanceOperationException($"{key} is detached; reattach it first.");
-        }
-        await SetSourceAsync(facts.PrimaryConnInfo.Started(), cancellationToken);
-        if (facts.IsReplayPaused)
-        {
-            await AskAsync("SELECT pg_wal_replay_resume()::text", cancellationToken);
-        }
-        // A receiver calls itself streaming before its source has told that it has no such slot.
-        async Task<bool> StreamsAsync()
-        {
-            if (
-                await AskAsync(ProbeStatements.Receiver, cancellationToken)
-                is not [["streaming", _, _, var process], ..]
-            )
-            {
-                return false;
-            }
-            if (facts.PrimarySlotName.Length == 0)
-            {
-                return true;
-            }
-            await Task.Delay(SlotRefusal, cancellationToken);
-            return await AskAsync(ProbeStatements.Receiver, cancellationToken) is [["streaming", _, _, var same], ..]
-                && same == process;
-        }
-
-        Task<bool> StreamsWithinAsync(TimeSpan patience) =>
-            UntilAsync(StreamsAsync, patience, Pause, cancellationToken);
-
-        if (!await StreamsWithinAsync(SlotPatience))
-        {
-            // One that has come back to a former source may find that its slot there was dropped just now.
-            if (facts.PrimarySlotName.Length > 0)
-            {
-                await TryKeepSlotAsync(facts.PrimaryConnInfo.Source, facts.PrimarySlotName, cancellationToken);
-            }
-
-            // A standby pauses between attempts to connect, and a reload wakes it.
-            await AskAsync("SELECT pg_reload_conf()::text", cancellationToken);
-
-            if (!await StreamsWithinAsync(ConnectPatience - SlotPatience))
-            {
-                throw new InstanceOperationException(
-                    $"{key} does not stream from {facts.PrimaryConnInfo.Source} within {ConnectPatience.TotalSeconds:F0} s; its server log says why."
-                );
-            }
-        }
-
-        memory.SlotsLeft.Add(facts);
-        cleaner.Begin(memory.SlotsLeft);
-    }
 
     /// <inheritdoc/>
     public async Task ReconnectReceiverAsync(CancellationToken cancellationToken)
@@ -190,14 +85,16 @@ internal sealed partial class PostgreSqlSession
         }
 
         await SetSourceAsync(settings.Stopped(), cancellationToken);
+        await EndStreamAsync(cancellationToken);
     }
 
     /// <inheritdoc/>
-    public async Task DetachAsync(CancellationToken cancellationToken) =>
-        await SetSourceAsync(
-            (await StandbyAsync(cancellationToken)).PrimaryConnInfo.Started().Detached(),
-            cancellationToken
-        );
+    public async Task DetachAsync(CancellationToken cancellationToken)
+    {
+        var facts = await StandbyAsync(cancellationToken);
+        await SetSourceAsync(facts.PrimaryConnInfo.Started().Detached(), cancellationToken);
+        await EndStreamAsync(cancellationToken);
+    }
 
     /// <inheritdoc/>
     public async Task ReattachAsync(CancellationToken cancellationToken) =>

@@ -125,7 +125,11 @@ internal sealed partial class PostgreSqlSession
         await AskAsync("BEGIN READ WRITE", cancellationToken);
         // Standbys that are about to be cut off are not waited for.
         await AskAsync("SET LOCAL synchronous_commit = local", cancellationToken);
-        await AskAsync("SELECT pg_logical_emit_message(true, 'ham4db', '')::text", cancellationToken);
+        foreach (var statement in EmptyTransaction.Body)
+        {
+            await AskAsync(statement, cancellationToken);
+        }
+
         await AskAsync("COMMIT", cancellationToken);
     }
 

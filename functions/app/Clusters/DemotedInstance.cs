@@ -20,6 +20,9 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>What the new primary had when it was promoted; empty when unknown.</summary>
     public string PromotedAt { get; init; } = "";
 
+    /// <summary>PostgreSQL: the successor had replayed the commit of no transaction from this ID on; null if unknown.</summary>
+    public long? PromotedAtXid { get; init; }
+
     /// <summary>Transactions that it has and the new primary lacks; null while unknown, empty for none.</summary>
     public string? ErrantGtidSet { get; init; }
 

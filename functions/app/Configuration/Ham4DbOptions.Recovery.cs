@@ -13,6 +13,9 @@ public sealed partial record Ham4DbOptions
     /// <summary>Clusters that are only observed, in the form of <see cref="RecoverMasterClusterFilters"/>. Ham4Db changes nothing on their servers, not even on command, and records in the audit what it would have done. Default none.</summary>
     public IReadOnlyList<string> ObserveOnlyClusterFilters { get; init; } = [];
 
+    /// <summary>Clusters that Ham4Db manages although they show signs of Patroni, repmgr or pg_auto_failover, in the form of <see cref="RecoverMasterClusterFilters"/>. Name a cluster only after that manager has been stopped. Default none.</summary>
+    public IReadOnlyList<string> IgnoreOtherManagerClusterFilters { get; init; } = [];
+
     /// <summary>What a failover may lose: <c>none</c> promotes the best instance whatever is lost, <c>prefer</c> prefers one that has everything, <c>require</c> refuses a known loss, and waits for an operator if replication was asynchronous or an acknowledger is unreachable. Default <c>prefer</c>.</summary>
     public DataLossPolicy DataLossPolicy { get; init; } = DataLossPolicy.Prefer;
 

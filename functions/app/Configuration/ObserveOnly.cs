@@ -15,6 +15,14 @@ public static class ObserveOnly
 
     /// <summary>Whether the mode applies to a cluster.</summary>
     public static bool Applies(Ham4DbOptions options, ClusterTopology topology) =>
-        options.ObserveOnlyClusterFilters.Count > 0
-        && ClusterNames.Of(options, topology).AreChosenBy(options.ObserveOnlyClusterFilters);
+        Explain(options, topology) is not null;
+
+    /// <summary>Why the mode applies to a cluster; null if it does not.</summary>
+    public static string? Explain(Ham4DbOptions options, ClusterTopology topology)
+    {
+        var isConfigured =
+            options.ObserveOnlyClusterFilters.Count > 0
+            && ClusterNames.Of(options, topology).AreChosenBy(options.ObserveOnlyClusterFilters);
+        return isConfigured ? Reason : OtherManagers.Explain(topology);
+    }
 }

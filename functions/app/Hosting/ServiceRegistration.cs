@@ -141,6 +141,7 @@ public static class ServiceRegistration
         services.AddSingleton<PromotionOutcomes>();
         services.AddSingleton<OldPrimaryFence>();
         services.AddSingleton<OldPrimaryReturn>();
+        services.AddSingleton<ReplayCheck>();
         services.AddSingleton<CandidateCatchUp>();
         services.AddSingleton<GateCheck>();
         services.AddSingleton<RejoinByPosition>();

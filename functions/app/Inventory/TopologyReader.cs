@@ -3,12 +3,13 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Inventory;
 
 /// <summary>Makes topologies: from the rows of the store, or live by probing every instance at once.</summary>
-public sealed class TopologyReader(FleetStore store, EngineRegistry engines, TimeProvider time)
+public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham4DbOptions options, TimeProvider time)
 {
     /// <summary>The topology as last written, with the decisions of now.</summary>
     public async Task<ClusterTopology> ReadAsync(string clusterId, CancellationToken cancellationToken) =>
@@ -194,10 +195,23 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Tim
     {
         var now = time.GetUtcNow();
         var clock = time.GetClockMark();
-        var decided = NamedChannels.Place(members).Select(member => Decide(clock.Align(member), state, now)).ToList();
+        var placed = NamedChannels.Place(members).Select(member => Decide(clock.Align(member), state, now)).ToList();
+        var decided = SynchronousStandbys.Mark(clusterId, placed);
         var topology = new ClusterTopology(clusterId, decided);
-        var errant = decided.Select(m => m with { ErrantGtidSet = Errant(topology, m, state) });
-        return new ClusterTopology(clusterId, errant, ClusterAlias.Suggested(topology, state))
+        var alias = ClusterAlias.Suggested(topology, state);
+        var filters = options.IgnoreOtherManagerClusterFilters;
+        var ignoresManager =
+            filters.Count > 0
+            && ClusterNames
+                .Of(options, new ClusterTopology(clusterId, decided, alias) { FormerAlias = state.FormerAlias })
+                .AreChosenBy(filters);
+        var related = decided.Select(m =>
+            OtherManagers.Mark(m, ignoresManager) with
+            {
+                ErrantGtidSet = Errant(topology, m, state),
+            }
+        );
+        return new ClusterTopology(clusterId, related, alias)
         {
             FormerAlias = state.FormerAlias,
             // Once a recovery has a plan, the cluster's settings are that plan's work in progress.

@@ -24,7 +24,7 @@ public sealed class FailureConfirmation(
     private static readonly TimeSpan PingPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan OpeningTime = TimeSpan.FromSeconds(3);
 
-    // A source must not be shown as healthy all through a hang check that takes longer than this.
+    // A source must not be shown as healthy all through a hang check or a tolerance that lasts longer than this.
     private static readonly TimeSpan LongCheck = TimeSpan.FromSeconds(2);
 
     /// <summary>Finds out, and has the cluster evaluated by that.</summary>
@@ -59,7 +59,7 @@ public sealed class FailureConfirmation(
         var isCheckedLong = remaining > LongCheck && remaining <= FailoverTimeouts.HangCheckLead;
         if (
             isCheckedLong
-            && areConnected
+            && (areConnected || source.Outage is { IsProcessDown: false } or { IsRestarting: true })
             && source.Member.IsLastCheckValid
             && await again is { IsAlive: false, Failure: { } silence }
         )

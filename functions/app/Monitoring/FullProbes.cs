@@ -56,6 +56,7 @@ public sealed class FullProbes(
     {
         var earlier = _earlier.Add(cluster.Members, cluster.Instances.Values.Any(IsPrimaryAway));
         var state = cluster.State;
+        var topology = cluster.Topology;
         return Task.WhenAll(
             instances.Select(async instance =>
             {
@@ -86,7 +87,7 @@ public sealed class FullProbes(
                 else
                 {
                     var lost = await FindLostAsync(instance, outcome, earlier, cancellationToken);
-                    Record(instance, outcome, state, lost);
+                    Record(instance, outcome, state, lost, source: topology.SourceOf(instance.Key)?.Snapshot);
                 }
             })
         );
@@ -101,7 +102,8 @@ public sealed class FullProbes(
         ProbeOutcome outcome,
         ClusterState state,
         string lost,
-        bool ranUnseen = false
+        bool ranUnseen = false,
+        InstanceSnapshot? source = null
     )
     {
         var now = time.GetSteadyNow();
@@ -128,6 +130,7 @@ public sealed class FullProbes(
             member = member with
             {
                 Snapshot = member.Snapshot with { UsesPseudoGtid = seen.UsesPseudoGtid || pseudoGtid.IsInUse },
+                IsReceiverStalled = instance.Stall.Note(seen, source, now),
             };
         }
         if (lost.Length > 0)

@@ -115,6 +115,13 @@ public sealed class HangCheck(
 
         Log.Reconnecting(logger, source.Key);
         source.NextHangCheck = time.GetSteadyNow() + AgainAfterReconnect;
+        var standbys = replicas.Where(r => IsConnected(r) && r.Key.Engine == DatabaseEngine.PostgreSql);
+        await using var receivers = await ReceiverWatch.OpenAsync(
+            engines,
+            standbys.Select(r => r.Key),
+            cancellationToken
+        );
+        var before = await receivers.ReadAsync(cancellationToken);
         var windowEnds = await Task.WhenAll(
             replicas.Where(IsConnected).Select(replica => ReconnectAsync(replica.Member.Snapshot, cancellationToken))
         );
@@ -122,8 +129,10 @@ public sealed class HangCheck(
             windowEnds.Append(tolerated).Max(),
             async () =>
             {
+                // A standby whose replay is held back keeps its old connection, which is no sign of life.
+                var kept = before.Intersect(await receivers.ReadAsync(cancellationToken)).Select(p => p.Replica);
                 await probes.ProbeAsync(replicas, cancellationToken);
-                return replicas.Any(IsConnected);
+                return replicas.Where(IsConnected).Select(r => r.Key).Except(kept).Any();
             },
             cancellationToken
         );

@@ -44,6 +44,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>This process has discovered it or probed it successfully.</summary>
     public bool WasProbed { get; set; }
 
+    /// <summary>Whether its receiver makes progress.</summary>
+    public ReceiverStall Stall { get; } = new();
+
     /// <summary>How far away it is.</summary>
     public ProbeLatency Latency { get; } = new(member.Patience);
 

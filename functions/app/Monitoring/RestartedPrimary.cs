@@ -35,8 +35,7 @@ public static class RestartedPrimary
         if (now.XidMark is { } mark)
         {
             var hasLost = members.Any(m =>
-                OlderState.LacksWhatHas(now, m.Snapshot)
-                || (WasSeenBeforeStart(m.Snapshot, before, now) && OlderState.HasReceivedBeyondStart(now, m.Snapshot))
+                OlderState.IsBehind(now, m.Snapshot, WasSeenBeforeStart(m.Snapshot, before, now))
             );
             return hasLost ? $"xid {mark.Next}" : "";
         }

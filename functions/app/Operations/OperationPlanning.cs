@@ -27,10 +27,10 @@ public sealed class OperationPlanning(
             request,
             await facts.AddAsync(policy, topology, request, cancellationToken)
         );
-        return ObserveOnly.Applies(options, topology)
+        return ObserveOnly.Explain(options, topology) is { } reason
             ? plan with
             {
-                Refusals = [ObserveOnly.Reason, .. plan.Refusals],
+                Refusals = [reason, .. plan.Refusals],
                 Steps = [],
             }
             : plan;

@@ -31,6 +31,9 @@ public sealed record RecoveryRequest : StoredRecord
     /// <summary>The instance that it is about: the primary that loses its role, the source that is lost, or the primary whose settings change.</summary>
     public required InstanceKey Primary { get; init; }
 
+    /// <summary>When its server process had started, by its own clock; null if unknown.</summary>
+    public DateTimeOffset? PrimaryStartedAt { get; init; }
+
     /// <summary>Its replicas now.</summary>
     public IReadOnlyList<InstanceKey> Replicas { get; init; } = [];
 

@@ -123,6 +123,10 @@ internal static class TopologyView
                 ? "[red]broken[/]"
                 : "[red]stopped[/]";
         }
+        if (instance.Problems.Contains("not_receiving"))
+        {
+            return "[red]receives nothing[/]";
+        }
         return instance.Snapshot.LagSeconds switch
         {
             null => "[yellow]lag ?[/]",

@@ -158,4 +158,15 @@ public class ErrantTransactionsTests
                 ExecutedGtidSet = position,
             };
     }
+
+    [Theory]
+    [InlineData("0-1-10,0-2-50", "0-1-12")]
+    [InlineData("0-1-12,0-2-50", "")]
+    [InlineData("1-1-3,0-2-50", "")]
+    public void The_binlog_state_of_the_successor_shows_what_its_position_hides(string state, string errant)
+    {
+        var fleet = TestFleet.MariaDb().Executed("0-1-12", 1).Executed("0-2-50", 2);
+        var successor = fleet[2].Snapshot with { BinlogState = state };
+        Assert.Equal(errant, ErrantTransactions.LeftBehind(fleet[1].Snapshot, successor, "0-2-40").ToString());
+    }
 }

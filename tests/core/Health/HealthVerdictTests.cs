@@ -23,6 +23,21 @@ public sealed class HealthVerdictTests
     {
         ["dead primary"] = (fleet => fleet.Dead(1), HealthState.Down, "no-writable-primary"),
         ["dead primary in a downtime"] = (fleet => fleet.Dead(1).Downtimed(1), HealthState.Down, "no-writable-primary"),
+        ["stalled receiver"] = (
+            fleet => fleet.Member([2], m => m with { IsReceiverStalled = true }),
+            HealthState.Degraded,
+            "replica-not-replicating"
+        ),
+        ["replica below a stopped one"] = (
+            fleet => fleet.From(2, 3).NoApplier(2).Downtimed(2),
+            HealthState.Degraded,
+            "replica-not-replicating"
+        ),
+        ["another manager"] = (
+            fleet => fleet.Snapshot([2], s => s with { OtherManager = "Patroni" }),
+            HealthState.AtRisk,
+            "managed-elsewhere"
+        ),
         ["read-only primary"] = (
             fleet => fleet.Snapshot([1], s => s with { IsReadOnly = true }),
             HealthState.Down,

@@ -155,7 +155,8 @@ public static class ReplicationCompatibility
         {
             return $"its version is {replica.MajorVersion} and that of {source.Key} is {source.MajorVersion}";
         }
-        return WhyNotByDelay(replica, source, policy);
+        // A delayed PostgreSQL standby forwards WAL as soon as it has received it.
+        return source.Key.Engine == DatabaseEngine.PostgreSql ? null : WhyNotByDelay(replica, source, policy);
     }
 
     static string? WhyNotByDelay(InstanceSnapshot replica, InstanceSnapshot source, RecoveryPolicy policy)

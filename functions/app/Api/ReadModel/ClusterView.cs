@@ -22,6 +22,9 @@ internal sealed class ClusterView(
     ClusterRules? rules = null
 )
 {
+    // A round of probes waits for the next tick, and then for members that time out.
+    private const int RoundSeconds = 3;
+
     /// <summary>The cluster as a whole.</summary>
     public ClusterRecord Record => record;
 
@@ -50,8 +53,11 @@ internal sealed class ClusterView(
     public IEnumerable<KnownInstance> Instances =>
         topology.Members.Values.Select(member => new KnownInstance(this, member));
 
-    /// <summary>Nobody has probed the cluster for several polling periods.</summary>
-    public bool IsStale => Instances.All(instance => !instance.Freshness.IsRecentlyChecked);
+    /// <summary>Since when this manager has been without the shared store (UTC); null while it reaches the store.</summary>
+    public DateTimeOffset? DetachedSince { get; init; }
+
+    /// <summary>Nobody has probed the cluster for two polling periods, or since this manager lost the shared store.</summary>
+    public bool IsStale => Instances.All(IsOverdue);
 
     /// <summary>The primary; null when there is none.</summary>
     public KnownInstance? Primary => topology.Primary is { } primary ? new KnownInstance(this, primary) : null;
@@ -59,4 +65,11 @@ internal sealed class ClusterView(
     /// <summary>How old what we know of an instance is.</summary>
     public Freshness FreshnessOf(ClusterMember member) =>
         Freshness.Of(member, heartbeat, options.InstancePollSeconds, now);
+
+    private bool IsOverdue(KnownInstance instance)
+    {
+        var checkedAt = instance.Freshness.CheckedAt;
+        var allowed = Freshness.AllowedSeconds(instance.Member, heartbeat, periods: 2, options.InstancePollSeconds);
+        return checkedAt < DetachedSince || (now - checkedAt).TotalSeconds > allowed + RoundSeconds;
+    }
 }

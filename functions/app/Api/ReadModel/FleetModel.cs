@@ -78,6 +78,9 @@ internal sealed class FleetModel(
         return new ClusterReadModel(
             image,
             new ClusterView(record, topology, image.State, image.Heartbeat, options, time.GetUtcNow())
+            {
+                DetachedSince = fleet.DetachedSince,
+            }
         );
     }
 }

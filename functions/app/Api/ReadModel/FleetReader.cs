@@ -52,7 +52,10 @@ internal sealed class FleetReader(
         var state = store.States.GetAsync(record.ClusterId, cancellationToken);
         var heartbeat = store.Clusters.GetHeartbeatAsync(record.ClusterId, cancellationToken);
         var topology = topologies.Compose(record.ClusterId, await members, await state);
-        return new ClusterView(record, topology, await state, await heartbeat, options, time.GetUtcNow());
+        return new ClusterView(record, topology, await state, await heartbeat, options, time.GetUtcNow())
+        {
+            DetachedSince = store.DetachedSince,
+        };
     }
 
     /// <summary>All that is known of all clusters, by name.</summary>
@@ -129,7 +132,10 @@ internal sealed class FleetReader(
                 beats.GetValueOrDefault(id),
                 options,
                 now
-            );
+            )
+            {
+                DetachedSince = store.DetachedSince,
+            };
         });
         return
         [

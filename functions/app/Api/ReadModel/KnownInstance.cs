@@ -1,3 +1,5 @@
+using Ham4Db.Core.Health;
+
 namespace Ham4Db.Functions.Api.ReadModel;
 
 /// <summary>An instance in its cluster.</summary>
@@ -5,6 +7,9 @@ namespace Ham4Db.Functions.Api.ReadModel;
 /// <param name="Member">The instance.</param>
 internal sealed record KnownInstance(ClusterView Cluster, ClusterMember Member)
 {
+    /// <summary>The problem of a running replica that the primary's changes do not reach. orchestrator's API lacks it.</summary>
+    public const string NotReceiving = "not_receiving";
+
     /// <summary>Its address.</summary>
     public InstanceKey Key => Member.Key;
 
@@ -39,6 +44,10 @@ internal sealed record KnownInstance(ClusterView Cluster, ClusterMember Member)
         else if (IsLagging)
         {
             yield return "replication_lag";
+        }
+        if (Member.IsLastCheckValid && !IsBroken && ReplicationPath.IsInterrupted(Cluster.Topology, Member))
+        {
+            yield return NotReceiving;
         }
         if (!string.IsNullOrEmpty(Member.ErrantGtidSet))
         {

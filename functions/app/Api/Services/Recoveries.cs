@@ -188,6 +188,7 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
             ClusterName = view.Record.Name,
             ClusterAlias = view.Record.Alias,
             Primary = primary,
+            PrimaryStartedAt = view.Topology.Members.GetValueOrDefault(primary)?.Snapshot.StartedAt,
             Replicas = [.. view.Topology.ReplicasOf(primary).Select(r => r.Key)],
             IsForced = true,
             Actor = caller.Actor,

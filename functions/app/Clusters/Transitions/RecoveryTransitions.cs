@@ -178,7 +178,13 @@ internal static class RecoveryTransitions
                     ?
                     [
                         .. state.Demoted.Select(d =>
-                            d.RecoveryUid == active.Uid ? d with { Moved = MovedBy(closed) } : d
+                            d.RecoveryUid == active.Uid
+                                ? d with
+                                {
+                                    Moved = MovedBy(closed),
+                                    PromotedAtXid = outcome.PromotedAtXid,
+                                }
+                                : d
                         ),
                     ]
                     : [.. state.Demoted.Where(d => d.RecoveryUid != active.Uid)],

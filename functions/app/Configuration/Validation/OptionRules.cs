@@ -99,6 +99,10 @@ internal sealed class OptionRules(
         {
             CheckPattern(nameof(options.RecoverMasterClusterFilters), filter, ClusterFilters.PatternOf(filter));
         }
+        foreach (var filter in options.IgnoreOtherManagerClusterFilters)
+        {
+            CheckPattern(nameof(options.IgnoreOtherManagerClusterFilters), filter, ClusterFilters.PatternOf(filter));
+        }
         foreach (var filter in options.ObserveOnlyClusterFilters)
         {
             CheckPattern(nameof(options.ObserveOnlyClusterFilters), filter, ClusterFilters.PatternOf(filter));

@@ -26,6 +26,11 @@ internal sealed class RepointByGtidStep : IOperationStep
             await session.RepointAsync(source, new RepointOptions(), cancellationToken);
             await session.StartReplicationAsync(cancellationToken);
         }
+        catch (InstanceOperationException exception) when (exception.MayStillHappen)
+        {
+            // The standby has not tried the new source yet, and would not return to the old one any sooner.
+            throw;
+        }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {
             await ReturnAsync(run, from, exception, cancellationToken);

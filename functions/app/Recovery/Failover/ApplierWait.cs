@@ -115,7 +115,8 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
             var now = await PlaceAsync(session, cancellationToken);
             if (now != before)
             {
-                (before, movedAt) = (now, time.GetTimestamp());
+                // A report that has reconnected can block the applier again.
+                (before, movedAt, areEnded) = (now, time.GetTimestamp(), false);
             }
             else if (!areEnded)
             {

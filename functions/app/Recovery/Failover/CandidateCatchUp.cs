@@ -26,6 +26,65 @@ public sealed class CandidateCatchUp(
     )
     {
         await EnsureUntouchedAsync(input, snapshot, cancellationToken);
+        var standby = candidate.Key.Engine == DatabaseEngine.PostgreSql ? snapshot.Replication : null;
+        if (standby is { Applier: ReplicationThreadState.Stopped })
+        {
+            await candidate.ChangeAsync(
+                "resume-replay",
+                $"Resume replay on {candidate.Key}.",
+                session => session.ResumeReplayAsync(cancellationToken),
+                cancellationToken
+            );
+        }
+
+        if (standby is not { DelaySeconds: > 0 and var delay })
+        {
+            await ApplyAsync(input, candidate, throwIfPointless, cancellationToken);
+            return;
+        }
+
+        // A delay prolongs the outage, and leaves received WAL exposed to whatever reaches the archive meanwhile.
+        try
+        {
+            await candidate.ChangeAsync(
+                "suspend-delay",
+                $"Suspend the replay delay of {delay} s on {candidate.Key}.",
+                session => session.SetDelayAsync(0, cancellationToken),
+                cancellationToken
+            );
+            await ApplyAsync(input, candidate, throwIfPointless, cancellationToken);
+        }
+        finally
+        {
+            await candidate.Session.SetDelayAsync(delay, CancellationToken.None);
+        }
+    }
+
+    private static async Task StartAsync(IInstanceSession session, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await session.StartReplicationAsync(cancellationToken);
+        }
+        catch (InstanceOperationException exception) when (exception.MayStillHappen)
+        {
+            // The wait for the position decides.
+        }
+    }
+
+    // A PostgreSQL candidate need not reach the end of its archive first, because its promotion replays the rest.
+    private static Task StopAsync(IInstanceSession session, CancellationToken cancellationToken) =>
+        session.Key.Engine == DatabaseEngine.PostgreSql
+            ? session.StopReplicationAsync(cancellationToken)
+            : session.StopReceiverAsync(cancellationToken);
+
+    private async Task ApplyAsync(
+        RecoveryStepInput input,
+        FencedSession candidate,
+        Action throwIfPointless,
+        CancellationToken cancellationToken
+    )
+    {
         var conditions = new WaitConditions(
             () => IsReadyAsync(input.Plan!.Alternative, cancellationToken),
             throwIfPointless
@@ -116,9 +175,9 @@ public sealed class CandidateCatchUp(
                 await applier.ForReceivedAsync(session, conditions, cancellationToken);
                 await session.StopReplicationAsync(cancellationToken);
                 await session.RepointAsync(step.Source!.Value, new RepointOptions(), cancellationToken);
-                await session.StartReplicationAsync(cancellationToken);
+                await StartAsync(session, cancellationToken);
                 await applier.ForGtidSetAsync(session, step.GtidSet, step.Source!.Value, conditions, cancellationToken);
-                await session.StopReceiverAsync(cancellationToken);
+                await StopAsync(session, cancellationToken);
             },
             cancellationToken
         );

@@ -1,3 +1,5 @@
+using Ham4Db.Core.Planning;
+
 namespace Ham4Db.Functions.Recovery.Failover;
 
 /// <summary>The orchestration of a failover: prepare, demote, promote and repoint, or else undo.</summary>
@@ -60,7 +62,14 @@ internal sealed class FailoverFlow(RecoveryRun run, RecoveryStepInput input, Rec
         var (result, promotion) = await run.StepAsync<PromotionResult>(DurableNames.PromoteCandidate, step);
         if (result.IsDone)
         {
-            return await run.RepointAsync(step, _outcome, promotion!.Repointed);
+            var plan = step.Plan!;
+            if (promotion!.PossibleLoss is { } doubt)
+            {
+                plan = plan with { Loss = plan.Loss with { Verdict = LossVerdict.Possible, Description = doubt } };
+            }
+
+            _outcome = _outcome with { Plan = plan, PromotedAtXid = promotion.PromotedAtXid };
+            return await run.RepointAsync(step with { Plan = plan }, _outcome, promotion.Repointed);
         }
 
         _outcome = _outcome.With(result.Reason);

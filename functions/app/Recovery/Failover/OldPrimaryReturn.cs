@@ -26,8 +26,8 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
                 continue;
             }
 
-            var isIntact = await IsIntactAsync(input, time.GetElapsedTime(started), cancellationToken);
-            if (isIntact)
+            var state = await ExamineAsync(input, time.GetElapsedTime(started), cancellationToken);
+            if (state == ReturnedState.Intact)
             {
                 return;
             }
@@ -53,11 +53,15 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
         return mayBeBack ? await engines.For(old).PingAsync(old, Evidence.Patient, cancellationToken) : answer;
     }
 
-    /// <summary>Whether the old primary answers and has everything that its replicas have received.</summary>
+    /// <summary>Compares the old primary with its replicas.</summary>
     /// <param name="input">The failover.</param>
     /// <param name="waited">How long the caller has waited since the failover was decided.</param>
     /// <param name="cancellationToken">Stops the probes.</param>
-    public async Task<bool> IsIntactAsync(RecoveryStepInput input, TimeSpan waited, CancellationToken cancellationToken)
+    public async Task<ReturnedState> ExamineAsync(
+        RecoveryStepInput input,
+        TimeSpan waited,
+        CancellationToken cancellationToken
+    )
     {
         var topology = await reader.ProbeAsync(
             input.Ticket.ClusterId,
@@ -66,19 +70,19 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
             cancellationToken
         );
         var away = input.Request.Outage is { IsProcessDown: false } outage ? outage.Duration + waited : (TimeSpan?)null;
-        return IsIntact(topology, input.Plan!.OldPrimary, away);
-    }
-
-    private static bool IsIntact(ClusterTopology topology, InstanceKey key, TimeSpan? away)
-    {
-        if (topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true } old)
+        if (topology.Members.GetValueOrDefault(input.Plan!.OldPrimary) is not { IsLastCheckValid: true } old)
         {
-            return false;
+            return ReturnedState.Unknown;
+        }
+
+        if (OlderState.HasLostTransactions(topology, old, input.Request.PrimaryStartedAt))
+        {
+            return ReturnedState.Outdated;
         }
 
         // Without GTIDs, only a server that has not restarted is known to have lost nothing.
         var isComparable =
             old.Snapshot.GtidKind != GtidKind.None || TimeSpan.FromSeconds(old.Snapshot.UptimeSeconds) > away;
-        return isComparable && !OlderState.HasLostTransactions(topology, old);
+        return isComparable ? ReturnedState.Intact : ReturnedState.Unknown;
     }
 }

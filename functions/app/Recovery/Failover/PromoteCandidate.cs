@@ -1,3 +1,4 @@
+using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Inventory;
@@ -19,6 +20,7 @@ public sealed class PromoteCandidate(
     RecoveryTimeline timeline,
     CandidateCatchUp catchUp,
     OldPrimaryReturn oldPrimary,
+    ReplayCheck replay,
     PromotionOutcomes promotions
 )
 {
@@ -41,8 +43,15 @@ public sealed class PromoteCandidate(
             );
             try
             {
-                await PromoteAsync(input, claim, cancellationToken);
-                return PromotionResult.Promoted with { Repointed = await TryRepointAsync(input, context) };
+                var xid = await PromoteAsync(input, claim, cancellationToken);
+                var repointed = await TryRepointAsync(input, context);
+                var doubt = await replay.FindDoubtAsync(input, cancellationToken);
+                return PromotionResult.Promoted with
+                {
+                    Repointed = repointed,
+                    PossibleLoss = doubt,
+                    PromotedAtXid = xid,
+                };
             }
             catch (RecoverySupersededException exception)
             {
@@ -91,7 +100,12 @@ public sealed class PromoteCandidate(
         }
     }
 
-    private async Task PromoteAsync(RecoveryStepInput input, PrimaryClaim claim, CancellationToken cancellationToken)
+    /// <returns>The value of <see cref="PromotionResult.PromotedAtXid"/>.</returns>
+    private async Task<long?> PromoteAsync(
+        RecoveryStepInput input,
+        PrimaryClaim claim,
+        CancellationToken cancellationToken
+    )
     {
         var plan = input.Plan!;
         await using var candidate = await sessions.OpenAsync(input.Ticket, plan.Candidate!.Value, cancellationToken);
@@ -100,6 +114,7 @@ public sealed class PromoteCandidate(
         var isDone =
             wasBegun
             && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken);
+        long? xid = null;
         if (isDone)
         {
             await candidate.EnsureInChargeAsync(cancellationToken);
@@ -108,17 +123,45 @@ public sealed class PromoteCandidate(
         {
             await claim.TakenAsync();
             await GetReadyAsync(input, candidate, claim, wasBegun, cancellationToken);
-            await CheckOldPrimaryAsync(input, wasBegun, cancellationToken);
+            var returned = await CheckOldPrimaryAsync(input, wasBegun, cancellationToken);
+            xid = await CheckReplayAsync(input, candidate, returned, cancellationToken);
             await candidate.ChangeAsync(
                 RecoveryTimeline.Promote,
                 $"Promote {candidate.Key}: reset replication and make it writable.",
-                session => PromotionSequence.RunAsync(session, plan, claim, cancellationToken),
+                session =>
+                    promotions.CompleteAsync(
+                        session.Key,
+                        PromotionSequence.RunAsync(session, plan, claim, cancellationToken),
+                        cancellationToken
+                    ),
                 cancellationToken
             );
         }
 
         await PromotionSequence.PublishAsync(store, plan, cancellationToken);
         await fence.ResumeEventsAsync(input.Ticket, candidate, cancellationToken);
+        return xid;
+    }
+
+    private async Task<long?> CheckReplayAsync(
+        RecoveryStepInput input,
+        FencedSession candidate,
+        ReturnedState returned,
+        CancellationToken cancellationToken
+    )
+    {
+        if (candidate.Key.Engine != DatabaseEngine.PostgreSql)
+        {
+            return null;
+        }
+
+        var snapshot = await candidate.Session.ProbeAsync(cancellationToken);
+        if (returned == ReturnedState.Outdated || input.Request.Code == AnalysisCode.OutdatedPrimary)
+        {
+            await replay.RunAsync(input, snapshot, cancellationToken);
+        }
+
+        return snapshot.IsReplica ? snapshot.XidMark?.Next : null;
     }
 
     private async Task GetReadyAsync(
@@ -199,17 +242,21 @@ public sealed class PromoteCandidate(
     }
 
     // The old primary may have returned since it was found dead, especially before a second run.
-    private async Task CheckOldPrimaryAsync(RecoveryStepInput input, bool wasBegun, CancellationToken cancellationToken)
+    private async Task<ReturnedState> CheckOldPrimaryAsync(
+        RecoveryStepInput input,
+        bool wasBegun,
+        CancellationToken cancellationToken
+    )
     {
         var old = input.Plan!.OldPrimary;
         var answer = await oldPrimary.PingAsync(input.Request, input.PreparedBy, cancellationToken);
-        if (answer.IsWritable == false && !input.Request.ReplacesLiving && !wasBegun)
+        var state =
+            answer.IsWritable is null || input.Request.ReplacesLiving
+                ? ReturnedState.Unknown
+                : await oldPrimary.ExamineAsync(input, TimeSpan.Zero, cancellationToken);
+        if (state == ReturnedState.Intact && answer.IsWritable == false && !wasBegun)
         {
-            var isIntact = await oldPrimary.IsIntactAsync(input, TimeSpan.Zero, cancellationToken);
-            if (isIntact)
-            {
-                throw KeepsRole(old);
-            }
+            throw KeepsRole(old);
         }
 
         if (answer is { IsAlive: true, IsWritable: null } && !input.Request.ReplacesLiving)
@@ -221,10 +268,10 @@ public sealed class PromoteCandidate(
 
         if (answer.IsWritable != true)
         {
-            return;
+            return state;
         }
 
-        if (!input.Request.ReplacesLiving)
+        if (!input.Request.ReplacesLiving && state != ReturnedState.Outdated)
         {
             throw new RecoverySupersededException($"{old} answers again and accepts writes; nobody was promoted.");
         }
@@ -236,6 +283,7 @@ public sealed class PromoteCandidate(
             $"{old} is back and writable: make it read-only before another is promoted.",
             cancellationToken
         );
+        return state;
     }
 
     private static RecoverySupersededException KeepsRole(InstanceKey old) =>

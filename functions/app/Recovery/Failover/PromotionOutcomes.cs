@@ -8,8 +8,37 @@ namespace Ham4Db.Functions.Recovery.Failover;
 /// Finds out what became of a promotion that did not report success. Only after <see cref="StepOutcome.NotDone"/> may
 /// the old primary be reopened. The answer comes from the timeline and the server, so any manager gets the same one.
 /// </summary>
-public sealed class PromotionOutcomes(EngineRegistry engines, FencedSessionFactory sessions, FleetStore store)
+public sealed class PromotionOutcomes(
+    EngineRegistry engines,
+    FencedSessionFactory sessions,
+    FleetStore store,
+    TimeProvider time
+)
 {
+    private static readonly TimeSpan LongestPromotion = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>
+    /// Awaits a promotion. PostgreSQL first replays its whole archive and cannot be called back, so after a timeout the
+    /// candidate's role decides, for as long as the candidate answers.
+    /// </summary>
+    public async Task CompleteAsync(InstanceKey candidate, Task promoting, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await promoting;
+        }
+        catch (InstanceOperationException exception)
+            when (exception.MayStillHappen && candidate.Engine == DatabaseEngine.PostgreSql)
+        {
+            var isPromoted = await BecomesWritableAsync(candidate, cancellationToken);
+            if (!isPromoted)
+            {
+                throw;
+            }
+        }
+    }
+
     /// <summary>The outcome of the promotion of one candidate.</summary>
     public async Task<StepOutcome> ResolveAsync(
         FencingToken ticket,
@@ -44,6 +73,21 @@ public sealed class PromotionOutcomes(EngineRegistry engines, FencedSessionFacto
     {
         var answer = await engines.For(candidate).PingAsync(candidate, Evidence.Patient, cancellationToken);
         return answer.Failure is { Kind: ProbeFailureKind.Refused } or { IsDown: true };
+    }
+
+    private async Task<bool> BecomesWritableAsync(InstanceKey candidate, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        while (true)
+        {
+            var answer = await engines.For(candidate).PingAsync(candidate, Evidence.Patient, cancellationToken);
+            if (answer.IsWritable != false || time.GetElapsedTime(started) > LongestPromotion)
+            {
+                return answer.IsWritable == true;
+            }
+
+            await Task.Delay(Pause, time, cancellationToken);
+        }
     }
 
     private static bool WasRefused(RecoveryStepRecord step) =>

@@ -14,8 +14,11 @@ public sealed record PromotionResult(string Error, bool MayTryAnother, bool MayB
     /// <summary>How the replicas fared that moved meanwhile; null when they have not moved yet.</summary>
     public RepointResult? Repointed { get; init; }
 
-    /// <summary>Why a switchover may have lost commits although its plan ruled that out; otherwise null.</summary>
+    /// <summary>Why the recovery may have lost commits although its plan ruled that out; otherwise null.</summary>
     public string? PossibleLoss { get; init; }
+
+    /// <summary>PostgreSQL: the successor had replayed the commit of no transaction from this ID on; null if unknown.</summary>
+    public long? PromotedAtXid { get; init; }
 
     /// <summary>The report of a promotion that is not known to be done. No other candidate may follow an unknown one.</summary>
     public static PromotionResult Of(StepResult result, bool mayTryAnother = false)

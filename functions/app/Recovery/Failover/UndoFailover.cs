@@ -68,16 +68,17 @@ public sealed class UndoFailover(
             problems.Add($"The cluster has no writable instance: {old} cannot be reached and no other was promoted.");
         }
         else if (
-            primary.Snapshot.IsReadOnly
-            && !input.Request.ReplacesLiving
-            && OlderState.HasLostTransactions(topology, primary)
+            !input.Request.ReplacesLiving
+            && OlderState.HasLostTransactions(topology, primary, input.Request.PrimaryStartedAt)
         )
         {
             // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.
             return new UndoResult(
                 MayHaveSuccessor: true,
                 [
-                    $"{old} has returned without transactions that its replicas have, and stays read-only. Force a failover.",
+                    primary.Snapshot.IsReadOnly
+                        ? $"{old} has returned without transactions that its replicas have, and stays read-only. Force a failover."
+                        : $"{old} has returned without transactions that its replicas have, and accepts writes. Force a failover.",
                 ]
             );
         }

@@ -17,8 +17,8 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
     /// <param name="primary">The cluster's primary.</param>
     /// <param name="hasRestarted">Whether it has started since it was the primary.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    /// <returns>The position, and whether what it wrote itself and has lost may follow there; or what it has alone, in words and, if they could be counted, as a number of transactions.</returns>
-    public async Task<(BinlogCoordinates? Position, bool MayLackOwn, string OwnLog, int? OwnCount)> FindAsync(
+    /// <returns>The position, and whether what it wrote itself and has lost may follow there; or what it has alone, in words and, if that is proven, as an amount of transactions.</returns>
+    public async Task<(BinlogCoordinates? Position, bool MayLackOwn, string OwnLog, string Lost)> FindAsync(
         string uid,
         IInstanceSession old,
         InstanceKey primary,
@@ -36,26 +36,48 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
         {
             if (own == 0)
             {
-                return (known.SecondPosition, false, "", 0);
+                return (known.SecondPosition, false, "", "");
             }
             var end = (await old.ProbeAsync(cancellationToken)).BinlogPosition;
-            return (null, false, $"{own} changes in its binary log from {known.FirstPosition} to {end}", own);
+            return (null, false, $"{own} changes in its binary log from {known.FirstPosition} to {end}", Amount(own));
         }
 
         // The role has gone on to another since, or its log is shorter than what the successor got of it.
         try
         {
-            return ((await matching.MatchAsync(old, primary, cancellationToken)).Position, true, "", 0);
+            return ((await matching.MatchAsync(old, primary, cancellationToken)).Position, true, "", "");
         }
         catch (InstanceOperationException exception)
         {
+            var written = hasRestarted ? await CountSinceStartAsync(old, cancellationToken) : null;
+            if (written is > 0)
+            {
+                return (
+                    null,
+                    false,
+                    $"{written} changes that it logged after its restart",
+                    $"At least {Amount(written.Value)}"
+                );
+            }
+
             return (
                 null,
                 false,
                 $"it cannot be told what, because neither GTID nor Pseudo-GTID tells where it goes on: {exception.Message.TrimEnd('.')}",
-                null
+                ""
             );
         }
+    }
+
+    private static string Amount(int count) => count == 1 ? "1 transaction" : $"{count} transactions";
+
+    // The newest log began at the restart or later, when the successor no longer replicated from this server.
+    private async Task<int?> CountSinceStartAsync(IInstanceSession old, CancellationToken cancellationToken)
+    {
+        var snapshot = await old.ProbeAsync(cancellationToken);
+        return snapshot is { IsReplica: false, BinlogPosition: { IsEmpty: false } end }
+            ? await CountOwnAsync(old, new BinlogCoordinates(end.File, 0), cancellationToken)
+            : null;
     }
 
     // Every start begins a new log. Has this one the same number, then the server came back from a copy older than the one that was known, and writes other things under the same names.

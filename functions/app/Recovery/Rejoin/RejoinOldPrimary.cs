@@ -30,6 +30,8 @@ public sealed class RejoinOldPrimary(
     /// <summary>Bound for the wait for one that is set back on its host, outside a recovery; it goes on, and is waited for again.</summary>
     public static readonly TimeSpan SetBackWait = TimeSpan.FromMinutes(10);
 
+    private const string Uncounted = "At least 1 transaction";
+
     // Meanwhile the cluster can have no other recovery.
     private static readonly TimeSpan ShortSetBackWait = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan JustBefore = TimeSpan.FromMilliseconds(500);
@@ -172,7 +174,10 @@ public sealed class RejoinOldPrimary(
                     key,
                     $"{key} runs as a primary and stays read-only. {setBack.WhyNot(key)}{copy}",
                     errant
-                );
+                )
+                {
+                    Lost = await ProveLossAsync(old, mine, primary, demotion, cancellationToken),
+                };
             }
 
             if (errant.Length > 0)
@@ -243,6 +248,26 @@ public sealed class RejoinOldPrimary(
         return began.Length == 0 ? "" : OlderState.UsedAgain(mine, began, demotion.PromotedAt);
     }
 
+    // The unsent commits of a synchronous primary were never acknowledged, and it has had no standby since.
+    private async Task<string> ProveLossAsync(
+        IInstanceSession old,
+        InstanceSnapshot mine,
+        InstanceKey primary,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
+    {
+        if (demotion.WasLossless && ClusterTopology.CommitsWait(mine))
+        {
+            return "";
+        }
+
+        var hasRestarted = await HasRestartedAsync(mine, demotion, cancellationToken);
+        long?[] forks = [demotion.PromotedAtXid, hasRestarted ? mine.XidMark?.Next : null];
+        var isProven = forks.Min() is { } fork && await old.HasOwnCommitsAsync(primary, fork, cancellationToken);
+        return isProven ? Uncounted : "";
+    }
+
     // MariaDB names only the newest transaction of each domain, so the count starts where the successor was promoted.
     private static string CountLost(InstanceSnapshot old, string errant, DemotedInstance demotion)
     {
@@ -254,7 +279,7 @@ public sealed class RejoinOldPrimary(
 
         var count =
             demotion.PromotedAt.Length == 0 ? 0 : lost.CountBeyond(GtidSet.Parse(old.GtidKind, demotion.PromotedAt));
-        return count > 0 ? lost.Amount(count) : "At least 1 transaction";
+        return count > 0 ? lost.Amount(count) : Uncounted;
     }
 
     // Where the primary that was replaced began is of interest only if it has begun anew since.
@@ -402,9 +427,9 @@ public sealed class RejoinOldPrimary(
             return new RejoinReport(old.Key, "", "");
         }
 
-        var (position, mayLackOwn, own, ownCount) =
+        var (position, mayLackOwn, own, lost) =
             isFetching && mine.Replication?.Source == theirs.Key
-                ? (mine.Replication.Executed, true, "", 0)
+                ? (mine.Replication.Executed, true, "", "")
                 : await byPosition.FindAsync(
                     ticket.Uid,
                     old,
@@ -421,7 +446,7 @@ public sealed class RejoinOldPrimary(
             )
             {
                 OwnLog = own,
-                Lost = ownCount is { } count ? $"{count} transaction{(count == 1 ? "" : "s")}" : "",
+                Lost = lost,
             };
         }
 

@@ -157,6 +157,23 @@ public sealed class RejoinReplica(
             return;
         }
 
+        // A PostgreSQL standby keeps the WAL that it has received, and may be delayed for hours.
+        if (replica.Key.Engine != DatabaseEngine.PostgreSql)
+        {
+            await DrainAsync(replica, status, cancellationToken);
+        }
+
+        await replica.StopReplicationAsync(cancellationToken);
+        await replica.RepointAsync(primary, new RepointOptions(), cancellationToken);
+        await replica.StartReplicationAsync(cancellationToken);
+    }
+
+    private static async Task DrainAsync(
+        IInstanceSession replica,
+        ReplicationStatus status,
+        CancellationToken cancellationToken
+    )
+    {
         await replica.StopReceiverAsync(cancellationToken);
         // MariaDB goes on from what is applied, and throws away what it has received when it starts: an applier that was stopped is not waited for.
         var isStopped =
@@ -172,8 +189,5 @@ public sealed class RejoinReplica(
                 $"it did not apply what it had received within {ApplyTimeout.TotalMinutes:F0} min"
             );
         }
-        await replica.StopReplicationAsync(cancellationToken);
-        await replica.RepointAsync(primary, new RepointOptions(), cancellationToken);
-        await replica.StartReplicationAsync(cancellationToken);
     }
 }

@@ -70,6 +70,10 @@ public sealed class ReplicaMover(
                     IsLost: false
                 );
             }
+            catch (InstanceOperationException exception) when (exception.MayStillHappen)
+            {
+                return new MoveResult(Explain(step, exception), IsLost: false);
+            }
             catch (InstanceOperationException exception)
             {
                 return new MoveResult(

@@ -146,6 +146,7 @@ public sealed class RecoveryTrigger(
             Kind = kind,
             Code = finding.Code,
             Primary = finding.Instance,
+            PrimaryStartedAt = topology.Members[finding.Instance].Snapshot.StartedAt,
             Replicas = [.. topology.ReplicasOf(finding.Instance).Select(r => r.Key)],
             Witnesses = [.. topology.ReplicasOf(finding.Instance).Where(Witnesses.CannotConnect).Select(r => r.Key)],
             SeenBy = Evidence.ThisProcess,

@@ -415,6 +415,8 @@ export interface components {
             isDiverged?: boolean;
             /** @description It answers on open connections, and the periodic check could not open a new one. */
             refusesNewConnections?: boolean;
+            isReceiverStalled?: boolean;
+            ignoresOtherManager?: boolean;
             /** @description The timeout that a distant server needs; zero if the usual timeouts suffice. */
             patience?: string;
             /** @description It is unreachable, and may have run for a while after Snapshot with other settings. */
@@ -635,6 +637,7 @@ export interface components {
             at?: string;
             /** @description What the new primary had when it was promoted; empty when unknown. */
             promotedAt?: string;
+            promotedAtXid?: null | number;
             /** @description Transactions that it has and the new primary lacks; null while unknown, empty for none. */
             errantGtidSet?: string | null;
             /** @description Whose replication filters left out rows that the new primary lacks for that and this one may have; null for nobody. */
@@ -1260,6 +1263,8 @@ export interface components {
             executedGtidSet?: string;
             /** @description What its binary logs no longer hold. */
             purgedGtidSet?: string;
+            binlogState?: string;
+            otherManager?: string;
             /** @description Pseudo-GTID entries are written in its cluster: DetectPseudoGTIDQuery says so, or we write them ourselves. */
             usesPseudoGtid?: boolean;
             /** @description The channel on which it follows its cluster, or else its default channel; null if it has neither. */
@@ -2062,6 +2067,7 @@ export interface components {
             options?: components["schemas"]["ChannelOptions"] | null;
             /** @description Whether it is physical replication, where the position in the write-ahead log says everything. */
             usesWal?: boolean;
+            usesArchive?: boolean;
             /** @description Whether the replica finds its place in the log of a source by itself. */
             usesGtid?: boolean;
             /** @description By which notation it does so. */

@@ -62,6 +62,7 @@ export const findings = {
   'problem.last_check_invalid': 'does not answer',
   'problem.not_recently_checked': 'not probed for a while',
   'problem.not_replicating': 'does not replicate',
+  'problem.not_receiving': 'receives nothing',
   'problem.replication_lag': 'lags',
   'problem.errant_gtid': 'errant transactions',
   'problem.group_replication_member_not_online': 'not online in its group',

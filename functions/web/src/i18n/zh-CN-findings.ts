@@ -63,6 +63,7 @@ export const findingsZhCN: Record<keyof typeof findings, string> = {
   'problem.last_check_invalid': '没有应答',
   'problem.not_recently_checked': '一段时间未被探测',
   'problem.not_replicating': '复制已停止',
+  'problem.not_receiving': '未收到数据',
   'problem.replication_lag': '复制延迟',
   'problem.errant_gtid': '多余事务（errant）',
   'problem.group_replication_member_not_online': '在复制组中不在线',

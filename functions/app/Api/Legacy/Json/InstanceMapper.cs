@@ -102,7 +102,7 @@ internal static class InstanceMapper
             ElapsedDowntime = member.Downtime is { } begun ? LegacyTime.Nanoseconds(view.Now - begun.BeginsAt) : 0,
             UnresolvedHostname = member.VirtualHost,
             AllowTLS = replication is { UsesTls: true },
-            Problems = instance.Problems,
+            Problems = [.. instance.Problems.Where(problem => problem != KnownInstance.NotReceiving)],
             LastDiscoveryLatency = LegacyTime.Nanoseconds(snapshot.ProbeDuration),
             ReplicationGroupName = snapshot.GroupName,
             ReplicationGroupIsSinglePrimary = snapshot.GroupMemberRole.Length > 0,

@@ -21,6 +21,7 @@ internal static class StoredHealth
             new HealthFacts(view.Topology, view.Findings)
             {
                 IsStale = view.IsStale,
+                IsDetached = view.DetachedSince is not null,
                 IsRecovering = view.State.ActiveRecovery is not null,
                 ReasonableLagSeconds = view.Options.ReasonableReplicationLagSeconds,
                 Candidate = view.Record.Outlook?.Candidate,

@@ -128,7 +128,7 @@ internal sealed class DesiredStateEndpoints(
         {
             _ when setsDurability && primary.Key.Engine == DatabaseEngine.OpenGauss =>
                 "Ham4Db does not change the settings of openGauss.",
-            { Acknowledgers: not null } when ObserveOnly.Applies(options, topology) => ObserveOnly.Reason,
+            { Acknowledgers: not null } when ObserveOnly.Explain(options, topology) is { } reason => reason,
             { Acknowledgers: > 0 } when !primary.SemiSync.IsAvailable =>
                 $"{primary.Key} has no semi-synchronous plugin loaded.",
             { Acknowledgers: > 1 } when primary.Flavor == ServerFlavor.MariaDb =>
