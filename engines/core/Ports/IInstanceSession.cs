@@ -49,6 +49,9 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <summary>Stops the receiver only, so that what was received is still applied; an applier that stands still without an error is started for that.</summary>
     Task StopReceiverAsync(CancellationToken cancellationToken);
 
+    /// <summary>Like <see cref="StopReceiverAsync"/>, but does not wait for a standby to reach the end of its WAL archive.</summary>
+    Task StopStreamingAsync(CancellationToken cancellationToken) => StopReceiverAsync(cancellationToken);
+
     /// <summary>Starts both replication threads and waits until they run or report an error.</summary>
     Task StartReplicationAsync(CancellationToken cancellationToken);
 

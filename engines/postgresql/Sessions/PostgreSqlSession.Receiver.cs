@@ -21,7 +21,10 @@ internal sealed partial class PostgreSqlSession
     private static readonly TimeSpan SenderPatience = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
-    public async Task StopReplicationAsync(CancellationToken cancellationToken)
+    public Task StopReplicationAsync(CancellationToken cancellationToken) => StopStreamingAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public async Task StopStreamingAsync(CancellationToken cancellationToken)
     {
         var facts = await ReadFactsAsync(cancellationToken);
         if (facts.IsInRecovery)
@@ -35,7 +38,7 @@ internal sealed partial class PostgreSqlSession
     /// <remarks>The position is final only at the end of the archive. A standby whose replay is held back is not waited for.</remarks>
     public async Task StopReceiverAsync(CancellationToken cancellationToken)
     {
-        await StopReplicationAsync(cancellationToken);
+        await StopStreamingAsync(cancellationToken);
         var facts = await ReadFactsAsync(cancellationToken);
         if (
             facts

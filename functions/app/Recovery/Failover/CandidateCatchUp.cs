@@ -72,12 +72,6 @@ public sealed class CandidateCatchUp(
         }
     }
 
-    // A PostgreSQL candidate need not reach the end of its archive first, because its promotion replays the rest.
-    private static Task StopAsync(IInstanceSession session, CancellationToken cancellationToken) =>
-        session.Key.Engine == DatabaseEngine.PostgreSql
-            ? session.StopReplicationAsync(cancellationToken)
-            : session.StopReceiverAsync(cancellationToken);
-
     private async Task ApplyAsync(
         RecoveryStepInput input,
         FencedSession candidate,
@@ -177,7 +171,7 @@ public sealed class CandidateCatchUp(
                 await session.RepointAsync(step.Source!.Value, new RepointOptions(), cancellationToken);
                 await StartAsync(session, cancellationToken);
                 await applier.ForGtidSetAsync(session, step.GtidSet, step.Source!.Value, conditions, cancellationToken);
-                await StopAsync(session, cancellationToken);
+                await session.StopStreamingAsync(cancellationToken);
             },
             cancellationToken
         );

@@ -128,7 +128,7 @@ internal sealed class SiblingMoves
             await replica.ChangeAsync(
                 RecoveryTimeline.StopReceiver,
                 $"Stop {replica.Key} receiving from {_plan.OldPrimary}.",
-                session => session.StopReceiverAsync(_cancellationToken),
+                session => session.StopStreamingAsync(_cancellationToken),
                 _cancellationToken
             );
             sibling.IsStopped.SetResult(true);
