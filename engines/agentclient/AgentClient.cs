@@ -165,7 +165,10 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
                 {
                     throw new InstanceOperationException(
                         $"The agent at {agent} failed to run {NameOf(last)}: {AgentFailures.Clean(last.Message)}"
-                    );
+                    )
+                    {
+                        MayStillHappen = last.MayStillHappen,
+                    };
                 }
             }
             catch (InstanceUnreachableException exception)

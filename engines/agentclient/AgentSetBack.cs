@@ -1,4 +1,5 @@
 using System.Globalization;
+using Grpc.Core;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.OpenGaussAgent.Protocol;
@@ -21,7 +22,12 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
     protected AgentClient Client => client;
 
     /// <inheritdoc/>
-    public virtual bool BringsBackWhatIsDown => false;
+    public virtual Task HoldAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public virtual Task ReleaseAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 
     /// <inheritdoc/>
     public virtual string? WhyNot(InstanceKey key) =>
@@ -60,13 +66,22 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         var isUnderWay =
             instance.HalfBuilt || status is OperationStatus.OperationRunning or OperationStatus.OperationInterrupted;
         var isStopped = instance.Fenced && (!instance.Process.Alive || instance.WalEnd is not null);
-        return new SetBackState(isStopped, isUnderWay, IsStandby(instance), failures);
+        return new SetBackState(isStopped, isUnderWay, IsStandby(instance), failures)
+        {
+            RejoinsWhileDown = engine == Engine.Opengauss || instance.CanDemote,
+        };
     }
 
     /// <inheritdoc/>
     // Twice is as once, so that each time may have an id of its own: somebody may have lifted the fence in between.
     public Task StopAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken) =>
-        ActAsync(key, order, new ActRequest { Action = Action.Fence }, StopTime, cancellationToken);
+        ActAsync(
+            key,
+            order,
+            new ActRequest { Action = Action.Fence, Role = Role.Standby },
+            StopTime,
+            cancellationToken
+        );
 
     /// <inheritdoc/>
     public abstract Task<OwnTransactions> ReadOwnAsync(
@@ -77,7 +92,7 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
     );
 
     /// <inheritdoc/>
-    public virtual async Task FollowAsync(
+    public virtual async Task<IReadOnlyList<string>> FollowAsync(
         InstanceKey key,
         InstanceKey source,
         SetBackOrder order,
@@ -88,14 +103,30 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         var agent = AgentOf(key);
         var request = BuildFrom(source);
         // By what differs since the logs part would leave out what differs before.
-        if (order.StartedBehind)
+        if (order.StartedBehind || order.NeedsFullCopy)
         {
             request.BuildMode = BuildMode.BuildFull;
         }
         (request.OperationId, _, _) = await FindBuildAsync(agent, order, cancellationToken);
         (request.Epoch, request.Reason) = ((ulong)order.Epoch, order.Reason);
-        await client.ActAsync(agent, request, limit, progress: null, cancellationToken);
+        Operation operation;
+        try
+        {
+            operation = await client.ActAsync(agent, request, limit, progress: null, cancellationToken);
+        }
+        catch (InstanceOperationException exception)
+            when (exception.InnerException is RpcException { StatusCode: StatusCode.AlreadyExists })
+        {
+            // The build was begun in the other mode, for a state that it has changed since.
+            request.BuildMode = request.BuildMode == BuildMode.BuildFull ? BuildMode.BuildAuto : BuildMode.BuildFull;
+            operation = await client.ActAsync(agent, request, limit, progress: null, cancellationToken);
+        }
+
+        return [.. operation.Warnings.Select(AgentFailures.Clean)];
     }
+
+    /// <summary>Whether an agent has registered for an instance, even if it is silent now.</summary>
+    public bool HasAgent(InstanceKey key) => directory.Find(key) is not null;
 
     /// <summary>The build that makes an instance follow a source.</summary>
     protected virtual ActRequest BuildFrom(InstanceKey source) =>
@@ -107,7 +138,7 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         };
 
     /// <summary>Whether an instance is a standby already, or will be one when it is started.</summary>
-    protected virtual bool IsStandby(Instance instance) => instance.Role == Role.Standby;
+    protected virtual bool IsStandby(Instance instance) => instance is { Role: Role.Standby, Fenced: false };
 
     /// <summary>What the agent says of an instance.</summary>
     protected Task<Instance> DescribeAsync(InstanceKey key, CancellationToken cancellationToken) =>

@@ -30,6 +30,13 @@ internal static partial class Log
     public static partial void SlotDropped(ILogger logger, InstanceKey key, string slot);
 
     [LoggerMessage(
+        4120,
+        LogLevel.Warning,
+        "{Key}: retains no WAL for its former primary, which may need a base backup: {Reason}"
+    )]
+    public static partial void WalNotRetained(ILogger logger, InstanceKey key, string reason);
+
+    [LoggerMessage(
         4106,
         LogLevel.Information,
         "{Key}: the replication slot '{Slot}' of a standby that has moved may still be there: {Reason}"

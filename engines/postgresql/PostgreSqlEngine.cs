@@ -51,6 +51,7 @@ public sealed class PostgreSqlEngine(
             if (setBack is PostgreSqlSetBack { AdmitAsync: null } own)
             {
                 own.AdmitAsync = AdmitAsync;
+                own.FinishAsync = FinishRejoinAsync;
             }
             return setBack;
         }
@@ -106,7 +107,10 @@ public sealed class PostgreSqlEngine(
 
     /// <inheritdoc/>
     public Task WithdrawFenceAsync(InstanceKey key, CancellationToken cancellationToken) =>
-        Link(key).WithdrawFenceAsync(options.ConnectTimeout, cancellationToken);
+        Task.WhenAll(
+            Link(key).WithdrawFenceAsync(options.ConnectTimeout, cancellationToken),
+            (setBack as PostgreSqlSetBack)?.UnfencePrimaryAsync(key, cancellationToken) ?? Task.CompletedTask
+        );
 
     /// <inheritdoc/>
     public async Task<IInstanceSession> OpenSessionAsync(
@@ -151,12 +155,22 @@ public sealed class PostgreSqlEngine(
             new StandbyLookup(other => Link(other).Memory, _opener),
             _cleaner,
             Link(key).WithdrawFenceAsync
-        );
+        )
+        {
+            HasAgent = other => setBack is PostgreSqlSetBack own && own.HasAgent(other),
+        };
 
     private async Task AdmitAsync(InstanceKey source, string standby, CancellationToken cancellationToken)
     {
         await using var session = await OpenAsync(source, options.ConnectTimeout, cancellationToken);
         await session.AdmitAsync(standby, cancellationToken);
+    }
+
+    private async Task FinishRejoinAsync(InstanceKey source, InstanceKey standby, CancellationToken cancellationToken)
+    {
+        await using var there = await OpenAsync(standby, options.ConnectTimeout, cancellationToken);
+        await using var session = await OpenAsync(source, options.ConnectTimeout, cancellationToken);
+        await session.FinishRejoinAsync(there, cancellationToken);
     }
 
     // A source that was down is back with slots of standbys that have moved meanwhile.
@@ -189,6 +203,10 @@ public sealed class PostgreSqlEngine(
         {
             var snapshot = await _probe.RunAsync(connection, link.Key, link.Memory, timeout, cancellationToken);
             CleanSlotsAt(link.Memory);
+            if (link.Memory.HasOvergrownRetention)
+            {
+                _cleaner.BeginLimitingRetention(link.Key);
+            }
             return snapshot;
         }
         finally

@@ -167,7 +167,12 @@ internal sealed class ActionRunner(
         }
         catch (Exception e) when (e is ActionFailedException or IOException or UnauthorizedAccessException)
         {
-            desk.End(request.OperationId, OperationStatus.OperationFailed, e.Message);
+            desk.End(
+                request.OperationId,
+                OperationStatus.OperationFailed,
+                e.Message,
+                e is ActionFailedException { MayStillHappen: true }
+            );
             Log.Failed(logger, request.Action, request.OperationId, e.Message);
         }
         catch (Exception e)
@@ -180,7 +185,7 @@ internal sealed class ActionRunner(
 
     private async Task DoAsync(ActRequest request, CancellationToken stopping)
     {
-        var progress = new OperationProgress(desk, request.OperationId);
+        var progress = new OperationProgress(desk, request.OperationId, logger);
         switch (request.Action)
         {
             case Action.Resume:
@@ -197,6 +202,10 @@ internal sealed class ActionRunner(
                 break;
             case Action.Unfence:
                 desk.SetFence(null);
+                if (database.CanDemote)
+                {
+                    await database.ActAsync(request, progress, stopping);
+                }
                 break;
             default:
                 await database.ActAsync(request, progress, stopping);

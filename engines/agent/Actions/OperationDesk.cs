@@ -210,6 +210,18 @@ internal sealed class OperationDesk
         }
     }
 
+    public void Warn(string id, string message)
+    {
+        lock (_lock)
+        {
+            if (_running?.OperationId == id)
+            {
+                _running.Warnings.Add(message);
+                Change();
+            }
+        }
+    }
+
     public void SetWalEnd(string id, WalEnd end)
     {
         lock (_lock)
@@ -234,7 +246,10 @@ internal sealed class OperationDesk
     {
         lock (_lock)
         {
-            Save(_state with { HalfBuiltBy = id });
+            if (_state.HalfBuiltBy != id)
+            {
+                Save(_state with { HalfBuiltBy = id });
+            }
         }
     }
 
@@ -250,7 +265,7 @@ internal sealed class OperationDesk
         }
     }
 
-    public void End(string id, OperationStatus status, string message)
+    public void End(string id, OperationStatus status, string message, bool mayStillHappen = false)
     {
         lock (_lock)
         {
@@ -259,6 +274,7 @@ internal sealed class OperationDesk
                 return;
             }
             _running.Status = status;
+            _running.MayStillHappen = mayStillHappen;
             _running.Message = message;
             _running.EndedAtUnixMs = Now;
             Change();

@@ -1,12 +1,19 @@
+using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.OpenGaussAgent.Actions;
 
 /// <summary>Takes an action's progress to its operation.</summary>
-internal sealed class OperationProgress(OperationDesk desk, string id) : IActionProgress
+internal sealed class OperationProgress(OperationDesk desk, string id, ILogger logger) : IActionProgress
 {
     public void Say(string message, int? percent = null) => desk.Say(id, message, percent);
+
+    public void Warn(string message)
+    {
+        Log.ActionWarning(logger, id, message);
+        desk.Warn(id, message);
+    }
 
     public void Works(int pid) => desk.Works(id, pid);
 

@@ -20,5 +20,5 @@ internal static class Precedence
             is
                 (Action.Demote, Action.Demote)
                 or
-                (Action.Resume or Action.Fence, Action.Hold or Action.Resume or Action.Fence);
+                (Action.Resume or Action.Fence or Action.Build, Action.Hold or Action.Resume or Action.Fence);
 }

@@ -72,6 +72,37 @@ internal static partial class ProcessTable
                 }
             });
 
+    /// <summary>Kills the PostgreSQL child processes that work in a data directory, even if their postmaster is gone.</summary>
+    public static void KillBackends(string dataFolder)
+    {
+        // The lock file identifies the directory under any of its paths.
+        var lockFile = TryRead(Path.Combine(dataFolder, "postmaster.pid"));
+        var pids = Directory
+            .EnumerateDirectories("/proc")
+            .Select(folder => Path.GetFileName(folder))
+            .Where(name => name.All(char.IsAsciiDigit));
+        foreach (var pid in lockFile.Length > 0 ? pids : [])
+        {
+            var isBackend = TryRead($"/proc/{pid}/cmdline").StartsWith("postgres: ", StringComparison.Ordinal);
+            if (isBackend && TryRead($"/proc/{pid}/cwd/postmaster.pid") == lockFile)
+            {
+                _ = SendSignal(int.Parse(pid, CultureInfo.InvariantCulture), SignalKill);
+            }
+        }
+    }
+
+    private static string TryRead(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
     private static List<int> Descendants(int pid)
     {
         var found = new List<int> { pid };

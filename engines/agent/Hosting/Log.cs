@@ -55,6 +55,9 @@ internal static partial class Log
     [LoggerMessage(26, LogLevel.Error, "{Problem} The reason: {Message}")]
     public static partial void LoginRefused(ILogger logger, string problem, string message);
 
+    [LoggerMessage(27, LogLevel.Warning, "Operation {Id}: {Message}")]
+    public static partial void ActionWarning(ILogger logger, string id, string message);
+
     [LoggerMessage(30, LogLevel.Information, "Registered with {Server}")]
     public static partial void Registered(ILogger logger, Uri server);
 

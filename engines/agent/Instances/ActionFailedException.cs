@@ -18,5 +18,11 @@ internal sealed class ActionFailedException : Exception
             result.TimedOut
                 ? $"{program} timed out: {result.Tail}"
                 : $"{program} failed with exit code {result.ExitCode}: {result.Tail}"
-        ) { }
+        ) => Result = result;
+
+    /// <summary>How the program ended; null if the failure was not a program's.</summary>
+    public CommandResult? Result { get; }
+
+    /// <summary>The server has received the request and may still carry it out.</summary>
+    public bool MayStillHappen { get; init; }
 }

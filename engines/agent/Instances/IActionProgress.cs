@@ -9,6 +9,9 @@ internal interface IActionProgress
     /// <param name="percent">0 to 100; null when not known.</param>
     void Say(string message, int? percent = null);
 
+    /// <summary>Reports something that an operator must know even if the action succeeds.</summary>
+    void Warn(string message);
+
     /// <summary>The process that works for the action now, 0 when none does: what must be ended before the action is done again by another agent.</summary>
     void Works(int pid);
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Grpc.Core;
+using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Parsing;
@@ -266,14 +267,29 @@ internal sealed class OpenGaussDatabase(
         cancellationToken.ThrowIfCancellationRequested();
         if (!waiting.IsCancellationRequested)
         {
-            await program;
-            return false;
+            try
+            {
+                await program;
+                return false;
+            }
+            catch (ActionFailedException e) when (e.Result is { } result && MayStillPromote(result))
+            {
+                throw new ActionFailedException(e.Message, e) { MayStillHappen = true };
+            }
         }
 
         return Postmaster.Read(programs.DataFolder).Process.Alive
             ? true
             : throw new ActionFailedException($"The instance is down, so gs_ctl {verb} cannot make it '{wanted}'.");
     }
+
+    // Once gs_ctl has signaled the server, giving up the wait does not cancel the promotion.
+    private bool MayStillPromote(CommandResult result) =>
+        Postmaster.Read(programs.DataFolder).Process.Alive
+        && (
+            result.TimedOut
+            || (result.Output + result.Error).Contains("waiting for server to", StringComparison.Ordinal)
+        );
 
     // The file may have been copied and not yet read.
     private async Task<bool> MayBeReadOnlyAsync(CancellationToken cancellationToken) =>

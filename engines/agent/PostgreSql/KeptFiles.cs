@@ -9,6 +9,7 @@ namespace Ham4Db.OpenGaussAgent.PostgreSql;
 internal sealed class KeptFiles(DatabaseOptions options, string stateFolder)
 {
     private const string Automatic = "postgresql.auto.conf";
+    private static readonly string[] OwnExtensions = [".conf", ".crt", ".cer", ".crl", ".key", ".pem", ".keytab"];
     private readonly string _folder = FolderIn(stateFolder);
 
     /// <summary>Where the copies are.</summary>
@@ -27,27 +28,27 @@ internal sealed class KeptFiles(DatabaseOptions options, string stateFolder)
             Directory.Delete(work, recursive: true);
         }
         Directory.CreateDirectory(work, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        foreach (
-            var name in options
-                .KeepFiles.Append(ServerConfiguration.LastStart)
-                .Where(name => File.Exists(Path.Combine(options.DataFolder, name)))
-        )
+        foreach (var name in FindOwn())
         {
-            File.Copy(Path.Combine(options.DataFolder, name), Path.Combine(work, name));
+            Copy(Path.Combine(options.DataFolder, name), Path.Combine(work, name));
         }
         Directory.Move(work, _folder);
     }
 
+    /// <summary>Does nothing when there are no copies.</summary>
     public void Restore()
     {
-        // Written into the file that is there, which has the right owner.
-        foreach (
-            var file in Directory
-                .EnumerateFiles(_folder)
-                .Where(file => Path.GetFileName(file) != ServerConfiguration.LastStart)
-        )
+        if (!Directory.Exists(_folder) || !Directory.Exists(options.DataFolder))
         {
-            File.WriteAllBytes(Path.Combine(options.DataFolder, Path.GetFileName(file)), File.ReadAllBytes(file));
+            return;
+        }
+
+        var names = Directory
+            .EnumerateFiles(_folder, "*", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(_folder, file));
+        foreach (var name in names.Where(name => name != ServerConfiguration.LastStart))
+        {
+            Copy(Path.Combine(_folder, name), Path.Combine(options.DataFolder, name));
         }
     }
 
@@ -73,10 +74,54 @@ internal sealed class KeptFiles(DatabaseOptions options, string stateFolder)
             [
                 .. others,
                 .. settings.Select(setting =>
-                    $"{setting.Key} = '{setting.Value.Replace("'", "''", StringComparison.Ordinal)}'"
+                    $"{setting.Key} = {PostgreSqlServer.Quote(setting.Value.Replace(@"\", @"\\", StringComparison.Ordinal))}"
                 ),
             ],
             cancellationToken
         );
+    }
+
+    private static void Copy(string from, string to)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(to)!);
+        if (new FileInfo(from).LinkTarget is { } target)
+        {
+            File.Delete(to);
+            File.CreateSymbolicLink(to, target);
+            return;
+        }
+
+        var content = File.ReadAllBytes(from);
+        if (!File.Exists(to))
+        {
+            File.Copy(from, to);
+        }
+        else if (!File.ReadAllBytes(to).AsSpan().SequenceEqual(content))
+        {
+            // The existing file has the right owner. PostgreSQL refuses a key with wider permissions than it had.
+            File.WriteAllBytes(to, content);
+            File.SetUnixFileMode(to, File.GetUnixFileMode(from));
+        }
+    }
+
+    private IEnumerable<string> FindOwn()
+    {
+        var data = new DirectoryInfo(options.DataFolder);
+        if (!data.Exists)
+        {
+            return [];
+        }
+
+        var nested = data.EnumerateDirectories()
+            .Where(folder =>
+                folder is { LinkTarget: null, Name: not ("base" or "global" or "lost+found" or ['p', 'g', '_', ..]) }
+            )
+            .SelectMany(folder => folder.EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true }));
+        return data.EnumerateFiles()
+            .Concat(nested)
+            .Where(file => OwnExtensions.Contains(file.Extension))
+            .Select(file => Path.GetRelativePath(data.FullName, file.FullName))
+            .Union(options.KeepFiles.Append(ServerConfiguration.LastStart))
+            .Where(name => File.Exists(Path.Combine(data.FullName, name)));
     }
 }

@@ -51,17 +51,15 @@ internal sealed class PostgreSqlDatabase(
         }
         if (!instance.Answers)
         {
-            var control = ControlData.Parse(
-                (await programs.QueryAsync("pg_controldata", ["-D", programs.DataFolder], cancellationToken)).Output
-            );
-            if (control.SystemIdentifier.Length > 0)
+            var control = ControlFile.Read(programs.DataFolder);
+            if (control is not null)
             {
-                _systemIdentifier = control.SystemIdentifier;
+                _systemIdentifier = control.SystemIdentifier.ToString(CultureInfo.InvariantCulture);
+                instance.Timeline = control.Timeline;
             }
-            instance.Timeline = control.Timeline;
             // What it will be when it is started, which is not what it is; a folder that is none will be nothing.
             instance.RoleText =
-                control.SystemIdentifier.Length == 0 ? "Unknown"
+                control is null ? "Unknown"
                 : StandbyFence.IsOrdinaryStandby(programs.DataFolder) ? "Standby"
                 : "Primary";
             instance.Role = StatusTerms.RoleOf(instance.RoleText);
@@ -132,6 +130,9 @@ internal sealed class PostgreSqlDatabase(
                 break;
             case Action.Fence:
                 await _demotion.FenceAsync(request.Order, cancellationToken);
+                break;
+            case Action.Unfence:
+                _demotion.Unfence();
                 break;
             case Action.Resume:
                 await _demotion.ResumeAsync(request, progress, cancellationToken);

@@ -34,9 +34,20 @@ internal sealed class PostgreSqlDemotion(
     /// <summary>Makes the next start a start as a standby.</summary>
     public void Hold(string order)
     {
+        KillOrphans();
         if (!StandbyFence.IsOrdinaryStandby(Folder))
         {
             WriteFence(order, stopsPrimary: false);
+        }
+    }
+
+    /// <summary>Removes the fence of any order, unless the server is running as a standby.</summary>
+    public void Unfence()
+    {
+        var runsAsStandby = server.IsRunning && ControlFile.Read(Folder) is { IsStandby: true };
+        if (StandbyFence.Read(Folder) is not null && !runsAsStandby)
+        {
+            File.Delete(StandbyFence.PathIn(Folder));
         }
     }
 
@@ -51,6 +62,7 @@ internal sealed class PostgreSqlDemotion(
         {
             // A full disk must not keep the server running.
             await server.StopHardAsync(cancellationToken);
+            KillOrphans();
         }
     }
 
@@ -109,6 +121,15 @@ internal sealed class PostgreSqlDemotion(
         if (starts && !server.IsRunning)
         {
             await server.StartAsync(progress, cancellationToken);
+        }
+    }
+
+    // A backend outlives a killed postmaster, and could commit after the server's WAL has been counted.
+    private void KillOrphans()
+    {
+        if (!server.IsRunning)
+        {
+            ProcessTable.KillBackends(Folder);
         }
     }
 

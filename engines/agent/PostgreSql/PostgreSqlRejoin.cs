@@ -1,4 +1,3 @@
-using System.Globalization;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Protocol;
@@ -6,209 +5,242 @@ using Ham4Db.OpenGaussAgent.Protocol;
 namespace Ham4Db.OpenGaussAgent.PostgreSql;
 
 /// <summary>
-/// Makes a PostgreSQL a standby of another: by pg_rewind where that can be, else by a base backup beside the old data,
-/// which is put in its place when it is whole. Files of the node's own (its configuration) are kept.
+/// Makes a server a standby of another in the cheapest way that works: as it is, after pg_rewind, or from a base backup.
+/// The server keeps its own files, connection settings and slot.
 /// </summary>
 internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms programs, TimeProvider time)
 {
     private static readonly TimeSpan StreamTimeout = TimeSpan.FromSeconds(60);
-    private readonly DatabaseOptions _database = options.Database;
+    private static readonly TimeSpan StreamPoll = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ArchiverPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ArchiverPatienceWhileCommitsWait = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ArchiverPoll = TimeSpan.FromMilliseconds(20);
+
     private readonly PostgreSqlServer _server = new(options, programs);
     private readonly KeptFiles _kept = new(options.Database, options.StateFolder);
-    private readonly ServerConfiguration _configuration = new(options.Database, options.StateFolder);
-    private readonly SourceCheckpoint _checkpoint = new(programs, time);
+    private readonly BaseBackup _backup = new(programs);
+    private readonly Rewind _rewind = new(programs, new(options.Database, options.StateFolder), time);
 
     /// <summary>Streams from another source from now on, without a restart.</summary>
     public async Task FollowAsync(ActRequest request, CancellationToken cancellationToken)
     {
+        var own = await _server.ReadSettingAsync("primary_conninfo", cancellationToken);
+        var connection = StandbySettings.WithoutSecrets(StandbySettings.Connection(options, request, own, ""));
         await _server.SqlAsync(
-            $"ALTER SYSTEM SET primary_conninfo = {Quote(SourceConnInfo(request))}",
+            $"ALTER SYSTEM SET primary_conninfo = {PostgreSqlServer.Quote(connection)}",
             cancellationToken
         );
-        await _server.SqlAsync($"ALTER SYSTEM SET primary_slot_name = {Quote(request.Slot)}", cancellationToken);
+        await _server.SqlAsync(
+            $"ALTER SYSTEM SET primary_slot_name = {PostgreSqlServer.Quote(request.Slot)}",
+            cancellationToken
+        );
         await _server.SqlAsync("SELECT pg_reload_conf()", cancellationToken);
     }
 
     public async Task BuildAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
-        progress.Say("stopping the database");
-        await _server.StopAsync(StopMode.StopFast, progress, cancellationToken);
-        FinishSwap();
-        _kept.Save();
-        // Told by files that a build removes.
-        var (program, arguments) = _server.HowToStart();
-        progress.FolderIsHalfBuilt();
-        var rewound =
-            request.BuildMode != BuildMode.BuildFull && await RewindAsync(request, progress, cancellationToken);
-        if (!rewound)
-        {
-            await BaseBackupAsync(request, progress, cancellationToken);
-        }
+        var source = new RejoinSource(options.Database, programs, request);
+        await StopAsync(source, progress, cancellationToken);
+        _backup.FinishSwap();
+        // An interrupted build may have left the source's configuration in place.
         _kept.Restore();
-        await _kept.SetAutomaticAsync(
-            new Dictionary<string, string>(StringComparer.Ordinal)
-            {
-                ["primary_conninfo"] = SourceConnInfo(request),
-                ["primary_slot_name"] = request.Slot,
-            },
-            cancellationToken
-        );
-        await _server.MarkStandbyAsync(cancellationToken);
-        progress.FolderIsWhole();
-        _kept.Forget();
-        progress.Say("starting as a standby");
-        await programs.DoAsync(program, arguments, progress, cancellationToken);
-        await WaitForStreamAsync(request, cancellationToken);
-        // Until now the data from before could have been gone back to.
-        if (Directory.Exists(OldFolder))
+
+        var ownConnection = _server.ReadSettingAsync("primary_conninfo", cancellationToken);
+        var ownSlot = _server.ReadSettingAsync("primary_slot_name", cancellationToken);
+        var facts = await source.ReadAsync(progress, cancellationToken);
+        var connection = StandbySettings.Connection(options, request, await ownConnection, facts?.ConnInfo ?? "");
+        var wantedSlot = request.Slot.Length > 0 ? request.Slot : StandbySettings.Slot(options, await ownSlot, facts);
+        var (slot, isNewSlot) = await KeepSlotAsync(source, wantedSlot, progress, cancellationToken);
+        try
         {
-            Directory.Delete(OldFolder, recursive: true);
+            // The start command depends on files that a rewind or a backup removes.
+            var (program, arguments) = _server.HowToStart();
+            await PrepareDataAsync(request.BuildMode, source, facts, connection, progress, cancellationToken);
+            await _kept.SetAutomaticAsync(
+                new Dictionary<string, string>(StringComparer.Ordinal)
+                {
+                    ["primary_conninfo"] = connection,
+                    ["primary_slot_name"] = slot ?? request.Slot,
+                },
+                cancellationToken
+            );
+            await _server.MarkStandbyAsync(cancellationToken);
+            progress.FolderIsWhole();
+            _kept.Forget();
+            progress.Say("starting as a standby");
+            await programs.DoAsync(program, arguments, progress, cancellationToken);
+            await WaitForStreamAsync(request, cancellationToken);
         }
+        catch (Exception e) when (e is not OperationCanceledException && isNewSlot && !_server.IsRunning)
+        {
+            // Nothing would use the slot, and it would fill the source's disk.
+            await source.DropSlotAsync(wantedSlot, cancellationToken);
+            throw;
+        }
+
+        _backup.DeleteOldData();
     }
 
-    private async Task<bool> RewindAsync(
-        ActRequest request,
+    private static async Task<(string? Slot, bool IsNew)> KeepSlotAsync(
+        RejoinSource source,
+        string slot,
         IActionProgress progress,
         CancellationToken cancellationToken
     )
     {
-        var source = ConnInfo.Build(
-            ("host", request.SourceHost),
-            ("port", request.SourcePort.ToString(CultureInfo.InvariantCulture)),
-            ("user", _database.ManagerUser),
-            ("dbname", "postgres"),
-            ("passfile", _database.PassFile),
-            ("connect_timeout", "5")
-        );
-        if (
-            await _checkpoint.MakeAsync(
-                sql => PostgreSqlServer.SqlArguments(source, sql),
-                progress,
-                cancellationToken
-            ) is
-            { Length: > 0 } problem
-        )
+        if (slot.Length == 0)
         {
-            if (request.BuildMode == BuildMode.BuildIncremental)
+            return (null, false);
+        }
+
+        var result = await source.KeepSlotAsync(slot, cancellationToken);
+        if (!result.Succeeded)
+        {
+            progress.Warn($"The slot '{slot}' cannot be created on the source: {result.Tail}");
+            return (null, false);
+        }
+
+        return (slot, result.Output.Trim().Length > 0);
+    }
+
+    private async Task PrepareDataAsync(
+        BuildMode mode,
+        RejoinSource source,
+        SourceFacts? facts,
+        string connection,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
+    {
+        var needsBackup = mode == BuildMode.BuildFull || (mode == BuildMode.BuildAuto && _backup.WasInterrupted);
+        if (!needsBackup && CanFollowAsItIs(facts))
+        {
+            DropOwnSlots();
+            return;
+        }
+
+        var restoreCommand = await _server.ReadSettingAsync("restore_command", cancellationToken);
+        _kept.Save();
+        progress.FolderIsHalfBuilt();
+        var problem = needsBackup
+            ? ""
+            : await _rewind.RunAsync(source, facts, restoreCommand.Length > 0, progress, cancellationToken);
+        _kept.Restore();
+        if (problem.Length > 0)
+        {
+            if (mode == BuildMode.BuildIncremental)
             {
                 throw new ActionFailedException(problem);
             }
-            progress.Say($"{problem} Taking a base backup");
-            return false;
+            progress.Warn($"Taking a base backup. {problem}");
+        }
+        if (needsBackup || problem.Length > 0)
+        {
+            await _backup.TakeAsync(StandbySettings.WithoutSecrets(connection), facts, progress, cancellationToken);
+            _kept.Restore();
         }
 
-        progress.Say("rewinding");
-        var result = await programs.BuildAsync(
-            "pg_rewind",
-            ["-D", programs.DataFolder, $"--source-server={source}", "--progress", .. _configuration.ForRewind],
-            progress,
-            cancellationToken
-        );
-        if (result.Succeeded)
-        {
-            return true;
-        }
-        if (request.BuildMode == BuildMode.BuildIncremental)
-        {
-            throw new ActionFailedException("pg_rewind", result);
-        }
-        progress.Say($"pg_rewind failed ({result.Tail}); taking a base backup");
-        return false;
+        DropOwnSlots();
     }
 
-    private async Task BaseBackupAsync(
-        ActRequest request,
+    private bool CanFollowAsItIs(SourceFacts? facts) =>
+        ControlFile.Read(programs.DataFolder) is { WalEnd.Position: var end } control
+        && facts?.ForkFrom(control) == end
+        && !facts.HasRemoved(end);
+
+    // A primary's slots would retain WAL forever on a standby, and a logical one blocks the synchronization of its namesake.
+    private void DropOwnSlots()
+    {
+        if (ControlFile.Read(programs.DataFolder) is not { IsShutDown: true })
+        {
+            return;
+        }
+
+        foreach (var slot in Directory.GetDirectories(Path.Combine(programs.DataFolder, "pg_replslot")))
+        {
+            // This is how PostgreSQL drops a slot atomically. It deletes the directory when it starts.
+            Directory.Move(slot, slot + ".tmp");
+        }
+    }
+
+    private async Task StopAsync(RejoinSource source, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        progress.Say("stopping the database");
+        if (ControlFile.Read(programs.DataFolder) is { IsShutDown: true })
+        {
+            await WaitForArchiverAsync(source, progress, cancellationToken);
+            await _server.StopHardAsync(cancellationToken);
+        }
+        else
+        {
+            await _server.StopAsync(StopMode.StopFast, progress, cancellationToken);
+        }
+
+        if (CountUnarchived() is > 0 and var count)
+        {
+            progress.Warn(
+                $"{count} WAL files were not archived. Take a new backup of the primary for point-in-time recovery."
+            );
+        }
+    }
+
+    // No other server archives these files, so the archiver may go on while it makes progress and no commit waits.
+    private async Task WaitForArchiverAsync(
+        RejoinSource source,
         IActionProgress progress,
         CancellationToken cancellationToken
     )
     {
-        if (
-            Directory.Exists(Path.Combine(programs.DataFolder, "pg_tblspc"))
-            && Directory.EnumerateFileSystemEntries(Path.Combine(programs.DataFolder, "pg_tblspc")).Any()
-        )
+        var left = CountUnarchived();
+        if (left == 0 || !_server.IsRunning)
         {
-            throw new ActionFailedException(
-                "The instance has tablespaces outside its data folder; a base backup must be taken by hand."
-            );
+            return;
         }
-        if (Directory.Exists(NewFolder))
-        {
-            Directory.Delete(NewFolder, recursive: true);
-        }
-        var result = await programs.BuildAsync(
-            "pg_basebackup",
-            ["-D", NewFolder, "-d", SourceConnInfo(request), "-X", "stream", "-c", "fast", "-P", "-v"],
-            progress,
-            cancellationToken
-        );
-        if (!result.Succeeded)
-        {
-            throw new ActionFailedException("pg_basebackup", result);
-        }
-        // From here on the new folder is whole: should this process end now, the next build finishes the exchange.
-        await File.WriteAllTextAsync(NewFolder + ".whole", "", cancellationToken);
-        FinishSwap();
-    }
 
-    private string NewFolder => programs.DataFolder.TrimEnd('/') + ".ham4db-new";
-
-    private string OldFolder => programs.DataFolder.TrimEnd('/') + ".ham4db-old";
-
-    private void FinishSwap()
-    {
-        var data = programs.DataFolder.TrimEnd('/');
-        if (File.Exists(NewFolder + ".whole"))
+        progress.Say("waiting for the archiver");
+        var facts = await source.ReadAsync(progress, cancellationToken);
+        var commitsWait = facts is { CommitsWait: true };
+        var patience = commitsWait ? ArchiverPatienceWhileCommitsWait : ArchiverPatience;
+        var since = time.GetTimestamp();
+        while (left > 0 && _server.IsRunning && time.GetElapsedTime(since) < patience)
         {
-            if (Directory.Exists(NewFolder))
+            await Task.Delay(ArchiverPoll, time, cancellationToken);
+            var before = left;
+            left = CountUnarchived();
+            if (left < before && !commitsWait)
             {
-                // The oldest is kept: what came after it was a copy as well.
-                if (Directory.Exists(data) && Directory.Exists(OldFolder))
-                {
-                    Directory.Delete(data, recursive: true);
-                }
-                else if (Directory.Exists(data))
-                {
-                    Directory.Move(data, OldFolder);
-                }
-                Directory.Move(NewFolder, data);
+                since = time.GetTimestamp();
             }
-
-            File.Delete(NewFolder + ".whole");
         }
     }
 
-    // A standby that starts and never streams looks well and is not.
+    private int CountUnarchived()
+    {
+        var status = Path.Combine(programs.DataFolder, "pg_wal", "archive_status");
+        return Directory.Exists(status) ? Directory.EnumerateFiles(status, "*.ready").Count() : 0;
+    }
+
+    // A receiver reports "streaming" for a moment even if the source then refuses it, so it must be seen twice.
     private async Task WaitForStreamAsync(ActRequest request, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        while (
-            await _server.SqlAsync(
-                "SELECT coalesce((SELECT status FROM pg_stat_wal_receiver), 'none')",
-                cancellationToken
-            )
-                is var status
-                    and not "streaming"
-        )
+        var previous = "";
+        while (time.GetElapsedTime(start) < StreamTimeout)
         {
-            if (time.GetElapsedTime(start) > StreamTimeout)
+            var receiver = await _server.SqlAsync(
+                "SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming'",
+                cancellationToken
+            );
+            if (receiver.Length > 0 && receiver == previous)
             {
-                throw new ActionFailedException(
-                    $"The standby was rebuilt and started, but does not stream from {request.SourceHost}:{request.SourcePort} (WAL receiver: {status}); see {_database.LogFile}."
-                );
+                return;
             }
-            await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancellationToken);
+            previous = receiver;
+            await Task.Delay(StreamPoll, time, cancellationToken);
         }
-    }
 
-    private string SourceConnInfo(ActRequest request) =>
-        ConnInfo.Build(
-            ("host", request.SourceHost),
-            ("port", request.SourcePort.ToString(CultureInfo.InvariantCulture)),
-            ("user", _database.ReplicationUser),
-            ("passfile", _database.PassFile),
-            ("application_name", options.NodeName),
-            ("connect_timeout", "5")
+        throw new ActionFailedException(
+            $"The standby was started, but does not stream from {request.SourceHost}:{request.SourcePort}; see {options.Database.LogFile}."
         );
-
-    private static string Quote(string value) => $"'{value.Replace("'", "''", StringComparison.Ordinal)}'";
+    }
 }

@@ -46,6 +46,20 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
     public async Task<string> SqlAsync(string sql, CancellationToken cancellationToken) =>
         (await programs.DoAsync("psql", SqlArguments(sql), null, cancellationToken)).Output.Trim();
 
+    public static string Quote(string value) => $"'{value.Replace("'", "''", StringComparison.Ordinal)}'";
+
+    /// <summary>A setting from the configuration files, even if the server is down; empty if they cannot be read.</summary>
+    public async Task<string> ReadSettingAsync(string name, CancellationToken cancellationToken)
+    {
+        var result = await programs.TryAsync(
+            "postgres",
+            ["-C", name, "-D", programs.DataFolder, .. _configuration.ForServer],
+            _database.ActionTimeout,
+            cancellationToken
+        );
+        return result.TimedOut ? throw new ActionFailedException("postgres", result) : result.Output.Trim();
+    }
+
     public async Task StartAsync(IActionProgress progress, CancellationToken cancellationToken)
     {
         var (program, arguments) = HowToStart();

@@ -74,17 +74,47 @@ internal sealed partial class ServerConfiguration(DatabaseOptions options, strin
             );
         }
         // pg_ctl gives these options to a shell.
-        string[] elsewhere = file is null
-            ? []
-            : ["-o", $"-c config_file='{file.Replace("'", @"'\''", StringComparison.Ordinal)}'"];
+        var quoted = LastOptions()
+            .Concat(ForServer)
+            .Select(word => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'")
+            .ToList();
+        string[] elsewhere = quoted.Count == 0 ? [] : ["-o", string.Join(' ', quoted)];
         return (
             "pg_ctl",
             ["start", "-D", options.DataFolder, "-l", options.LogFile, .. elsewhere, "-w", "-t", seconds, "-s"]
         );
     }
 
-    /// <summary>What pg_rewind has to be told; before version 14 it cannot be.</summary>
+    /// <summary>What pg_rewind has to be told; before version 15 it cannot be.</summary>
     public IReadOnlyList<string> ForRewind => File is { } file ? [$"--config-file={file}"] : [];
+
+    /// <summary>The arguments with which <c>postgres</c> finds its configuration.</summary>
+    public IReadOnlyList<string> ForServer => File is { } file ? ["-c", $"config_file={file}"] : [];
+
+    // A port or other settings may exist only on the command line of the last start.
+    private IEnumerable<string> LastOptions()
+    {
+        var path = new[] { options.DataFolder, KeptFiles.FolderIn(stateFolder) }
+            .Select(folder => Path.Combine(folder, LastStart))
+            .FirstOrDefault(System.IO.File.Exists);
+        var text = path is null ? "" : System.IO.File.ReadAllText(path).TrimEnd();
+        var first = text.IndexOf(" \"", StringComparison.Ordinal);
+        var words = first < 0 || text.Length < first + 3 ? [] : text[(first + 2)..^1].Split("\" \"");
+        var hasConfigFile = File is not null;
+        for (var i = 0; i < words.Length; i++)
+        {
+            var isConfigFile =
+                hasConfigFile
+                && words[i..] is ["-c", var setting, ..]
+                && setting.StartsWith("config_file=", StringComparison.Ordinal);
+            if (words[i] == "-D" || isConfigFile)
+            {
+                i++;
+                continue;
+            }
+            yield return words[i];
+        }
+    }
 
     [GeneratedRegex("\"config_file=([^\"]+)\"", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex FilePattern { get; }

@@ -136,16 +136,27 @@ public static class FailoverReadiness
         return new(CheckTopic.Acknowledgers, status, commits.Description, "Add a replica that acknowledges commits.");
     }
 
+    private static IEnumerable<SettingRisk> SlotRisks(ClusterTopology topology, ClusterMember source) =>
+        topology
+            .Members.Values.Where(member =>
+                !source.Snapshot.IsReplica && topology.SourceOf(member.Key)?.Key == source.Key
+            )
+            .SelectMany(standby => LogicalSlotLoss.Risks(source.Snapshot, standby.Snapshot))
+            .Select(risk => risk.Setting)
+            .Distinct();
+
     private static IEnumerable<CheckLine> OfSettings(ClusterTopology topology) =>
         topology
             .Members.Values.Where(member => member.IsLastCheckValid)
             .SelectMany(member =>
-                member.Snapshot.Risks.Select(risk => new CheckLine(
-                    CheckTopic.Settings,
-                    CheckStatus.Warn,
-                    $"{member.Key} has {risk.Setting}={risk.Value}. {risk.Risk}",
-                    risk.Advice,
-                    member.Key
-                ))
+                member
+                    .Snapshot.Risks.Concat(SlotRisks(topology, member))
+                    .Select(risk => new CheckLine(
+                        CheckTopic.Settings,
+                        CheckStatus.Warn,
+                        $"{member.Key} has {risk.Setting}={risk.Value}. {risk.Risk}",
+                        risk.Advice,
+                        member.Key
+                    ))
             );
 }

@@ -87,6 +87,9 @@ public sealed record InstanceSnapshot
     /// <summary>Every client that it sends its log to; null when it did not report a complete list.</summary>
     public IReadOnlyList<ReplicationClient>? ReplicationClients { get; init; }
 
+    /// <summary>PostgreSQL's logical replication slots; null if there are none.</summary>
+    public IReadOnlyList<LogicalSlot>? LogicalSlots { get; init; }
+
     /// <summary>Semi-synchronous replication.</summary>
     public SemiSyncStatus SemiSync { get; init; } = new();
 

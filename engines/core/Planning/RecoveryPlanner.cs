@@ -110,7 +110,12 @@ public static partial class RecoveryPlanner
                     : null,
             Omissions = [.. OutsideChannels(chosen)],
             SemiSyncWaitCount = context.SemiSyncWaitCountFor(chosen.Member),
-            Blockers = [.. plan.Blockers, .. chosen.Objections],
+            Blockers =
+            [
+                .. plan.Blockers,
+                .. chosen.Objections,
+                .. LogicalSlotLoss.Blockers(context.Kind, context.Old.Snapshot, chosen.Member.Snapshot),
+            ],
             Loss = LossEstimate.Of(chosen),
             FilteredBy = chosen.FilteredBy,
             Risks =
@@ -118,6 +123,7 @@ public static partial class RecoveryPlanner
                 .. new[] { context.Old.Snapshot, chosen.Member.Snapshot }.SelectMany(s =>
                     s.Risks.Select(risk => new InstanceRisk(s.Key, risk))
                 ),
+                .. LogicalSlotLoss.Risks(context.Old.Snapshot, chosen.Member.Snapshot),
             ],
             Alternative = requested is null
                 ? order.FirstOrDefault(c => c != chosen && c.Objections.Count == 0 && !c.IsFarBehind)?.Key

@@ -26,6 +26,12 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <summary>Tells which replicas the instance is about to have, before acknowledgements are switched on: where commits wait for replicas by name, those are meant.</summary>
     void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) { }
 
+    /// <summary>Announces that the coming promotion is planned, so that an engine with its own switchover uses it.</summary>
+    void ExpectSwitchover() { }
+
+    /// <summary>Makes a server that is about to be promoted retain the log that its predecessor needs to rejoin. A refusal is not an error.</summary>
+    Task RetainLogForAsync(InstanceKey predecessor, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>
     /// Keeps absent replicas from replicating from this former primary when they return. Only PostgreSQL needs it: a
     /// read-only primary still writes WAL, and a standby that replays it cannot follow the successor.

@@ -8,9 +8,6 @@ namespace Ham4Db.Core.Ports;
 /// </summary>
 public interface IStandbyRebuilder
 {
-    /// <summary>Whether one that is down is brought back too, though nobody has started it again: the program on its host answers all the same.</summary>
-    bool BringsBackWhatIsDown { get; }
-
     /// <summary>Why an instance cannot be set back now, as a sentence; null when it can be tried. Waits for nothing.</summary>
     string? WhyNot(InstanceKey key);
 
@@ -19,6 +16,12 @@ public interface IStandbyRebuilder
     /// <param name="order">On whose behalf.</param>
     /// <param name="cancellationToken">Gives up.</param>
     Task<SetBackState> LookAsync(InstanceSnapshot old, SetBackOrder order, CancellationToken cancellationToken);
+
+    /// <summary>Makes the server's next start a start as a standby, without stopping it. Does nothing where the failover's fence covers that.</summary>
+    Task HoldAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken);
+
+    /// <summary>Undoes <see cref="HoldAsync"/> for the same order, including a request that is still on its way.</summary>
+    Task ReleaseAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken);
 
     /// <summary>Stops it hard, and keeps it from being a primary whoever starts it.</summary>
     Task StopAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken);
@@ -41,7 +44,8 @@ public interface IStandbyRebuilder
     /// <param name="order">On whose behalf.</param>
     /// <param name="limit">Bound for the wait; what was begun goes on.</param>
     /// <param name="cancellationToken">Gives up; what was begun goes on.</param>
-    Task FollowAsync(
+    /// <returns>Warnings for the operator, such as why a full copy was needed.</returns>
+    Task<IReadOnlyList<string>> FollowAsync(
         InstanceKey key,
         InstanceKey source,
         SetBackOrder order,

@@ -9,6 +9,9 @@ public sealed record SetBackOrder(string Uid, long Epoch, string Reason)
     /// <summary>A person has said that what the instance alone has may be discarded.</summary>
     public bool IsApproved { get; init; }
 
+    /// <summary>An earlier rejoin left a standby that cannot catch up.</summary>
+    public bool NeedsFullCopy { get; init; }
+
     /// <summary>It started with less than its successor has of their common log: only a whole copy makes it a standby.</summary>
     public bool StartedBehind { get; init; }
 }

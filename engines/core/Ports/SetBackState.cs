@@ -5,4 +5,8 @@ namespace Ham4Db.Core.Ports;
 /// <param name="IsUnderWay">It has been begun and cannot be left so: its data is neither the old nor the new.</param>
 /// <param name="IsStandby">It is a standby, or will be one when it is started.</param>
 /// <param name="Failures">How often this order has failed.</param>
-public sealed record SetBackState(bool IsStopped, bool IsUnderWay, bool IsStandby, int Failures);
+public sealed record SetBackState(bool IsStopped, bool IsUnderWay, bool IsStandby, int Failures)
+{
+    /// <summary>Its agent can rejoin it while it is down. An older PostgreSQL agent needs it to be started first.</summary>
+    public bool RejoinsWhileDown { get; init; }
+}

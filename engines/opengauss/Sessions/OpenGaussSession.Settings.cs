@@ -9,6 +9,11 @@ namespace Ham4Db.Engines.OpenGauss.Sessions;
 /// <content>Roles, writes and synchronous replication.</content>
 internal sealed partial class OpenGaussSession
 {
+    private bool _isPlanned;
+
+    /// <inheritdoc/>
+    public void ExpectSwitchover() => _isPlanned = true;
+
     /// <inheritdoc/>
     /// <remarks>
     /// A standby that is to accept writes is promoted: by gs_ctl switchover where its primary is there to hand its role over, which loses nothing and leaves
@@ -46,10 +51,9 @@ internal sealed partial class OpenGaussSession
         }
         else if (AgentStatus.IsStandby(instance))
         {
-            await ActAsync(
-                await HandsOverAsync(cancellationToken) ? AgentAction.Switchover : AgentAction.Failover,
-                cancellationToken
-            );
+            // A silent agent does not mean a dead primary, and a failover would leave that primary running.
+            var handsOver = _isPlanned || await HandsOverAsync(cancellationToken);
+            await ActAsync(handsOver ? AgentAction.Switchover : AgentAction.Failover, cancellationToken);
         }
 
         // It is the primary now, however long that took. Older agents leave it as read-only as its predecessor was.

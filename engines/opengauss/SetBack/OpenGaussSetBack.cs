@@ -26,10 +26,6 @@ internal sealed class OpenGaussSetBack(
     private static readonly TimeSpan FollowsFor = TimeSpan.FromSeconds(3);
 
     /// <inheritdoc/>
-    /// <remarks>Its agent was told that it is no primary any more, and starts it as a standby only.</remarks>
-    public override bool BringsBackWhatIsDown => true;
-
-    /// <inheritdoc/>
     public override string? WhyNot(InstanceKey key) =>
         look.Memory(key) switch
         {
@@ -68,7 +64,7 @@ internal sealed class OpenGaussSetBack(
     }
 
     /// <inheritdoc/>
-    public override async Task FollowAsync(
+    public override async Task<IReadOnlyList<string>> FollowAsync(
         InstanceKey key,
         InstanceKey source,
         SetBackOrder order,
@@ -89,7 +85,7 @@ internal sealed class OpenGaussSetBack(
                     cancellationToken
                 );
             }
-            return;
+            return [];
         }
 
         // It followed with the data that it has, and was not yet known to have nothing of its own: it is looked at again.
@@ -99,7 +95,7 @@ internal sealed class OpenGaussSetBack(
                 $"{key} no longer replicates from {source}: {AgentStatus.DescribeState(instance)}."
             );
         }
-        await base.FollowAsync(key, source, order, limit, cancellationToken);
+        var warnings = await base.FollowAsync(key, source, order, limit, cancellationToken);
         if (
             !await look.UntilAsync(key, now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken)
         )
@@ -108,6 +104,8 @@ internal sealed class OpenGaussSetBack(
                 $"{key} was rebuilt but does not replicate from {source}: {AgentStatus.Describe(await DescribeAsync(key, cancellationToken))}."
             );
         }
+
+        return warnings;
     }
 
     /// <inheritdoc/>

@@ -1,7 +1,7 @@
 using System.Globalization;
-using System.Text;
 using Ham4Db.Core.Model;
 using Ham4Db.Engines.PostgreSql.Slots;
+using Ham4Db.OpenGaussAgent.Parsing;
 
 namespace Ham4Db.Engines.PostgreSql.Connections;
 
@@ -25,9 +25,6 @@ internal sealed class ConnInfo
     private readonly List<KeyValuePair<string, string>> _settings;
 
     private ConnInfo(IEnumerable<KeyValuePair<string, string>> settings) => _settings = [.. settings];
-
-    /// <summary>Nobody is followed.</summary>
-    public static ConnInfo Empty { get; } = new([]);
 
     /// <summary>Whether a source is named.</summary>
     public bool HasSource => RawHost.Length > 0 || Get("hostaddr").Length > 0;
@@ -67,15 +64,7 @@ internal sealed class ConnInfo
     private string RawHost => Get("host");
 
     /// <summary>Reads a text; one that is malformed gives what could be read of it.</summary>
-    public static ConnInfo Parse(string text)
-    {
-        var trimmed = text.Trim();
-        return
-            trimmed.StartsWith("postgres://", StringComparison.Ordinal)
-            || trimmed.StartsWith("postgresql://", StringComparison.Ordinal)
-            ? new ConnInfo(ParseUri(trimmed))
-            : new ConnInfo(ParseList(trimmed));
-    }
+    public static ConnInfo Parse(string text) => new(ConnInfoParser.Parse(text));
 
     /// <summary>Whether the source is a server that pg_stat_wal_receiver shows, by its address or its name.</summary>
     public bool Names(InstanceKey sender) =>
@@ -111,6 +100,13 @@ internal sealed class ConnInfo
 
     /// <summary>The same settings, connecting to nobody until <see cref="Started"/>.</summary>
     public ConnInfo Stopped() => IsStopped || !HasSource ? this : WithHost(StoppedPrefix + Source.Host);
+
+    /// <summary>
+    /// The same settings without a source, which a promoted server keeps for its next time as a standby. libpq rejects
+    /// port 0, so it does not fall back to the local socket.
+    /// </summary>
+    public ConnInfo WithoutSource() =>
+        HasSource ? Without("host").Without("hostaddr").Without(DefaultName).With("port", "0") : this;
 
     /// <summary>The same settings, connecting again.</summary>
     public ConnInfo Started() => IsStopped ? WithHost(Source.Host) : this;
@@ -190,94 +186,4 @@ internal sealed class ConnInfo
     private string Get(string name) => _settings.LastOrDefault(s => s.Key == name).Value ?? "";
 
     private static string First(string list) => list.Split(',')[0];
-
-    private static IEnumerable<KeyValuePair<string, string>> ParseList(string text)
-    {
-        var at = 0;
-        while (true)
-        {
-            while (at < text.Length && char.IsWhiteSpace(text[at]))
-            {
-                at++;
-            }
-            var equals = text.IndexOf('=', Math.Min(at, text.Length));
-            if (at >= text.Length || equals < 0)
-            {
-                yield break;
-            }
-            var name = text[at..equals].Trim();
-            at = equals + 1;
-            while (at < text.Length && char.IsWhiteSpace(text[at]))
-            {
-                at++;
-            }
-            var isQuoted = at < text.Length && text[at] == '\'';
-            if (isQuoted)
-            {
-                at++;
-            }
-            var value = new StringBuilder();
-            while (at < text.Length && (isQuoted ? text[at] != '\'' : !char.IsWhiteSpace(text[at])))
-            {
-                if (text[at] == '\\' && at + 1 < text.Length)
-                {
-                    at++;
-                }
-                value.Append(text[at++]);
-            }
-
-            if (isQuoted)
-            {
-                at++;
-            }
-            yield return KeyValuePair.Create(name, value.ToString());
-        }
-    }
-
-    private static IEnumerable<KeyValuePair<string, string>> ParseUri(string text)
-    {
-        var rest = text[(text.IndexOf("://", StringComparison.Ordinal) + 3)..];
-        var (main, query) = Split(rest, '?');
-        var (authority, database) = Split(main, '/');
-        if (authority.LastIndexOf('@') is >= 0 and var at)
-        {
-            var (user, password) = Split(authority[..at], ':');
-            yield return KeyValuePair.Create("user", Uri.UnescapeDataString(user));
-            if (password.Length > 0)
-            {
-                yield return KeyValuePair.Create("password", Uri.UnescapeDataString(password));
-            }
-            authority = authority[(at + 1)..];
-        }
-
-        var hosts = authority.Split(',').Select(HostAndPort).ToList();
-        yield return KeyValuePair.Create("host", string.Join(',', hosts.Select(h => h.Host)));
-        if (hosts.Any(h => h.Port.Length > 0))
-        {
-            yield return KeyValuePair.Create("port", string.Join(',', hosts.Select(h => h.Port)));
-        }
-        if (database.Length > 0)
-        {
-            yield return KeyValuePair.Create("dbname", Uri.UnescapeDataString(database));
-        }
-        foreach (var pair in query.Split('&', StringSplitOptions.RemoveEmptyEntries))
-        {
-            var (name, value) = Split(pair, '=');
-            yield return KeyValuePair.Create(Uri.UnescapeDataString(name), Uri.UnescapeDataString(value));
-        }
-    }
-
-    private static (string Host, string Port) HostAndPort(string text)
-    {
-        var colon = text.LastIndexOf(':');
-        return colon > text.LastIndexOf(']')
-            ? (Uri.UnescapeDataString(text[..colon].Trim('[', ']')), text[(colon + 1)..])
-            : (Uri.UnescapeDataString(text.Trim('[', ']')), "");
-    }
-
-    private static (string Before, string After) Split(string text, char separator)
-    {
-        var at = text.IndexOf(separator);
-        return at < 0 ? (text, "") : (text[..at], text[(at + 1)..]);
-    }
 }

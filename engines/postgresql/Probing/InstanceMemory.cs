@@ -27,6 +27,9 @@ internal sealed class InstanceMemory
     /// <summary>Names of its slots for standbys that nobody uses now.</summary>
     public IReadOnlyList<string> IdleSlots { get; private set; } = [];
 
+    /// <summary>Whether it retains too much WAL for a former primary.</summary>
+    public bool HasOvergrownRetention { get; private set; }
+
     /// <summary>Slots of its own that it may still have at sources that it has left.</summary>
     public SlotsLeft SlotsLeft { get; } = new();
 
@@ -36,6 +39,7 @@ internal sealed class InstanceMemory
         (StandbyName, SlotName) = (facts.StandbyName, facts.SlotName);
         Sender = facts.Sender;
         IdleSlots = [.. slots.Where(s => s is { IsPhysical: true, IsActive: false, From: > 0 }).Select(s => s.Name)];
+        HasOvergrownRetention = slots.Any(RetentionSlot.IsOvergrown);
         // It has moved for good when it streams from its new source, or is a primary.
         if (isStreaming)
         {

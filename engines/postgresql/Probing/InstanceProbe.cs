@@ -59,6 +59,7 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
             {
                 Risks = risks.Find(),
                 OtherManager = answers[6][0][0] ?? "",
+                LogicalSlots = SlotFacts.Logical(slots, senders),
             };
         }
         catch (PostgresException exception)

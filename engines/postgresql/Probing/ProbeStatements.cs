@@ -70,7 +70,10 @@ internal static class ProbeStatements
     /// <summary>The slots of the server, with how much log they keep.</summary>
     public const string Slots = """
         SELECT slot_name, slot_type, active::text, wal_status, restart_lsn::text,
-          pg_size_pretty(pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, restart_lsn)) FROM pg_replication_slots
+          pg_size_pretty(pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, restart_lsn)),
+          (NOT temporary AND wal_status <> 'lost' AND to_jsonb(slot) ->> 'invalidation_reason' IS NULL)::text,
+          to_jsonb(slot) ->> CASE WHEN pg_is_in_recovery() THEN 'synced' ELSE 'failover' END
+        FROM pg_replication_slots slot
         """;
 
     /// <summary>

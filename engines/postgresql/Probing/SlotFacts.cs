@@ -1,4 +1,5 @@
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Model;
 
 namespace Ham4Db.Engines.PostgreSql.Probing;
 
@@ -11,6 +12,25 @@ namespace Ham4Db.Engines.PostgreSql.Probing;
 /// <param name="Kept">How much that is, for people.</param>
 internal sealed record SlotFacts(string Name, bool IsPhysical, bool IsActive, bool KeepsMuch, ulong From, string Kept)
 {
+    private bool IsUsable { get; init; }
+
+    private bool IsFailover { get; init; }
+
+    /// <summary>The persistent, valid logical slots, sorted by name; null for none.</summary>
+    public static IReadOnlyList<LogicalSlot>? Logical(IReadOnlyList<SlotFacts> slots, IReadOnlyList<Sender> senders)
+    {
+        var logical = slots
+            .Where(slot => slot is { IsPhysical: false, IsUsable: true })
+            .Select(slot => new LogicalSlot(
+                slot.Name,
+                senders.FirstOrDefault(sender => sender.Slot == slot.Name)?.Name ?? "",
+                slot.IsFailover
+            ))
+            .OrderBy(slot => slot.Name, StringComparer.Ordinal)
+            .ToList();
+        return logical.Count > 0 ? logical : null;
+    }
+
     /// <summary>Reads a row.</summary>
     public static SlotFacts Of(string?[] row) =>
         new(
@@ -20,5 +40,9 @@ internal sealed record SlotFacts(string Name, bool IsPhysical, bool IsActive, bo
             row[3] is "extended" or "unreserved",
             WalSet.PositionOf(row[4]),
             row[5] ?? ""
-        );
+        )
+        {
+            IsUsable = row[6] == "true",
+            IsFailover = row[7] == "true",
+        };
 }

@@ -52,7 +52,7 @@ internal sealed partial class PostgreSqlSession
                 .. LeftBy(facts).Select(left => new LeftSlot(left, facts.PrimarySlotName, facts.SystemIdentifier, key)),
             ];
         }
-        await SetSourceAsync(ConnInfo.Empty, cancellationToken);
+        await SetSourceAsync(facts.PrimaryConnInfo.WithoutSource(), cancellationToken);
     }
 
     /// <inheritdoc/>

@@ -4,6 +4,7 @@ using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.OpenGaussAgent.Protocol;
+using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 
 namespace Ham4Db.Engines.PostgreSql.SetBack;
 
@@ -14,6 +15,8 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
     : AgentSetBack(Engine.Postgresql, client, directory)
 {
     private static readonly TimeSpan ReadTime = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HoldTime = TimeSpan.FromSeconds(5);
 
     /// <summary>Shuts primaries down through the same agents.</summary>
     public ICleanShutdown CleanShutdown { get; } = new AgentShutdown(client, directory);
@@ -83,7 +86,7 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
                 : "";
         return new OwnTransactions(
             (long)part.Commits,
-            part is { StartedAgain: true, CommitsSinceStart: 0 },
+            part.CommitsSinceStart == 0 && (part.StartedAgain || part.FoundDown),
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"it has {part.Commits} transactions {place}{since}, the first: {Clean(part.FirstCommit)}"
@@ -94,8 +97,11 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
     /// <summary>Lets a source's commits wait for a standby of a name too; null where nobody can.</summary>
     public Func<InstanceKey, string, CancellationToken, Task>? AdmitAsync { get; set; }
 
+    /// <summary>Completes a source's settings once a standby streams from it.</summary>
+    internal Func<InstanceKey, InstanceKey, CancellationToken, Task>? FinishAsync { get; set; }
+
     /// <inheritdoc/>
-    public override async Task FollowAsync(
+    public override async Task<IReadOnlyList<string>> FollowAsync(
         InstanceKey key,
         InstanceKey source,
         SetBackOrder order,
@@ -108,7 +114,43 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
         {
             await admit(source, (await DescribeAsync(key, cancellationToken)).NodeName, cancellationToken);
         }
-        await base.FollowAsync(key, source, order, limit, cancellationToken);
+        var warnings = await base.FollowAsync(key, source, order, limit, cancellationToken);
+        if (FinishAsync is { } finish)
+        {
+            await finish(source, key, cancellationToken);
+        }
+
+        return warnings;
+    }
+
+    /// <inheritdoc/>
+    public override Task HoldAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken) =>
+        ActAsync(key, order, new() { Action = Action.Hold }, HoldTime, cancellationToken);
+
+    /// <inheritdoc/>
+    public override async Task ReleaseAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken)
+    {
+        var instance = await Client.DescribeAsync(AgentOf(key), AnswerTime, HoldTime, cancellationToken);
+        if (instance.CanDemote)
+        {
+            await ActAsync(key, order, new() { Action = Action.Resume }, ReadTime, cancellationToken);
+        }
+    }
+
+    /// <summary>Removes the fence of a running primary that is no longer demoted, so that it restarts as a primary.</summary>
+    internal async Task UnfencePrimaryAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        if (WhyNot(key) is not null)
+        {
+            return;
+        }
+
+        var instance = await Client.DescribeAsync(AgentOf(key), members: false, AnswerTime, cancellationToken);
+        if (instance is { Fenced: true, Answers: true, Role: Role.Primary, RunningOperation: "" })
+        {
+            var order = new SetBackOrder("accept", (long)instance.Epoch, "its demotion has ended");
+            await ActAsync(key, order, new() { Action = Action.Unfence }, HoldTime, cancellationToken);
+        }
     }
 
     /// <inheritdoc/>

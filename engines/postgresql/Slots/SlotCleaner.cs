@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.PostgreSql.Connections;
 using Microsoft.Extensions.Logging;
@@ -22,6 +23,7 @@ internal sealed class SlotCleaner(ConnectionOpener opener, PostgreSqlEngineOptio
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<LeftSlot, bool> _working = new();
+    private readonly ConcurrentDictionary<InstanceKey, bool> _limiting = new();
 
     /// <summary>Where it tells what it does.</summary>
     public ILogger Logger => logger;
@@ -35,6 +37,37 @@ internal sealed class SlotCleaner(ConnectionOpener opener, PostgreSqlEngineOptio
             {
                 _ = CleanAsync(slot, slots);
             }
+        }
+    }
+
+    /// <summary>Begins to drop the slots that retain too much WAL for former primaries, and returns.</summary>
+    public void BeginLimitingRetention(InstanceKey key)
+    {
+        var isFirst = _limiting.TryAdd(key, value: true);
+        if (isFirst)
+        {
+            _ = LimitRetentionAsync(key);
+        }
+    }
+
+    private async Task LimitRetentionAsync(InstanceKey key)
+    {
+        try
+        {
+            using var connection = await opener.OpenAsync(key, options.ConnectTimeout, CancellationToken.None);
+            foreach (var row in await AskAsync(connection, RetentionSlot.DropOvergrown))
+            {
+                Log.WalNotRetained(logger, key, $"the slot '{row[0]}' exceeded max_wal_size and was dropped");
+            }
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or PostgresException)
+        {
+            // The next probe tries again, and reports the slot as a risk meanwhile.
+            await Task.Delay(PauseAfterFailure);
+        }
+        finally
+        {
+            _limiting.TryRemove(key, out _);
         }
     }
 

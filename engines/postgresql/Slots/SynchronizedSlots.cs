@@ -20,7 +20,7 @@ internal static class SynchronizedSlots
         : set.Intersect(standbys).ToList() is { Count: > 0 } kept ? kept
         : standbys;
 
-    /// <summary>Changes the list of a server where it has one. What keeps that from being done holds back subscribers and nothing else: it is told.</summary>
+    /// <summary>Changes the list of a server where it is configured, even as empty. What keeps that from being done holds back subscribers and nothing else: it is told.</summary>
     public static async Task ChangeAsync(
         ServerConnection connection,
         Func<IReadOnlyList<string>, IReadOnlyList<string>> change,
@@ -32,13 +32,20 @@ internal static class SynchronizedSlots
         try
         {
             if (
-                await connection.AskAsync($"SELECT current_setting('{Setting}', true)", timeout, cancellationToken)
-                is not [[{ Length: > 0 } text]]
+                await connection.AskAsync(
+                    $"SELECT setting FROM pg_settings WHERE name = '{Setting}' AND current_setting('{Setting}', true) IS NOT NULL AND source <> 'default'",
+                    timeout,
+                    cancellationToken
+                )
+                is not [[{ } text]]
             )
             {
                 return;
             }
-            string[] set = [.. text.Split(',').Select(name => name.Trim(' ', '"'))];
+            string[] set =
+            [
+                .. text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(name => name.Trim(' ', '"')),
+            ];
             var wanted = change(set);
             if (set.SequenceEqual(wanted))
             {

@@ -84,22 +84,20 @@ public sealed class Rejoins(
     {
         // What it alone has does not stand in the way of one that is set back: that is counted there.
         var setBack = engines.For(member.Key).SetBack;
-        // A candidate that died while it was promoted was last seen as a replica, and may be a primary on its disk.
-        var mayBePrimary = !member.Snapshot.IsReplica || !member.IsLastCheckValid;
-        if (
-            mayBePrimary
-            && !demoted.AwaitsDecision
-            && setBack is not null
-            && setBack.WhyNot(member.Key) is null
-            && (
-                member.IsLastCheckValid
-                || demoted.IsBegun
-                || demoted.ApprovalUid.Length > 0
-                || setBack.BringsBackWhatIsDown
-            )
-        )
+        if (setBack is not null && setBack.WhyNot(member.Key) is null)
         {
-            return true;
+            // A candidate that died while it was promoted was last seen as a replica, and may be a primary on its disk.
+            var follows = member is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true };
+            if (!follows && !demoted.AwaitsDecision)
+            {
+                return true;
+            }
+
+            // An operator may start a fenced server to inspect its data. It runs in recovery and accepts no writes.
+            if (member.Snapshot is { IsSuperReadOnly: true, IsReplica: false })
+            {
+                return false;
+            }
         }
         // It is seen, and kept as it is until somebody has decided.
         if (

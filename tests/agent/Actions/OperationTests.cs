@@ -47,6 +47,18 @@ public sealed class OperationTests : IDisposable
         Assert.Equal([$"gs_ctl|build|-D|{_programs.DataFolder}|-b|full|-M|cascade_standby"], _programs.Changes);
     }
 
+    [Theory, InlineData("waiting for server to failover...", true), InlineData("cannot failover server", false)]
+    public async Task A_promotion_that_gs_ctl_has_signaled_may_still_happen(string output, bool mayStillHappen)
+    {
+        _programs.Write("gs_ctl", $"[ $1 != failover ] || {{ echo '{output}'; exit 1; }}");
+        using var server = _programs.StartServer();
+        await using var agent = await RunningAgent.StartAsync(RunningAgent.OptionsFor(_programs));
+
+        var operation = await agent.ActAsync(new() { Action = Action.Failover });
+
+        Assert.Equal((OperationStatus.OperationFailed, mayStillHappen), (operation.Status, operation.MayStillHappen));
+    }
+
     [Fact]
     public async Task An_older_epoch_is_refused_also_by_the_next_agent()
     {

@@ -101,6 +101,14 @@ internal sealed class RunningAgent : IAsyncDisposable
         return await Client.ActAsync(request, cancellationToken: TestContext.Current.CancellationToken);
     }
 
+    /// <summary>Acts and asserts success.</summary>
+    public async Task<Operation> SucceedAsync(ActRequest request)
+    {
+        var operation = await ActAsync(request);
+        Assert.True(operation.Status == OperationStatus.OperationSucceeded, $"{operation.Action}: {operation.Message}");
+        return operation;
+    }
+
     public async Task<Instance> DescribeAsync(bool members = false) =>
         await Client.DescribeAsync(
             new() { Members = members },

@@ -31,6 +31,11 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
 
     public void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) => session.ExpectReplicas(replicas);
 
+    public void ExpectSwitchover() => session.ExpectSwitchover();
+
+    public Task RetainLogForAsync(InstanceKey predecessor, CancellationToken cancellationToken) =>
+        session.RetainLogForAsync(predecessor, cancellationToken);
+
     public Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken) =>
         session.ProbeAsync(cancellationToken);
 

@@ -71,6 +71,7 @@ public sealed class OlderStateTests
         using var agent = await AgentBeside.StartAsync(fleet, 0);
         await WaitForAgentAsync(fleet, 0);
         var copy = await CopyAndWriteAsync(fleet);
+        agent.Kill();
         fleet.Topology.Primary.Kill();
         var recovery = await fleet.WaitForRecoveryAsync();
         Assert.True(recovery.Status == RecoveryStatus.Succeeded, await fleet.DescribeAsync());
@@ -80,6 +81,7 @@ public sealed class OlderStateTests
             copy.Restore();
             await fleet.Topology.Primary.StartAsync(Cancelled);
             await WriteAsync(fleet.Topology.Primary, "own", writes);
+            agent.StartAgain();
         });
 
         if (writes > 0)

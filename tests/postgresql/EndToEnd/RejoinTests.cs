@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
 using Ham4Db.Engines.PostgreSql.Tests.Support;
@@ -32,11 +33,12 @@ public sealed class RejoinTests
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
 
+        agent.Kill();
         fleet.Topology.Primary.Kill();
         var recovery = await fleet.WaitForRecoveryAsync(Patience);
         Assert.True(recovery.Status == RecoveryStatus.Succeeded, await fleet.DescribeAsync());
         Assert.True((await fleet.StateAsync()).Demoted.Single().WasLossless);
-        await ReturnAsync(fleet.Topology.Primary);
+        agent.StartAgain();
         await WaitForRejoinAsync(fleet);
         await writer.WaitForAsync(w => w.Port == fleet.Node(recovery.Successor!.Value).Port, Cancelled);
         await writer.StopAsync();
@@ -133,7 +135,6 @@ public sealed class RejoinTests
         fleet.Topology.Primary.Kill();
         var recovery = await fleet.WaitForRecoveryAsync(Patience);
         Assert.True(recovery.Status == RecoveryStatus.Succeeded, await fleet.DescribeAsync());
-        await ReturnAsync(fleet.Topology.Primary);
         await fleet.WaitForAsync(
             "it is being set back",
             async () => (await StepsAsync(fleet, recovery)).Exists(step => step.Step == "rejoin-old-primary"),
@@ -156,6 +157,38 @@ public sealed class RejoinTests
         Assert.True(outcome.Successor == fleet.Key(1), await fleet.DescribeAsync());
         await WaitForRejoinAsync(fleet);
         Assert.True(await fleet.Topology.Primary.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
+    }
+
+    [Fact]
+    public async Task One_that_died_with_unreplicated_rows_starts_read_only_and_keeps_them()
+    {
+        await using var fleet = await StartAsync(Two with { ExtraSettings = ["max_wal_size = 32MB", "min_wal_size = 32MB", "wal_keep_size = 0"] });
+        using var agent = await BesideAsync(fleet, 0);
+        var old = fleet.Topology.Primary;
+        var senders = await old.QueryAsync<string>("SELECT string_agg(pid::text, ' ') FROM pg_stat_replication", Cancelled);
+        using var suspend = Process.Start("sh", ["-c", $"kill -STOP {senders}"]);
+        await suspend.WaitForExitAsync(Cancelled);
+        await old.ExecuteAsync("INSERT INTO writes VALUES (-2, 'alone')", Cancelled);
+        old.Kill();
+        var successor = fleet.Node((await fleet.WaitForRecoveryAsync(Patience)).Successor!.Value);
+        await fleet.WaitForAsync("it waits for a decision", async () => (await fleet.StateAsync()).Demoted is [{ AwaitsDecision: true }]);
+
+        await old.RestartAsync(Cancelled);
+        Assert.True(await old.QueryAsync<bool>("SELECT pg_is_in_recovery() FROM writes WHERE token = 'alone'", Cancelled));
+
+        // The successor retains WAL for it, but no more than max_wal_size.
+        const string Retains = "SELECT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name LIKE 'ham4db_rejoin%')";
+        Assert.True(await successor.QueryAsync<bool>(Retains, Cancelled));
+        for (var id = 1; id <= 5; id++)
+        {
+            await successor.ExecuteAsync($"INSERT INTO writes VALUES ({id}, 'later'); SELECT pg_switch_wal()", Cancelled);
+        }
+        await fleet.WaitForAsync("the slot is dropped", async () => !await successor.QueryAsync<bool>(Retains, Cancelled));
+
+        using var http = new HttpClient { BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}") };
+        using var asked = await http.PostAsync($"/api/postgresql/v2/instances/{fleet.Key(0)}/rejoin", content: null, Cancelled);
+        await WaitForRejoinAsync(fleet);
+        await fleet.WaitForAsync("it has only the successor's rows", async () => await old.QueryAsync<long>("SELECT sum(id)::bigint FROM writes", Cancelled) == 15);
     }
 
     private static Task<PostgreSqlFleet> StartAsync(PostgreSqlTopologyOptions topology)

@@ -125,6 +125,7 @@ public sealed class PromoteCandidate(
             await GetReadyAsync(input, candidate, claim, wasBegun, cancellationToken);
             var returned = await CheckOldPrimaryAsync(input, wasBegun, cancellationToken);
             xid = await CheckReplayAsync(input, candidate, returned, cancellationToken);
+            RestartFence.Begin(engines, input.Ticket, plan.OldPrimary);
             await candidate.ChangeAsync(
                 RecoveryTimeline.Promote,
                 $"Promote {candidate.Key}: reset replication and make it writable.",

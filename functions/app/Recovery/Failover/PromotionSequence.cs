@@ -29,6 +29,12 @@ public static class PromotionSequence
                     .Select(s => s.Target),
                 plan.OldPrimary,
             ]);
+            if (plan.Kind == RecoveryKind.PlannedTakeover)
+            {
+                session.ExpectSwitchover();
+            }
+
+            await session.RetainLogForAsync(plan.OldPrimary, cancellationToken);
             await PlannedDurability.ApplyAsync(session, plan, cancellationToken);
 
             // Last: should this process die now, whoever comes next finds a candidate without a source.

@@ -91,6 +91,11 @@ public sealed class UndoFailover(
             );
         }
 
+        if (!mayHaveSuccessor && promoted.Count > 0)
+        {
+            problems.AddRange(await RestartFence.UndoAsync(engines, input.Ticket, old, cancellationToken));
+        }
+
         // A replica whose probe merely timed out is tried too, because nothing else would ever start it again.
         var replicas = stopped.Where(key =>
             topology.Members.TryGetValue(key, out var m) && m is { RefusesConnections: false, Snapshot.IsReplica: true }

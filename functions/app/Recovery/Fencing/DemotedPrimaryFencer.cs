@@ -1,3 +1,4 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Clusters;
@@ -119,6 +120,45 @@ public sealed class DemotedPrimaryFencer(
         await AuditAsync(
             snapshot.Key,
             $"{snapshot.Key} came back writable after it was demoted and was made read-only.{rest}",
+            cancellationToken
+        );
+        await StopByAgentAsync(engine, snapshot, demoted, cancellationToken);
+    }
+
+    // A PostgreSQL client can override read-only, and the rejoin may not begin for a while.
+    private async Task StopByAgentAsync(
+        IDatabaseEngine engine,
+        InstanceSnapshot known,
+        DemotedInstance demoted,
+        CancellationToken cancellationToken
+    )
+    {
+        var epoch = cluster.State.Epoch;
+        if (engine.SetBack is not { } agent || agent.WhyNot(known.Key) is not null || demoted.Successor is not { } key)
+        {
+            return;
+        }
+
+        var outcomes = await Task.WhenAll(
+            engine.ProbeAsync(known.Key, IdentityTimeout, cancellationToken),
+            engine.ProbeAsync(key, IdentityTimeout, cancellationToken)
+        );
+        if (outcomes is not [{ Snapshot: { } old }, { Snapshot: { IsReadOnly: false } successor }])
+        {
+            return;
+        }
+
+        // The rejoin must see a restored copy running, to count what it has written since it started.
+        if (old.StartedAt != known.StartedAt && OlderState.StartedBehind(old, successor))
+        {
+            return;
+        }
+
+        var order = new SetBackOrder(demoted.RecoveryUid, epoch, $"{key} took its role");
+        await agent.StopAsync(known.Key, order, cancellationToken);
+        await AuditAsync(
+            known.Key,
+            $"{known.Key} came back writable after it was demoted and was stopped.",
             cancellationToken
         );
     }

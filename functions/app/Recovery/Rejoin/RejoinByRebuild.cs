@@ -24,7 +24,7 @@ public sealed class RejoinByRebuild(EngineRegistry engines, FleetStore store, Re
     /// <param name="successor">Its successor, seen after that.</param>
     /// <param name="limit">Bound for the wait for its end.</param>
     /// <param name="startedBehind">It came back with an older state than its successor took over.</param>
-    /// <param name="isDown">It does not answer: it is gone on with only if it was stopped for this.</param>
+    /// <param name="isDown">It does not answer.</param>
     /// <param name="cancellationToken">Gives up; what was begun on the host goes on.</param>
     public async Task<RejoinReport> RunAsync(
         FencingToken ticket,
@@ -55,23 +55,36 @@ public sealed class RejoinByRebuild(EngineRegistry engines, FleetStore store, Re
         {
             var state = await setBack.LookAsync(old, order, cancellationToken);
             isBegun |= state.IsStopped || state.IsUnderWay;
-            if (isDown && !isBegun && !isApproved && !setBack.BringsBackWhatIsDown)
+            if (isDown && !isBegun && !isApproved && !state.RejoinsWhileDown)
             {
                 throw new InstanceOperationException(
                     "It does not answer. When it is started again it is stopped and set back."
                 );
             }
-            if (state is { IsStandby: true, IsUnderWay: false })
+            if (successor.IsReplica || successor.IsSuperReadOnly)
             {
-                throw new InstanceOperationException("It is a standby already, and has not been seen as one yet.");
+                throw new InstanceOperationException($"{successor.Key} is not running as a primary.");
             }
+            if (state is { IsStandby: true, IsUnderWay: false } && !isApproved)
+            {
+                var cannotFollow = state.Failures > 0 || (!isDown && errant.Length > 0);
+                return cannotFollow
+                    ? Decision(
+                        $"{key} is a standby but cannot follow {successor.Key}; its server log says why. Rebuild it with 'ham4db rejoin --discard'."
+                    )
+                    : throw new InstanceOperationException(
+                        "It is a standby already, and has not been seen as one yet."
+                    );
+            }
+
+            order = order with { NeedsFullCopy = isApproved && state.IsStandby };
             if (state.Failures >= MostFailures)
             {
                 return Decision(
                     $"{key} could not be set back, {state.Failures} times: its agent's log says why. Ask for it again when that is mended."
                 );
             }
-            if (!state.IsUnderWay)
+            if (state is { IsUnderWay: false, IsStandby: false })
             {
                 await EnsureInChargeAsync(ticket, cancellationToken);
                 if (!state.IsStopped)
@@ -109,7 +122,15 @@ public sealed class RejoinByRebuild(EngineRegistry engines, FleetStore store, Re
                 "rejoin-old-primary",
                 key,
                 $"Set {key} back as a standby of {successor.Key}.",
-                () => setBack.FollowAsync(key, successor.Key, order, limit, cancellationToken),
+                async () =>
+                {
+                    foreach (
+                        var warning in await setBack.FollowAsync(key, successor.Key, order, limit, cancellationToken)
+                    )
+                    {
+                        await timeline.RecordAsync(ticket, "rejoin-old-primary", key, warning, error: "");
+                    }
+                },
                 cancellationToken
             );
             return new RejoinReport(key, "", "");

@@ -137,7 +137,7 @@ public sealed class RejoinOldPrimary(
                     cancellationToken
                 );
             }
-            if (setBack is not null && !mine.IsReplica && setBack.WhyNot(key) is null)
+            if (setBack is not null && setBack.WhyNot(key) is null && NeedsAgent(mine, theirs, demotion))
             {
                 return await bySetBack.RunAsync(
                     ticket,
@@ -225,6 +225,20 @@ public sealed class RejoinOldPrimary(
         {
             return new RejoinReport(key, $"{key} did not rejoin: {exception.Message}", ErrantGtidSet: null);
         }
+    }
+
+    // Repointing is enough for a standby, unless it has diverged or an earlier rejoin left it unable to stream.
+    private static bool NeedsAgent(InstanceSnapshot mine, InstanceSnapshot theirs, DemotedInstance demotion)
+    {
+        if (mine.Replication is not { } status)
+        {
+            return true;
+        }
+
+        var isStuck =
+            demotion.IsBegun && status.Source == theirs.Key && status.Receiver == ReplicationThreadState.Other;
+        return mine.Key.Engine == DatabaseEngine.PostgreSql
+            && (isStuck || RejoinByRebuild.ErrantOf(mine, theirs, demotion, startedBehind: false).Length > 0);
     }
 
     /// <summary>A server begins a binary log when it starts, with what it has then: that tells whether it had lost something, and has written since.</summary>

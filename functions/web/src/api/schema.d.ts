@@ -1275,6 +1275,8 @@ export interface components {
             replicas?: unknown[];
             /** @description Every client that it sends its log to; null when it did not report a complete list. */
             replicationClients?: components["schemas"]["ReplicationClient"][] | null;
+            /** @description PostgreSQL's logical replication slots; null if there are none. */
+            logicalSlots?: components["schemas"]["LogicalSlot"][] | null;
             /** @description Semi-synchronous replication. */
             semiSync?: components["schemas"]["SemiSyncStatus"];
             /** @description Lag in seconds by ReplicationLagQuery, else by the server's own count; null when unknown. */
@@ -1356,6 +1358,15 @@ export interface components {
             snapshot: components["schemas"]["InstanceSnapshot"];
             /** @description A failover took its role away, and it cannot rejoin because of transactions that only it has. */
             isInvalidated?: boolean;
+        };
+        /** @description A persistent, valid logical replication slot of a PostgreSQL server. */
+        LogicalSlot: {
+            /** @description The slot's name. */
+            name: string;
+            /** @description The application name of the connected consumer; empty for none. */
+            subscriber: string;
+            /** @description On a primary, standbys are to synchronize it. On a standby, it is such a copy. */
+            isFailover: boolean;
         };
         /** @description A part of the old primary's binary log that somebody is known to have had. */
         LogPart: {

@@ -1,0 +1,166 @@
+using Ham4Db.OpenGaussAgent.Instances;
+
+namespace Ham4Db.OpenGaussAgent.PostgreSql;
+
+/// <summary>
+/// Replaces a server's data with a base backup. The copy is made next to the old data, on the same disks, and the old data
+/// is kept until the new standby streams.
+/// </summary>
+internal sealed class BaseBackup(DatabasePrograms programs)
+{
+    private const string New = ".ham4db-new";
+    private const string Old = ".ham4db-old";
+    private const string Wal = "pg_wal";
+    private const string Tablespaces = "pg_tblspc";
+
+    /// <summary>An earlier backup may have replaced part of the data, so only another backup can repair it.</summary>
+    public bool WasInterrupted => Directory.Exists(Data + New);
+
+    private string Data => programs.DataFolder.TrimEnd('/');
+
+    private string WholeMark => Data + New + ".whole";
+
+    public async Task TakeAsync(
+        string connection,
+        SourceFacts? source,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
+    {
+        var links = FindLinks().Where(link => link.Name == Wal || LocationAt(source, link.Name) is not null).ToList();
+        List<string> arguments = ["-D", Data + New, "-d", connection, "-X", "stream", "-c", "fast", "-P", "-v"];
+        foreach (var (name, target) in links)
+        {
+            // The copy is made inside the target, because the target may be a mount point.
+            var staging = Path.Combine(target, New);
+            Delete(staging);
+            arguments.Add(
+                name == Wal
+                    ? $"--waldir={staging}"
+                    : $"--tablespace-mapping={Escape(LocationAt(source, name)!)}={Escape(staging)}"
+            );
+        }
+
+        // The directory itself stays, as the record of an interrupted backup.
+        foreach (var entry in WasInterrupted ? Directory.GetFileSystemEntries(Data + New) : [])
+        {
+            Delete(entry);
+        }
+
+        var result = await programs.BuildAsync("pg_basebackup", arguments, progress, cancellationToken);
+        if (!result.Succeeded)
+        {
+            throw new ActionFailedException("pg_basebackup", result);
+        }
+
+        await File.WriteAllTextAsync(StandbyFence.PathIn(Data + New), "", cancellationToken);
+        foreach (var (name, target) in links)
+        {
+            ReplaceContent(name, target);
+        }
+
+        await File.WriteAllTextAsync(WholeMark, "", cancellationToken);
+        FinishSwap();
+    }
+
+    /// <summary>Puts a complete copy in place, also one that an earlier process left.</summary>
+    public void FinishSwap()
+    {
+        if (!File.Exists(WholeMark))
+        {
+            return;
+        }
+        if (Directory.Exists(Data + New))
+        {
+            SetAside(Data, Data + Old);
+            Directory.Move(Data + New, Data);
+        }
+
+        File.Delete(WholeMark);
+    }
+
+    public void DeleteOldData()
+    {
+        Delete(Data + Old);
+        foreach (var (_, target) in FindLinks())
+        {
+            Delete(Path.Combine(target, Old));
+        }
+    }
+
+    private static string? LocationAt(SourceFacts? source, string link) =>
+        source?.Tablespaces?.GetValueOrDefault(Path.GetFileName(link));
+
+    private static string Escape(string path) => path.Replace("=", @"\=", StringComparison.Ordinal);
+
+    // The oldest data is kept, because whatever came after it was a copy too.
+    private static void SetAside(string path, string aside)
+    {
+        if (Path.Exists(aside))
+        {
+            Delete(path);
+        }
+        else if (Path.Exists(path))
+        {
+            Directory.Move(path, aside);
+        }
+    }
+
+    private static void Delete(string path)
+    {
+        if (Directory.Exists(path))
+        {
+            Directory.Delete(path, recursive: true);
+        }
+        else if (File.Exists(path))
+        {
+            File.Delete(path);
+        }
+    }
+
+    private static List<string> NamesIn(string folder) =>
+        Directory.Exists(folder)
+            ? [.. new DirectoryInfo(folder).EnumerateFileSystemInfos().Select(entry => entry.Name)]
+            : [];
+
+    private static bool IsWalFile(string name) => name.Length >= 16 && name[..8].All(char.IsAsciiHexDigitUpper);
+
+    private void ReplaceContent(string link, string target)
+    {
+        var staging = Path.Combine(target, New);
+        var copied = NamesIn(staging);
+        var outdated = link == Wal ? NamesIn(target).Where(IsWalFile) : [];
+        Directory.CreateDirectory(Path.Combine(target, Old));
+        foreach (var name in copied.Union(outdated))
+        {
+            SetAside(Path.Combine(target, name), Path.Combine(target, Old, name));
+        }
+        foreach (var name in copied)
+        {
+            Directory.Move(Path.Combine(staging, name), Path.Combine(target, name));
+        }
+
+        File.Delete(Path.Combine(Data + New, link));
+        Directory.CreateSymbolicLink(Path.Combine(Data + New, link), target);
+        Directory.Delete(staging);
+    }
+
+    private IEnumerable<(string Name, string Target)> FindLinks()
+    {
+        var tablespaces = NamesIn(Path.Combine(Data, Tablespaces)).Select(oid => Path.Combine(Tablespaces, oid));
+        foreach (var name in tablespaces.Append(Wal))
+        {
+            var link = new DirectoryInfo(Path.Combine(Data, name));
+            if (link.LinkTarget is not { } path)
+            {
+                continue;
+            }
+
+            var target = Path.GetFullPath(path, link.Parent!.FullName);
+            if (!target.StartsWith(Data + "/", StringComparison.Ordinal))
+            {
+                yield return (name, target);
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Globalization;
+using System.Text.Json;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Protocol;
+
+namespace Ham4Db.OpenGaussAgent.PostgreSql;
+
+/// <summary>The server that a rejoin follows, reached as <c>Database:ManagerUser</c>.</summary>
+internal sealed class RejoinSource(DatabaseOptions options, DatabasePrograms programs, ActRequest request)
+{
+    public string Connection { get; } =
+        ConnInfo.Build(
+            ("host", request.SourceHost),
+            ("port", request.SourcePort.ToString(CultureInfo.InvariantCulture)),
+            ("user", options.ManagerUser),
+            ("dbname", "postgres"),
+            ("passfile", options.PassFile),
+            ("connect_timeout", "5")
+        );
+
+    /// <returns>Null if the source does not answer this account; a base backup may still work.</returns>
+    public async Task<SourceFacts?> ReadAsync(IActionProgress progress, CancellationToken cancellationToken)
+    {
+        var result = await RunAsync(SourceFacts.Sql, cancellationToken);
+        if (!result.Succeeded)
+        {
+            progress.Warn($"The source does not answer Database:ManagerUser: {result.Error.Trim()}");
+            return null;
+        }
+
+        return JsonSerializer.Deserialize(result.Output, PostgreSqlFactsContext.Default.SourceFacts);
+    }
+
+    /// <summary>Creates a physical slot unless it exists. A slot that has lost its WAL is replaced.</summary>
+    public Task<CommandResult> KeepSlotAsync(string slot, CancellationToken cancellationToken)
+    {
+        var name = PostgreSqlServer.Quote(slot);
+        var create =
+            $"SELECT 'created' FROM pg_create_physical_replication_slot({name}, true) WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = {name})";
+        return RunAsync($"{DropIdle(slot)} AND wal_status = 'lost'; {create}", cancellationToken);
+    }
+
+    public Task DropSlotAsync(string slot, CancellationToken cancellationToken) =>
+        RunAsync(DropIdle(slot), cancellationToken);
+
+    private static string DropIdle(string slot) =>
+        $"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = {PostgreSqlServer.Quote(slot)} AND slot_type = 'physical' AND NOT active";
+
+    private Task<CommandResult> RunAsync(string sql, CancellationToken cancellationToken) =>
+        programs.TryAsync(
+            "psql",
+            PostgreSqlServer.SqlArguments(Connection, sql),
+            options.ActionTimeout,
+            cancellationToken
+        );
+}

@@ -1,0 +1,61 @@
+using Ham4Db.Core.Ports;
+
+namespace Ham4Db.Functions.Recovery.Fencing;
+
+/// <summary>
+/// Keeps a failed primary from restarting as a primary. The fence is set when the promotion begins, because until then
+/// a primary that returns intact keeps its role.
+/// </summary>
+internal static class RestartFence
+{
+    /// <summary>Asks the old primary's agent, without waiting: its host may be dead.</summary>
+    public static void Begin(EngineRegistry engines, FencingToken ticket, InstanceKey key)
+    {
+        if (FindAgent(engines, key) is { } agent)
+        {
+            _ = Task.Run(() => HoldAsync(agent, ticket, key));
+        }
+    }
+
+    /// <summary>Removes the fence after a failover in which nobody was promoted.</summary>
+    /// <returns>Problems to report.</returns>
+    public static async Task<IReadOnlyList<string>> UndoAsync(
+        EngineRegistry engines,
+        FencingToken ticket,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
+    {
+        if (FindAgent(engines, key) is not { } agent)
+        {
+            return [];
+        }
+
+        try
+        {
+            await agent.ReleaseAsync(key, OrderOf(ticket), cancellationToken);
+            return [];
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            return [$"{key} may start as a standby; remove its standby.signal file if it has one. {exception.Message}"];
+        }
+    }
+
+    private static async Task HoldAsync(IStandbyRebuilder agent, FencingToken ticket, InstanceKey key)
+    {
+        try
+        {
+            await agent.HoldAsync(key, OrderOf(ticket), CancellationToken.None);
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            // The rejoin fences the server as soon as its agent answers, and reports a failure.
+        }
+    }
+
+    private static IStandbyRebuilder? FindAgent(EngineRegistry engines, InstanceKey key) =>
+        engines.For(key).SetBack is { } agent && agent.WhyNot(key) is null ? agent : null;
+
+    private static SetBackOrder OrderOf(FencingToken ticket) => new(ticket.Uid, ticket.Epoch, $"failover {ticket.Uid}");
+}
