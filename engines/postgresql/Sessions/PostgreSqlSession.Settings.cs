@@ -96,14 +96,22 @@ internal sealed partial class PostgreSqlSession
     {
         // The server itself would look ten times a second whether it is done.
         await AskAsync("SELECT pg_promote(false)::text", cancellationToken);
-        if (
-            !await UntilAsync(
-                async () => await ScalarAsync("SELECT pg_is_in_recovery()::text", cancellationToken) is "false" or "f",
-                options.OperationTimeout,
-                Pause,
-                cancellationToken
-            )
-        )
+        var polls = 0;
+        async Task<bool> IsPromotedAsync()
+        {
+            var isPromoted = await ScalarAsync("SELECT pg_is_in_recovery()::text", cancellationToken) is "false" or "f";
+            polls++;
+
+            // The startup process can sleep for wal_retrieve_retry_interval after it has seen the request. A reload wakes it.
+            if (!isPromoted && polls > 1 && int.IsPow2(polls))
+            {
+                await AskAsync("SELECT pg_reload_conf()::text", cancellationToken);
+            }
+
+            return isPromoted;
+        }
+
+        if (!await UntilAsync(IsPromotedAsync, options.OperationTimeout, Pause, cancellationToken))
         {
             throw new InstanceOperationException(
                 $"{key} was told to end its recovery and has not within {options.OperationTimeout.TotalSeconds:F0} s."

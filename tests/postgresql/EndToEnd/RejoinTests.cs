@@ -162,33 +162,56 @@ public sealed class RejoinTests
     [Fact]
     public async Task One_that_died_with_unreplicated_rows_starts_read_only_and_keeps_them()
     {
-        await using var fleet = await StartAsync(Two with { ExtraSettings = ["max_wal_size = 32MB", "min_wal_size = 32MB", "wal_keep_size = 0"] });
+        await using var fleet = await StartAsync(
+            Two with
+            {
+                ExtraSettings = ["max_wal_size = 2MB", "min_wal_size = 2MB", "wal_keep_size = 0"],
+            }
+        );
         using var agent = await BesideAsync(fleet, 0);
         var old = fleet.Topology.Primary;
-        var senders = await old.QueryAsync<string>("SELECT string_agg(pid::text, ' ') FROM pg_stat_replication", Cancelled);
+        var senders = await old.QueryAsync<string>(
+            "SELECT string_agg(pid::text, ' ') FROM pg_stat_replication",
+            Cancelled
+        );
         using var suspend = Process.Start("sh", ["-c", $"kill -STOP {senders}"]);
         await suspend.WaitForExitAsync(Cancelled);
         await old.ExecuteAsync("INSERT INTO writes VALUES (-2, 'alone')", Cancelled);
         old.Kill();
         var successor = fleet.Node((await fleet.WaitForRecoveryAsync(Patience)).Successor!.Value);
-        await fleet.WaitForAsync("it waits for a decision", async () => (await fleet.StateAsync()).Demoted is [{ AwaitsDecision: true }]);
+        await fleet.WaitForAsync("it waits for a decision", async () =>
+            (await fleet.StateAsync()).Demoted is [{ AwaitsDecision: true }]
+        );
 
         await old.RestartAsync(Cancelled);
-        Assert.True(await old.QueryAsync<bool>("SELECT pg_is_in_recovery() FROM writes WHERE token = 'alone'", Cancelled));
+        Assert.True(
+            await old.QueryAsync<bool>("SELECT pg_is_in_recovery() FROM writes WHERE token = 'alone'", Cancelled)
+        );
 
         // The successor retains WAL for it, but no more than max_wal_size.
         const string Retains = "SELECT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name LIKE 'ham4db_rejoin%')";
         Assert.True(await successor.QueryAsync<bool>(Retains, Cancelled));
         for (var id = 1; id <= 5; id++)
         {
-            await successor.ExecuteAsync($"INSERT INTO writes VALUES ({id}, 'later'); SELECT pg_switch_wal()", Cancelled);
+            await successor.ExecuteAsync(
+                $"INSERT INTO writes VALUES ({id}, 'later'); SELECT pg_switch_wal()",
+                Cancelled
+            );
         }
-        await fleet.WaitForAsync("the slot is dropped", async () => !await successor.QueryAsync<bool>(Retains, Cancelled));
+        await fleet.WaitForAsync("the slot is dropped", async () =>
+            !await successor.QueryAsync<bool>(Retains, Cancelled)
+        );
 
         using var http = new HttpClient { BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}") };
-        using var asked = await http.PostAsync($"/api/postgresql/v2/instances/{fleet.Key(0)}/rejoin", content: null, Cancelled);
+        using var asked = await http.PostAsync(
+            $"/api/postgresql/v2/instances/{fleet.Key(0)}/rejoin",
+            content: null,
+            Cancelled
+        );
         await WaitForRejoinAsync(fleet);
-        await fleet.WaitForAsync("it has only the successor's rows", async () => await old.QueryAsync<long>("SELECT sum(id)::bigint FROM writes", Cancelled) == 15);
+        await fleet.WaitForAsync("it has only the successor's rows", async () =>
+            await old.QueryAsync<long>("SELECT sum(id)::bigint FROM writes", Cancelled) == 15
+        );
     }
 
     private static Task<PostgreSqlFleet> StartAsync(PostgreSqlTopologyOptions topology)
