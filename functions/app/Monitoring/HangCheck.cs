@@ -1,3 +1,4 @@
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 
@@ -108,7 +109,10 @@ public sealed class HangCheck(
         CancellationToken cancellationToken
     )
     {
-        if (ObserveOnly.Applies(options, cluster.Topology))
+        // A switchover shuts the primary down on purpose. A standby that reconnects then misses the last WAL, and its
+        // rewritten primary_conninfo can overwrite the switchover's.
+        var isSwitchingOver = cluster.State.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover };
+        if (isSwitchingOver || ObserveOnly.Applies(options, cluster.Topology))
         {
             return;
         }
