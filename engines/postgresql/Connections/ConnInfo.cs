@@ -15,6 +15,7 @@ internal sealed class ConnInfo
     private const string StoppedPrefix = "/ham4db-stopped/";
 
     private const int StandardPort = 5432;
+    private const string NoPort = "0";
 
     /// <summary>The server gives a value of its own after this one, so that what stands here changes nothing: notes of ours have their place in it.</summary>
     private const string DefaultName = "fallback_application_name";
@@ -74,7 +75,7 @@ internal sealed class ConnInfo
     public ConnInfo Preferring(InstanceKey? sender)
     {
         // A service file or the server's environment supplies the host.
-        if (!HasSource && _settings.Count > 0 && sender is { } actual)
+        if (!HasSource && _settings.Count > 0 && Get("port") != NoPort && sender is { } actual)
         {
             return To(actual);
         }
@@ -106,7 +107,7 @@ internal sealed class ConnInfo
     /// port 0, so it does not fall back to the local socket.
     /// </summary>
     public ConnInfo WithoutSource() =>
-        HasSource ? Without("host").Without("hostaddr").Without(DefaultName).With("port", "0") : this;
+        _settings.Count > 0 ? Without("host").Without("hostaddr").Without(DefaultName).With("port", NoPort) : this;
 
     /// <summary>The same settings, connecting again.</summary>
     public ConnInfo Started() => IsStopped ? WithHost(Source.Host) : this;

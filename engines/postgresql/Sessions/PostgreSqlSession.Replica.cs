@@ -20,10 +20,7 @@ internal sealed partial class PostgreSqlSession
     {
         // A receiver can be ended by superusers alone. It begins anew by itself when its settings change, be it by one that says nothing;
         // that is one change, so that a process which dies here leaves no standby stopped.
-        if (
-            await ReadFactsAsync(cancellationToken) is
-            { IsInRecovery: true, PrimaryConnInfo: { HasSource: true, IsStopped: false } } facts
-        )
+        if (await ReadFactsAsync(cancellationToken) is { IsInRecovery: true } facts)
         {
             await SetSourceAsync(facts.PrimaryConnInfo.Touched(), cancellationToken);
         }

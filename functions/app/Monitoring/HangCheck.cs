@@ -1,4 +1,3 @@
-using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 
@@ -109,10 +108,7 @@ public sealed class HangCheck(
         CancellationToken cancellationToken
     )
     {
-        // A switchover shuts the primary down on purpose. A standby that reconnects then misses the last WAL, and its
-        // rewritten primary_conninfo can overwrite the switchover's.
-        var isSwitchingOver = cluster.State.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover };
-        if (isSwitchingOver || ObserveOnly.Applies(options, cluster.Topology))
+        if (ObserveOnly.Applies(options, cluster.Topology))
         {
             return;
         }
