@@ -37,6 +37,21 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
+    public async Task A_receiver_that_connected_without_semi_sync_is_reconnected_for_it()
+    {
+        await using var fleet = await Fleet.StartAsync(TwoServers with { SemiSync = false }, Quickly, Cancelled);
+        await fleet.Server(1).ExecuteAsync("SET GLOBAL rpl_semi_sync_slave_enabled = ON", Cancelled);
+
+        await fleet.SetDesiredAsync("""{"acknowledgers":1}""");
+
+        await fleet.WaitForAsync("the replica acknowledges", async () =>
+            (await fleet.MembersAsync()).Exists(m =>
+                m.Snapshot.SemiSync is { SourceEnabled: true, ConnectedReplicas: 1 }
+            )
+        );
+    }
+
+    [Fact]
     public async Task A_successor_gets_the_durability_of_the_cluster_and_a_setting_that_stops_writes_is_reported()
     {
         await using var fleet = await Fleet.StartAsync(ThreeServers, Quickly, Cancelled);

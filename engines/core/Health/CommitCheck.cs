@@ -6,6 +6,16 @@ namespace Ham4Db.Core.Health;
 /// <summary>Tells from a primary's live state whether it would acknowledge a commit as desired. Pure.</summary>
 public static class CommitCheck
 {
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(4);
+
+    /// <summary>Whether a commit has been waiting for seconds, whatever the settings and counts suggest.</summary>
+    internal static bool IsStuck(ClusterMember primary) =>
+        primary.Snapshot.SemiSync.SourceActive && primary.CommitWait >= LongestWait;
+
+    /// <summary>Whether all commits succeed without a replica. On PostgreSQL that holds only for some roles.</summary>
+    internal static bool NeverWaitsAlone(InstanceSnapshot server) =>
+        server.SemiSync.GoesOnAlone && server.Key.Engine != DatabaseEngine.PostgreSql;
+
     /// <summary>Whether fewer replicas acknowledge than its settings ask for.</summary>
     public static bool LacksAcknowledgers(InstanceSnapshot primary) =>
         CountAcknowledging(primary) < primary.SemiSync.CountRequired();
@@ -31,9 +41,14 @@ public static class CommitCheck
                 )
             : 0;
         var acknowledging = Math.Max(0, CountAcknowledging(primary.Snapshot) - stalled);
-        var isBlocked =
-            settings is { SourceActive: true, GoesOnAlone: false } && acknowledging < settings.CountRequired();
-        return isBlocked ? Shortfall(primary.Snapshot, acknowledging) : null;
+        if (settings.SourceActive && !NeverWaitsAlone(primary.Snapshot) && acknowledging < settings.CountRequired())
+        {
+            return Shortfall(primary.Snapshot, acknowledging);
+        }
+
+        return IsStuck(primary)
+            ? $"Commits on {primary.Key} wait for a replica that is connected and does not acknowledge them."
+            : null;
     }
 
     /// <summary>What is wrong, as a sentence; null for nothing.</summary>

@@ -59,6 +59,8 @@ public static class FailoverReadiness
                 $"The primary {primary.Key} is read-only.",
                 analysis
             ),
+            _ when (CommitCheck.FindBarrier(primary.Snapshot) ?? CommitCheck.FindBlock(topology, primary))
+                    is { } block => new(CheckTopic.Primary, CheckStatus.Fail, block, analysis),
             _ => new(CheckTopic.Primary, CheckStatus.Pass, $"The primary {primary.Key} is writable."),
         };
     }

@@ -54,6 +54,9 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>Since when the binary log position, or what is executed, has stood still while semi-synchronous commits wait; null when it moves.</summary>
     public DateTimeOffset? BinlogPositionUnchangedSince { get; init; }
 
+    /// <summary>How long probes have seen the same commit waiting for an acknowledgment.</summary>
+    public TimeSpan CommitWait { get; init; }
+
     /// <summary>Host under which its replicas find it, other than its own; empty for none.</summary>
     public string VirtualHost { get; init; } = "";
 

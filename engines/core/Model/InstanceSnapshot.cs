@@ -54,6 +54,12 @@ public sealed record InstanceSnapshot
     /// <summary>FULL, MINIMAL or NOBLOB.</summary>
     public string BinlogRowImage { get; init; } = "";
 
+    /// <summary>Its binlog-do-db and binlog-ignore-db options; null if it logs every schema.</summary>
+    public string? BinlogFilter { get; init; }
+
+    /// <summary>It refuses unencrypted connections: require_secure_transport.</summary>
+    public bool RequiresTls { get; init; }
+
     /// <summary>The instance's own binary log coordinates.</summary>
     public BinlogCoordinates BinlogPosition { get; init; } = BinlogCoordinates.None;
 

@@ -39,6 +39,15 @@ public sealed record SemiSyncStatus
     /// <summary>A commit waits until a standby has replayed it: synchronous_commit is remote_apply.</summary>
     public bool WaitsForReplay { get; init; }
 
+    /// <summary>The replica side was enabled after the receiver connected, and takes effect when it reconnects.</summary>
+    public bool AwaitsReconnect { get; init; }
+
+    /// <summary>synchronous_commit is off or local, so that this server's commits wait for no standby.</summary>
+    public bool SkipsStandbys { get; init; }
+
+    /// <summary>Identifies the oldest commit that waits for an acknowledgment; null if none does.</summary>
+    public string? WaitingCommit { get; init; }
+
     /// <summary>Priority from DetectSemiSyncEnforcedQuery; 0 is always asynchronous.</summary>
     public int Priority { get; init; }
 

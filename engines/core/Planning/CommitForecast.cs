@@ -1,3 +1,4 @@
+using Ham4Db.Core.Health;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Reconciliation;
 
@@ -18,11 +19,21 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
         var (context, key, settings) = (candidate.Context, candidate.Key, candidate.Member.Snapshot.SemiSync);
         if (!context.UsesSemiSync)
         {
-            return null;
+            return OfLeftoverSetting(candidate);
         }
 
         var needed = Math.Max(1, context.SemiSyncWaitCountFor(candidate.Member) ?? settings.WaitForReplicaCount);
         var available = CountAvailable(candidate);
+        if (settings.SkipsStandbys)
+        {
+            return new(
+                needed,
+                available,
+                CommitOutcome.TimesOut,
+                $"synchronous_commit on {key} does not wait for standbys."
+            );
+        }
+
         if (available >= needed)
         {
             var enough = $"Enough replicas would acknowledge the commits of {key}.";
@@ -37,7 +48,10 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
             return new(needed, available, CommitOutcome.Degraded, $"{shortfall} {degraded}");
         }
 
-        if (settings.GoesOnAlone || settings.TimeoutMilliseconds is > 0 and < LossEstimate.ShortestSafeTimeout)
+        if (
+            CommitCheck.NeverWaitsAlone(candidate.Member.Snapshot)
+            || settings.TimeoutMilliseconds is > 0 and < LossEstimate.ShortestSafeTimeout
+        )
         {
             var timeout = "The server stops waiting after its timeout.";
             return new(needed, available, CommitOutcome.TimesOut, $"{shortfall} {timeout}");
@@ -46,6 +60,27 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
         var command = $"ham4db desired {context.Topology.ClusterId} --when-too-few degrade";
         var blocked = $"They are blocked until a replica joins. To release them instead, run '{command}'.";
         return new(needed, available, CommitOutcome.Blocked, $"{shortfall} {blocked}");
+    }
+
+    // A setting that has no effect on a replica would block the commits of an asynchronous cluster after its promotion.
+    private static CommitForecast? OfLeftoverSetting(CandidateAssessment candidate)
+    {
+        var (old, settings) = (candidate.Context.Old, candidate.Member.Snapshot.SemiSync);
+        var isLeftover = candidate.Key.Engine switch
+        {
+            DatabaseEngine.PostgreSql => settings.WaitForReplicaCount > 0
+                && old.Snapshot.SemiSync.WaitForReplicaCount == 0,
+            DatabaseEngine.MySql => settings.SourceEnabled && CountAvailable(candidate) < settings.CountRequired(),
+            _ => false,
+        };
+        if (!isLeftover || old.IsUnseen || old.RanUnseen)
+        {
+            return null;
+        }
+
+        var description =
+            $"The cluster is asynchronous, so the promotion turns off synchronous replication on {candidate.Key}.";
+        return new(settings.WaitForReplicaCount, CountAvailable(candidate), CommitOutcome.Degraded, description);
     }
 
     // A source drops a replica when another one with the same server_id connects.

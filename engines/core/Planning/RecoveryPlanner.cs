@@ -108,7 +108,7 @@ public static partial class RecoveryPlanner
                 commits?.Outcome == CommitOutcome.Acknowledged
                     ? context.Topology.Desired.Durability.Safety?.NeededBy(chosen.Member.Snapshot)
                     : null,
-            Omissions = [.. OutsideChannels(chosen)],
+            Omissions = [.. OutsideChannels(chosen), .. BinlogFilters(chosen)],
             SemiSyncWaitCount = context.SemiSyncWaitCountFor(chosen.Member),
             Blockers =
             [
@@ -190,6 +190,14 @@ public static partial class RecoveryPlanner
             ? $"{why}. It first fetches what it lacks from {string.Join(" and ", stops.Select(s => s.Source))}.{errant}"
             : $"{why}.{errant}";
     }
+
+    static IEnumerable<string> BinlogFilters(CandidateAssessment chosen) =>
+        chosen.Member.Snapshot.BinlogFilter is { } filter && filter != chosen.Context.Old.Snapshot.BinlogFilter
+            ?
+            [
+                $"{chosen.Key} has the binary log filter {filter}, unlike its predecessor. Commits that it filters out reach no replica.",
+            ]
+            : [];
 
     // A stopped channel is a leftover that nobody misses.
     static IEnumerable<string> OutsideChannels(CandidateAssessment chosen) =>

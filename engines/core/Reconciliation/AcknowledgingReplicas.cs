@@ -23,4 +23,11 @@ internal static class AcknowledgingReplicas
         replica.Snapshot.Replication
             is { UsesWal: true }
                 and ({ DelaySeconds: > 0 } or { Applier: ReplicationThreadState.Stopped });
+
+    /// <summary>Whether a replica acknowledges only after a reconnect. MariaDB can also need the source side to be on first.</summary>
+    public static bool MustReconnect(ClusterMember replica, ClusterMember primary) =>
+        replica.Snapshot is { SemiSync.AwaitsReconnect: true, Replication.IsConnected: true }
+        && primary.Snapshot
+            is { SemiSync.SourceEnabled: true }
+                or { SemiSync.IsAvailable: true, Flavor: not ServerFlavor.MariaDb };
 }

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Health;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 
@@ -40,6 +41,12 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
             return mayNameOthers ? Repair(DifferenceKind.Shortfall, observed, "") : null;
         }
 
+        if (CommitCheck.IsStuck(primary) && observed > 0)
+        {
+            description = CommitCheck.FindBlock(topology, primary)!;
+            return Repair(DifferenceKind.Shortfall, observed - 1, WhyNotDegrade(topology, primary, mayDegrade));
+        }
+
         if (observed >= wanted)
         {
             description = $"The semi-synchronous timeout or wait point of {key} is weaker than desired.";
@@ -48,7 +55,9 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
                 : null;
         }
 
-        var ready = replicas.Count(IsCaughtUp);
+        var ready = replicas.Count(replica =>
+            IsCaughtUp(replica) && !replica.IsReceiverStalled && !AcknowledgingReplicas.MustReconnect(replica, primary)
+        );
         var count = mayDegrade ? Math.Min(wanted, ready) : wanted;
         var obstacle = (settings.IsAvailable, ready >= count && count > observed) switch
         {

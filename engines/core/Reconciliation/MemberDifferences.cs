@@ -46,6 +46,12 @@ internal static partial class MemberDifferences
             yield return difference;
         }
 
+        var isAcknowledger = topology.Desired.Durability.Acknowledgers > 0 && entry.Source == primary.Key;
+        if (isAcknowledger && AcknowledgingReplicas.MustReconnect(member, primary))
+        {
+            yield return new(key, DifferenceKind.NotAcknowledging, $"{key} does not acknowledge commits.");
+        }
+
         if (entry.FormerSource is { } former)
         {
             var description = $"{key} still replicates from the former primary {former}.";

@@ -32,6 +32,14 @@ internal static class SemiSyncReader
                 values.Text("rpl_semi_sync_source_wait_no_replica", "rpl_semi_sync_master_wait_no_slave")
                     is "OFF"
                         or "0",
+            AwaitsReconnect =
+                values.Flag("rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled")
+                && values.Text("Rpl_semi_sync_replica_status", "Rpl_semi_sync_slave_status") == "OFF",
+            // Commits are acknowledged in order, so their count identifies the next one.
+            WaitingCommit =
+                values.Number(0, "Rpl_semi_sync_source_wait_sessions", "Rpl_semi_sync_master_wait_sessions") > 0
+                    ? values.Text("Rpl_semi_sync_source_yes_tx", "Rpl_semi_sync_master_yes_tx")
+                    : null,
             Priority = priority,
         };
 

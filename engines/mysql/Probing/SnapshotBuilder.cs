@@ -56,6 +56,8 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
             LogReplicaUpdates = values.Flag(connection.Dialect.LogReplicaUpdates),
             BinlogFormat = logBin ? values.Text("binlog_format") : "",
             BinlogRowImage = values.Text("binlog_row_image"),
+            BinlogFilter = BinlogFilter(first.Binlog),
+            RequiresTls = values.Flag("require_secure_transport"),
             BinlogPosition = Position(first.Binlog, memory),
             GtidKind =
                 isMariaDb ? GtidKind.MariaDb
@@ -95,6 +97,22 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
             : answers.TryGetValue(Question.GroupMembers, out var members)
                 ? GroupReader.WithGroup(snapshot, values, members)
             : snapshot;
+    }
+
+    private static string? BinlogFilter(ResultTable? status)
+    {
+        if (status is not { Count: > 0 })
+        {
+            return null;
+        }
+
+        // The server ignores the second list if the first one is set.
+        return (status.Find(0, "Binlog_Do_DB"), status.Find(0, "Binlog_Ignore_DB")) switch
+        {
+            ({ Length: > 0 } only, _) => FailureClassifier.Clean($"binlog-do-db={only}"),
+            (_, { Length: > 0 } except) => FailureClassifier.Clean($"binlog-ignore-db={except}"),
+            _ => null,
+        };
     }
 
     private static string MariaDbPosition(ServerValues values, MySqlDialect dialect, bool hasSource)

@@ -25,6 +25,17 @@ internal sealed class PostgreSqlAccessCheck(ConnectionOpener opener, PostgreSqlE
         SELECT format('GRANT SET, ALTER SYSTEM ON PARAMETER %s TO %I;', name, current_user)
         FROM unnest('{primary_conninfo,default_transaction_read_only,synchronous_standby_names,recovery_min_apply_delay}'::text[]) name
         WHERE NOT has_parameter_privilege(name, 'ALTER SYSTEM')
+        UNION ALL
+        SELECT format('ALTER ROLE %I REPLICATION;', rolname) FROM pg_roles
+        WHERE rolname = current_user AND NOT rolreplication
+          AND (current_setting('primary_slot_name') <> '' OR EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical'))
+        """;
+
+    // The manager may have been given a reserved connection, so its login alone proves nothing.
+    private const string IsFull = """
+        SELECT (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+          - coalesce(current_setting('reserved_connections', true)::int, 0))::text
+        FROM pg_stat_activity WHERE backend_type = 'client backend'
         """;
 
     /// <inheritdoc/>
@@ -37,6 +48,16 @@ internal sealed class PostgreSqlAccessCheck(ConnectionOpener opener, PostgreSqlE
         using var connection = await opener.OpenAsync(key, timeout, cancellationToken);
         try
         {
+            if (await connection.AskAsync(IsFull, timeout, cancellationToken) is [["true"]])
+            {
+                throw new InstanceUnreachableException(
+                    new(
+                        ProbeFailureKind.TooManyConnections,
+                        "all of its ordinary connections are in use (max_connections)"
+                    )
+                );
+            }
+
             return (await connection.AskAsync(Role, timeout, cancellationToken))[0] switch
             {
                 ["true", ..] => [],

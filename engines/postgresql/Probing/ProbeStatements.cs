@@ -33,7 +33,8 @@ internal static class ProbeStatements
           CASE WHEN NOT pg_is_in_recovery() THEN NULL WHEN pg_is_wal_replay_paused() THEN
             (SELECT string_agg(name || ' = ' || current_setting(name), ', ')
             FROM pg_control_recovery(), unnest('{max_connections,max_worker_processes,max_wal_senders,max_prepared_transactions,max_locks_per_transaction}'::text[]) name
-            WHERE min_recovery_end_lsn > pg_last_wal_replay_lsn()) END
+            WHERE min_recovery_end_lsn > pg_last_wal_replay_lsn()) END,
+          (SELECT min(backend_xid::text::bigint)::text FROM pg_stat_activity WHERE wait_event = 'SyncRep')
         FROM pg_control_checkpoint()
         """;
 

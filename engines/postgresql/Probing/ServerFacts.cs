@@ -78,6 +78,9 @@ internal sealed class ServerFacts(string?[] row, InstanceKey? lastSender = null)
     /// <summary>A role or a database has its own synchronous_commit, with which its commits wait for no standby.</summary>
     public bool HasAsynchronousWriters => Text(26) is "true" or "t";
 
+    /// <summary>The lowest transaction ID among the commits that wait for a standby; null for none.</summary>
+    public string? WaitingCommit => Text(32) is { Length: > 0 } id ? id : null;
+
     public string ClusterName => Text(18);
 
     /// <summary>The name under which it shows itself at a source.</summary>

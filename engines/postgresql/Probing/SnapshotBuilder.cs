@@ -173,6 +173,8 @@ internal sealed class SnapshotBuilder(
             WaitForReplicaCount = _waited.Count,
             ConnectedReplicas = senders.Count(s => s is { IsStandby: true, IsStreaming: true, IsWaitedFor: true }),
             GoesOnAlone = waits && facts.HasAsynchronousWriters,
+            WaitingCommit = facts.WaitingCommit,
+            SkipsStandbys = facts.SynchronousCommit is "off" or "local",
             IsLossless = facts.SynchronousCommit is "on" or "remote_apply",
             WaitsForReplay = facts.SynchronousCommit == "remote_apply",
             StandbyName = facts.IsInRecovery ? facts.StandbyName : "",

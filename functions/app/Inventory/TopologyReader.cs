@@ -154,6 +154,9 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham
                     && (member.RestartedReadOnly || LostWritesAtRestart(member, snapshot)),
                 Restarts = member.Restarts + (HasRestarted(member, snapshot) ? 1 : 0),
                 LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.LastReplicationTls,
+                CommitWait = IsSameCommitWaiting(member.Snapshot, snapshot)
+                    ? member.CommitWait + (now - member.LastChecked)
+                    : TimeSpan.Zero,
                 BinlogPositionUnchangedSince = StandsStill(member.Snapshot, snapshot)
                     ? member.BinlogPositionUnchangedSince ?? member.LastChecked
                     : null,
@@ -181,6 +184,9 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham
     // The uptime cannot tell the restart of a server that had only just started, but its closed port does.
     private static bool HasRestarted(ClusterMember before, InstanceSnapshot now) =>
         !before.IsUnseen && (before.RefusesConnections || now.HasRestartedSince(before.Snapshot));
+
+    private static bool IsSameCommitWaiting(InstanceSnapshot before, InstanceSnapshot now) =>
+        now.SemiSync.WaitingCommit is { } commit && commit == before.SemiSync.WaitingCommit;
 
     // Further commits may still enter MySQL's binary log while all of them wait; none of them counts as executed.
     private static bool StandsStill(InstanceSnapshot before, InstanceSnapshot now) =>

@@ -25,8 +25,9 @@ public sealed class ReceiverStall
                 : new Standstill(channel.Read, source.BinlogPosition, now);
         _first = first;
 
-        // The log of an idle source can end with events that are never sent.
-        return first.Written != source.BinlogPosition && now - first.Since >= Patience;
+        // The binary log of an idle source can end with events that are never sent. PostgreSQL sends all flushed WAL.
+        var isDue = first.Written != source.BinlogPosition || source.Key.Engine == DatabaseEngine.PostgreSql;
+        return isDue && now - first.Since >= Patience;
     }
 
     private static bool IsBehind(ReplicationStatus channel, BinlogCoordinates written) =>

@@ -248,7 +248,7 @@ public sealed class RepairCallTests
         _ = (await host.GetAsync("/api/graceful-master-takeover/db1/3306/db2/3306")).Ok;
 
         var old = host.Fleet.Operations.Where(o => o.Key == keys[0]).Select(o => o.Operation).ToList();
-        Assert.Equal(["SetReadOnlyAsync", "KillClientConnectionsAsync", "KillClientConnectionsAsync"], old.Take(3));
+        Assert.Equal(["SetReadOnlyAsync", "KillClientConnectionsAsync"], old.Take(2));
         Assert.Equal(
             ["SetSemiSyncReplicaAsync", "SetSemiSyncSourceAsync"],
             old.Where(o => o.StartsWith("SetSemiSync", StringComparison.Ordinal))

@@ -225,6 +225,26 @@ public sealed class HealthVerdictTests
         Assert.Equal(expected, lines.Single(line => line.Topic == CheckTopic.Acknowledgers).Status);
     }
 
+    [Theory, InlineData("binlog-do-db=shop"), InlineData("require_secure_transport"), InlineData("synchronous_commit")]
+    public void The_check_names_a_setting_that_takes_effect_only_after_a_promotion(string setting)
+    {
+        var fleet = TestFleet.Oracle(2).SemiSync(1, active: true, wait: 1, clients: 2).Snapshot([2, 3], Change);
+
+        var lines = FailoverReadiness.Check(fleet.Topology, new RecoveryPolicy(), new GatePolicy(), hold: null);
+
+        Assert.Contains(lines, line =>
+            line.Status != CheckStatus.Pass && line.Description.Contains(setting, StringComparison.Ordinal)
+        );
+
+        InstanceSnapshot Change(InstanceSnapshot replica) =>
+            setting switch
+            {
+                "require_secure_transport" => replica with { RequiresTls = true },
+                "synchronous_commit" => replica with { SemiSync = new() { SkipsStandbys = true } },
+                _ => replica with { BinlogFilter = setting },
+            };
+    }
+
     private static TestFleet WithFormerPrimary(TestFleet fleet) =>
         fleet
             .Snapshot([4], s => s with { Replication = null, IsReadOnly = true })

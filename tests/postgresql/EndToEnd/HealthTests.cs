@@ -69,6 +69,47 @@ public sealed class HealthTests
         }
     }
 
+    [Fact]
+    public async Task A_commit_that_a_connected_standby_does_not_acknowledge_makes_the_cluster_down()
+    {
+        var servers = Servers with { SynchronousStandbyNames = "FIRST 1 (n2, n3)" };
+        await using var fleet = await PostgreSqlFleet.StartAsync(servers, o => o with { InstancePollSeconds = 1 });
+        var standby = fleet.Node(fleet.Key(1));
+        await standby.ExecuteAsync("SELECT pg_wal_replay_pause()", Cancelled);
+
+        var committing = fleet.Topology.Primary.ExecuteAsync(
+            "SET synchronous_commit = remote_apply; CREATE TABLE orders (id int)",
+            Cancelled
+        );
+        await fleet.WaitForAsync("it is down", async () => await StateAsync(fleet) == "down");
+
+        await standby.ExecuteAsync("SELECT pg_wal_replay_resume()", Cancelled);
+        await committing;
+        await fleet.WaitForAsync("it is up", async () => await StateAsync(fleet) != "down");
+    }
+
+    [Fact]
+    public async Task The_check_notices_that_only_reserved_connections_are_left()
+    {
+        var servers = Servers with { ExtraSettings = ["max_connections = 40", "superuser_reserved_connections = 39"] };
+        await using var fleet = await PostgreSqlFleet.StartAsync(servers);
+        Assert.Contains("fail", (await LinesAsync(fleet, "connection")).Select(StatusOf));
+    }
+
+    [Fact]
+    public async Task A_leftover_list_of_synchronous_standbys_does_not_block_the_successor()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(Servers with { Layout = new TopologyLayout([-1, 0]) });
+        var standby = fleet.Node(fleet.Key(1));
+        await standby.ExecuteAsync("ALTER SYSTEM SET synchronous_standby_names = 'gone'", Cancelled);
+        await standby.ExecuteAsync("SELECT pg_reload_conf()", Cancelled);
+
+        fleet.Topology.Primary.Kill();
+
+        Assert.Empty((await fleet.WaitForRecoveryAsync()).Errors);
+        await standby.ExecuteAsync("CREATE TABLE orders (id int)", Cancelled);
+    }
+
     private static string? StatusOf(JsonElement line) => line.GetProperty("status").GetString();
 
     private static async Task<string?> StateAsync(PostgreSqlFleet fleet) =>

@@ -101,6 +101,10 @@ public static class ReplicationCompatibility
         {
             return $"it {SeveralSources(replica)}, and such an instance is moved only by GTID";
         }
+        if (source.RequiresTls && replica.Replication is { UsesTls: false })
+        {
+            return $"it replicates without TLS, and {source.Key} has require_secure_transport";
+        }
         if (!source.LogBin)
         {
             return $"{source.Key} has no binary log";

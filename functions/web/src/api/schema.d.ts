@@ -403,6 +403,8 @@ export interface components {
              * @description Since when the binary log position, or what is executed, has stood still while semi-synchronous commits wait; null when it moves.
              */
             binlogPositionUnchangedSince?: string | null;
+            /** @description How long probes have seen the same commit waiting for an acknowledgment. */
+            commitWait?: string;
             /** @description Host under which its replicas find it, other than its own; empty for none. */
             virtualHost?: string;
             /** @description How it last encrypted its connection to a source; null when it did not, or never had one. */
@@ -415,7 +417,9 @@ export interface components {
             isDiverged?: boolean;
             /** @description It answers on open connections, and the periodic check could not open a new one. */
             refusesNewConnections?: boolean;
+            /** @description It has received nothing for some time, although its source has kept writing. */
             isReceiverStalled?: boolean;
+            /** @description The configuration declares the signs of another manager on this server to be leftovers. */
             ignoresOtherManager?: boolean;
             /** @description The timeout that a distant server needs; zero if the usual timeouts suffice. */
             patience?: string;
@@ -637,7 +641,8 @@ export interface components {
             at?: string;
             /** @description What the new primary had when it was promoted; empty when unknown. */
             promotedAt?: string;
-            promotedAtXid?: null | number;
+            /** @description PostgreSQL: the successor had replayed the commit of no transaction from this ID on; null if unknown. */
+            promotedAtXid?: number | null;
             /** @description Transactions that it has and the new primary lacks; null while unknown, empty for none. */
             errantGtidSet?: string | null;
             /** @description Whose replication filters left out rows that the new primary lacks for that and this one may have; null for nobody. */
@@ -1253,6 +1258,10 @@ export interface components {
             binlogFormat?: string;
             /** @description FULL, MINIMAL or NOBLOB. */
             binlogRowImage?: string;
+            /** @description Its binlog-do-db and binlog-ignore-db options; null if it logs every schema. */
+            binlogFilter?: string | null;
+            /** @description It refuses unencrypted connections: require_secure_transport. */
+            requiresTls?: boolean;
             /** @description The instance's own binary log coordinates. */
             binlogPosition?: components["schemas"]["BinlogCoordinates"];
             /** @description Which GTID notation the instance records. */
@@ -1261,10 +1270,10 @@ export interface components {
             gtidMode?: string;
             /** @description Everything that the instance has executed: gtid_executed, or MariaDB's binlog and replica positions together. */
             executedGtidSet?: string;
+            /** @description MariaDB's gtid_binlog_state: the last logged transaction of each domain and server. Empty elsewhere. */
+            binlogState?: string;
             /** @description What its binary logs no longer hold. */
             purgedGtidSet?: string;
-            binlogState?: string;
-            otherManager?: string;
             /** @description Pseudo-GTID entries are written in its cluster: DetectPseudoGTIDQuery says so, or we write them ourselves. */
             usesPseudoGtid?: boolean;
             /** @description The channel on which it follows its cluster, or else its default channel; null if it has neither. */
@@ -1309,6 +1318,8 @@ export interface components {
             otherMembers?: unknown[];
             /** @description What its own tools say of it; null where there is nothing of the kind. */
             condition?: components["schemas"]["ServerCondition"] | null;
+            /** @description The other high-availability manager of which a PostgreSQL server shows signs; empty for none. */
+            otherManager?: string;
             /** @description Which transactions a PostgreSQL server has, by their numbers: a primary as it started, a standby as it is; null elsewhere, and where that cannot be told. */
             xidMark?: components["schemas"]["XidMark"] | null;
             /** @description Where the log of a PostgreSQL primary ended when it started, or later where that is not known any more; empty elsewhere. */
@@ -1359,15 +1370,6 @@ export interface components {
             /** @description A failover took its role away, and it cannot rejoin because of transactions that only it has. */
             isInvalidated?: boolean;
         };
-        /** @description A persistent, valid logical replication slot of a PostgreSQL server. */
-        LogicalSlot: {
-            /** @description The slot's name. */
-            name: string;
-            /** @description The application name of the connected consumer; empty for none. */
-            subscriber: string;
-            /** @description On a primary, standbys are to synchronize it. On a standby, it is such a copy. */
-            isFailover: boolean;
-        };
         /** @description A part of the old primary's binary log that somebody is known to have had. */
         LogPart: {
             /** @description Who; the old primary itself where no other had it. */
@@ -1376,6 +1378,15 @@ export interface components {
             from: components["schemas"]["BinlogCoordinates"];
             /** @description Where it ends. */
             to: components["schemas"]["BinlogCoordinates"];
+        };
+        /** @description A persistent, valid logical replication slot of a PostgreSQL server. */
+        LogicalSlot: {
+            /** @description The slot's name. */
+            name: string;
+            /** @description The application name of the connected consumer; empty for none. */
+            subscriber: string;
+            /** @description On a primary, standbys are to synchronize it. On a standby, it is such a copy. */
+            isFailover: boolean;
         };
         /**
          * @description Whether a change of the primary loses acknowledged transactions.
@@ -2078,6 +2089,7 @@ export interface components {
             options?: components["schemas"]["ChannelOptions"] | null;
             /** @description Whether it is physical replication, where the position in the write-ahead log says everything. */
             usesWal?: boolean;
+            /** @description Whether the standby also restores WAL from an archive. */
             usesArchive?: boolean;
             /** @description Whether the replica finds its place in the log of a source by itself. */
             usesGtid?: boolean;
@@ -2168,6 +2180,12 @@ export interface components {
             isLossless?: boolean;
             /** @description A commit waits until a standby has replayed it: synchronous_commit is remote_apply. */
             waitsForReplay?: boolean;
+            /** @description The replica side was enabled after the receiver connected, and takes effect when it reconnects. */
+            awaitsReconnect?: boolean;
+            /** @description synchronous_commit is off or local, so that this server's commits wait for no standby. */
+            skipsStandbys?: boolean;
+            /** @description Identifies the oldest commit that waits for an acknowledgment; null if none does. */
+            waitingCommit?: string | null;
             /** @description Priority from DetectSemiSyncEnforcedQuery; 0 is always asynchronous. */
             priority?: number;
             /** @description The application_name under which a PostgreSQL standby connects to its source; empty elsewhere. */

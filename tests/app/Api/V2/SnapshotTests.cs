@@ -59,7 +59,14 @@ public sealed class SnapshotTests
             }
         )
         {
-            Assert.Equal((await host.GetAsync("/api/v2/" + path)).Text, told());
+            var served = JsonNode.Parse((await host.GetAsync("/api/v2/" + path)).Text)!;
+            if (served is JsonObject plan)
+            {
+                // A preflight needs running servers.
+                plan["switchover"] = null;
+            }
+
+            Assert.Equal(served.ToJsonString(), JsonNode.Parse(told())!.ToJsonString());
         }
 
         Assert.Equal(Timeless((await host.GetAsync("/api/v2/instances")).Text), Timeless(fleet.Instances()));
