@@ -106,6 +106,22 @@ public sealed class SwitchoverTests
         Assert.Equal(1, await fleet.Server(1).QueryAsync<int>("SELECT COUNT(*) FROM ham4db_demo.jobs", Cancelled));
     }
 
+    [Fact]
+    public async Task A_write_to_a_nontransactional_table_is_not_killed()
+    {
+        await using var fleet = await StartAsync(ServerFlavor.MariaDb);
+        await fleet
+            .Server(0)
+            .ExecuteAsync($"CREATE TABLE ham4db_demo.plain (id INT) ENGINE=MyISAM; {Insert}, (), (), ()", Cancelled);
+        await using var application = await ConnectAsync(fleet.Server(0));
+        var copying = RunAsync(application, "INSERT INTO ham4db_demo.plain SELECT SLEEP(2) FROM ham4db_demo.jobs");
+
+        await fleet.TakeOverAsync(1);
+
+        await copying;
+        Assert.Equal(4, await fleet.Server(0).QueryAsync<int>("SELECT COUNT(*) FROM ham4db_demo.plain", Cancelled));
+    }
+
     private static async Task<Fleet> StartAsync(ServerFlavor flavor)
     {
         var topology = new TopologyOptions { Flavor = flavor, Layout = new TopologyLayout([-1, 0]) };

@@ -23,5 +23,7 @@ public partial interface IInstanceSession
     Task BlockCommitsAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Throws if clients can still commit on this read-only server. It takes a part of <paramref name="budget"/> at most.</summary>
-    Task VerifyWriteStopAsync(TimeSpan budget, CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <remarks>With <paramref name="isStrict"/>, it prefers certainty to a short write stop.</remarks>
+    Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 }

@@ -45,15 +45,18 @@ internal static partial class ClientActivities
             var isRunning = Text(3) != "Sleep";
             var holdsLock = holders.Contains(Text(0));
             var statement = WriteStatement().Match(Text(6));
-            var isWriting = isRunning && statement.Success && !QueuedOrCommitting().IsMatch(Text(5));
-            var isNontransactional =
-                Text(7).Length == 0 && !Text(5).StartsWith("Waiting for", StringComparison.Ordinal);
+            var hasChangedRows = Number(8) > 0;
+            var isWriting =
+                isRunning && (statement.Success || hasChangedRows) && !QueuedOrCommitting().IsMatch(Text(5));
+
+            // A write that InnoDB has no record of may be changing another engine's table.
+            var isNontransactional = !hasChangedRows && !Text(5).StartsWith("Waiting for", StringComparison.Ordinal);
             return new(Number(0), FailureClassifier.Clean($"{Text(1)}@{Text(2)}"))
             {
                 StatementAge = TimeSpan.FromSeconds(isRunning || holdsLock ? Number(4) : 0),
                 IsWriting = isWriting,
                 IsIrreversible = isWriting && (statement.Groups["ddl"].Success || isNontransactional),
-                WriteTransaction = Number(8) > 0 ? Text(7) : "",
+                WriteTransaction = hasChangedRows ? Text(7) : "",
                 RowsToUndo = Number(8),
                 TransactionAge = TimeSpan.FromSeconds(Number(9)),
                 HoldsTableLock = holdsLock,

@@ -67,7 +67,7 @@ internal sealed partial class MySqlSession
     }
 
     /// <inheritdoc/>
-    public async Task VerifyWriteStopAsync(TimeSpan budget, CancellationToken cancellationToken)
+    public async Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken)
     {
         var exemptions = await ReadExemptionsAsync(cancellationToken);
         if (exemptions == ReadOnlyExemptions.None)
@@ -79,7 +79,7 @@ internal sealed partial class MySqlSession
         {
             var limit = TimeSpan.FromTicks(Math.Min(PrivilegedWriterWatch.LongestPause.Ticks, budget.Ticks / 3));
             var watch = new PrivilegedWriterWatch(connection, exemptions, options.OperationTimeout);
-            var suspects = await watch.FindAsync(limit, cancellationToken);
+            var suspects = await watch.FindAsync(limit, isStrict || exemptions.IsComplete, cancellationToken);
             if (suspects is not null)
             {
                 throw new InstanceOperationException(

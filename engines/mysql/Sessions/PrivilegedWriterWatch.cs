@@ -22,8 +22,15 @@ internal sealed class PrivilegedWriterWatch(
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
 
     /// <summary>The accounts that may have written; null if the binary log did not grow.</summary>
+    /// <param name="limit">How long to watch at most.</param>
+    /// <param name="isStrict">Watch for that long, because an account's next statement may only be a read.</param>
+    /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="MySqlConnector.MySqlException">The server refuses.</exception>
-    public async Task<IReadOnlyList<string>?> FindAsync(TimeSpan limit, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>?> FindAsync(
+        TimeSpan limit,
+        bool isStrict,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         var (before, position) = await LookAsync(cancellationToken);
@@ -45,7 +52,7 @@ internal sealed class PrivilegedWriterWatch(
                 var own = now.FindAll(client => client.User == user);
                 var begun = own.FindAll(client => !before.Exists(client.RunsSameStatement));
                 statements[user] += begun.Count > 0 ? 1 : 0;
-                if (HasHadItsTurn(user, own, statements[user]))
+                if (!isStrict && HasHadItsTurn(user, own, statements[user]))
                 {
                     statements.Remove(user);
                 }

@@ -16,6 +16,9 @@ internal sealed class ReadOnlyExemptions(IReadOnlyCollection<string> users, bool
     /// <summary>Nobody is exempt, as under super_read_only.</summary>
     public static ReadOnlyExemptions None { get; } = new([], isComplete: true);
 
+    /// <summary>Whether the privileges were read from the server.</summary>
+    public bool IsComplete => isComplete;
+
     /// <summary>Reads them from a server.</summary>
     public static async Task<ReadOnlyExemptions> ReadAsync(
         ServerConnection connection,

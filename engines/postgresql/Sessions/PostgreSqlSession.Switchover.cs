@@ -58,7 +58,7 @@ internal sealed partial class PostgreSqlSession
 
     /// <inheritdoc/>
     /// <remarks>The commit of the proof also flushes every earlier commit that did not wait for the disk.</remarks>
-    public async Task VerifyWriteStopAsync(TimeSpan budget, CancellationToken cancellationToken)
+    public async Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken)
     {
         using var tester = await connections.TakeAsync(options.ConnectTimeout, cancellationToken);
         try

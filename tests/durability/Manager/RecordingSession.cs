@@ -77,8 +77,8 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
 
     public Task BlockCommitsAsync(CancellationToken cancellationToken) => session.BlockCommitsAsync(cancellationToken);
 
-    public Task VerifyWriteStopAsync(TimeSpan budget, CancellationToken cancellationToken) =>
-        session.VerifyWriteStopAsync(budget, cancellationToken);
+    public Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken) =>
+        session.VerifyWriteStopAsync(budget, isStrict, cancellationToken);
 
     public Task<EndedClients> KillClientConnectionsAsync(CancellationToken cancellationToken) =>
         breakpoints.AroundAsync(Key, "server end clients", () => session.KillClientConnectionsAsync(cancellationToken));

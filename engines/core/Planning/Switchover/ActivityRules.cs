@@ -18,8 +18,19 @@ public static class ActivityRules
             .OrderByDescending(line => line.Status)
             .Take(MostLines)
             .ToList();
-        var quiet = $"No transaction or statement on {key} is older than the budget.";
-        return lines.Count > 0 ? lines : [new(CheckTopic.Transactions, CheckStatus.Pass, quiet, "", key)];
+        if (lines.Count == 0)
+        {
+            var quiet = $"No transaction or statement on {key} is older than the budget.";
+            lines.Add(new(CheckTopic.Transactions, CheckStatus.Pass, quiet, "", key));
+        }
+
+        if (activity.Clients.Any(client => client.IgnoresReadOnly is null))
+        {
+            var unknown = $"The manager cannot read which clients of {key} can write in read-only mode.";
+            lines.Add(new(CheckTopic.Writers, CheckStatus.Warn, unknown, "Grant it SELECT ON mysql.*.", key));
+        }
+
+        return lines;
     }
 
     /// <summary>The clients of the candidate that may hold up its replication.</summary>

@@ -43,7 +43,7 @@ public static class SwitchoverRules
             .Select(line => new PlanBlocker(line.Topic, $"{line.Description} {line.Fix}".TrimEnd()));
         return plan with
         {
-            Switchover = terms with { Preflight = lines },
+            Switchover = terms with { Preflight = lines, IsStrict = policy.DataLoss == DataLossPolicy.Require },
             Blockers = [.. plan.Blockers, .. blockers],
             Steps = terms.ShutsDown ? [.. plan.Steps.Select(WithShutdown)] : plan.Steps,
         };

@@ -10,6 +10,9 @@ public sealed record SwitchoverTerms(int BudgetMilliseconds) : StoredRecord
     /// <summary>The old primary's agent shuts it down before the promotion.</summary>
     public bool ShutsDown { get; init; }
 
+    /// <summary>The data loss policy is <c>require</c>, so the write stop watches longer for privileged writers.</summary>
+    public bool IsStrict { get; init; }
+
     /// <summary>The results of the preflight. Each failure is also a blocker of the plan.</summary>
     public IReadOnlyList<CheckLine> Preflight { get; init; } = [];
 }

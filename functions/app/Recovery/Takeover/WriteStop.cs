@@ -93,7 +93,11 @@ public sealed class WriteStop(EngineRegistry engines, WriteFence fence, BinlogPo
                 await session.StopWritesAsync(switchover.Budget, deadline);
                 await session.BlockCommitsAsync(deadline);
                 var events = await WriteFence.SwitchEventsAsync(session, enabled: false, deadline);
-                await session.VerifyWriteStopAsync(switchover.Budget, deadline);
+                await session.VerifyWriteStopAsync(
+                    switchover.Budget,
+                    switchover.Plan.Switchover is { IsStrict: true },
+                    deadline
+                );
                 var left = (await session.KillClientConnectionsAsync(deadline)).Left;
                 await fence.RecordLeftAsync(switchover.Ticket, old.Key, events.Length == 0 ? left : [.. left, events]);
             },
