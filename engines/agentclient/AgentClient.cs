@@ -54,6 +54,23 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>Tests whether the instance could start with its current files; null if the agent cannot tell.</summary>
+    public async Task<NextStart?> CheckStartAsync(
+        AgentAddress agent,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = new DescribeRequest { CheckStart = true };
+        var instance = await CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.DescribeAsync(request, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+        return instance.NextStart;
+    }
+
     /// <summary>Takes a step with a lease; null from an agent that is too old to know leases.</summary>
     public async Task<LeaseState?> LeaseAsync(
         AgentAddress agent,

@@ -11,6 +11,9 @@ internal interface IDatabase
     /// <summary>What can be known of it now; never throws for a database that is down or hung.</summary>
     Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken);
 
+    /// <summary>Tests whether the server could start with its current files; null if that is unknown.</summary>
+    Task<NextStart?> CheckStartAsync(CancellationToken cancellationToken) => Task.FromResult<NextStart?>(null);
+
     /// <summary>Why a request cannot be taken, without looking at the database; null when it can.</summary>
     Refusal? Check(ActRequest request);
 

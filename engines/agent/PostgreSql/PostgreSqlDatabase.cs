@@ -70,6 +70,9 @@ internal sealed class PostgreSqlDatabase(
         return instance;
     }
 
+    public Task<NextStart?> CheckStartAsync(CancellationToken cancellationToken) =>
+        new TrialStart(programs, new(options.Database, options.StateFolder)).RunAsync(cancellationToken);
+
     public Refusal? Check(ActRequest request) =>
         request.Action switch
         {

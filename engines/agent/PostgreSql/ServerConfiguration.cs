@@ -74,10 +74,7 @@ internal sealed partial class ServerConfiguration(DatabaseOptions options, strin
             );
         }
         // pg_ctl gives these options to a shell.
-        var quoted = LastOptions()
-            .Concat(ForServer)
-            .Select(word => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'")
-            .ToList();
+        var quoted = StartOptions.Select(word => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'").ToList();
         string[] elsewhere = quoted.Count == 0 ? [] : ["-o", string.Join(' ', quoted)];
         return (
             "pg_ctl",
@@ -90,6 +87,9 @@ internal sealed partial class ServerConfiguration(DatabaseOptions options, strin
 
     /// <summary>The arguments with which <c>postgres</c> finds its configuration.</summary>
     public IReadOnlyList<string> ForServer => File is { } file ? ["-c", $"config_file={file}"] : [];
+
+    /// <summary>The arguments of the next start, without the data directory.</summary>
+    public IEnumerable<string> StartOptions => LastOptions().Concat(ForServer);
 
     // A port or other settings may exist only on the command line of the last start.
     private IEnumerable<string> LastOptions()

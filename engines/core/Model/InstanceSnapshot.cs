@@ -57,6 +57,9 @@ public sealed record InstanceSnapshot
     /// <summary>Its binlog-do-db and binlog-ignore-db options; null if it logs every schema.</summary>
     public string? BinlogFilter { get; init; }
 
+    /// <summary>The PostgreSQL settings that must not be lower on a standby than on its primary; null if unknown.</summary>
+    public IReadOnlyDictionary<string, int>? StandbyLimits { get; init; }
+
     /// <summary>It refuses unencrypted connections: require_secure_transport.</summary>
     public bool RequiresTls { get; init; }
 

@@ -108,7 +108,7 @@ public static partial class RecoveryPlanner
                 commits?.Outcome == CommitOutcome.Acknowledged
                     ? context.Topology.Desired.Durability.Safety?.NeededBy(chosen.Member.Snapshot)
                     : null,
-            Omissions = [.. OutsideChannels(chosen), .. BinlogFilters(chosen)],
+            Omissions = [.. OutsideChannels(chosen), .. BinlogFilters(chosen), .. LowLimits(chosen)],
             SemiSyncWaitCount = context.SemiSyncWaitCountFor(chosen.Member),
             Blockers =
             [
@@ -198,6 +198,16 @@ public static partial class RecoveryPlanner
                 $"{chosen.Key} has the binary log filter {filter}, unlike its predecessor. Commits that it filters out reach no replica.",
             ]
             : [];
+
+    // The preflight of a switchover refuses these instead.
+    static IEnumerable<string> LowLimits(CandidateAssessment chosen) =>
+        chosen.Context.Kind == RecoveryKind.PlannedTakeover || chosen.Context.Old.Snapshot.IsReplica
+            ? []
+            : StandbyLimitRules.FindTooLow(
+                chosen.Context.Topology,
+                chosen.Context.Old.Snapshot,
+                chosen.Member.Snapshot
+            );
 
     // A stopped channel is a leftover that nobody misses.
     static IEnumerable<string> OutsideChannels(CandidateAssessment chosen) =>

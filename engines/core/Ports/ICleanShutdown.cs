@@ -11,6 +11,9 @@ public interface ICleanShutdown
     /// <summary>Whether an agent that supports a clean shutdown answers for the instance. Changes nothing.</summary>
     Task<bool> IsAvailableAsync(InstanceKey key, CancellationToken cancellationToken);
 
+    /// <summary>Tests whether the server could start again; null if the agent cannot tell. Changes nothing.</summary>
+    Task<StartCheck?> CheckStartAsync(InstanceKey key, CancellationToken cancellationToken);
+
     /// <summary>Shortens the shutdown with a checkpoint. A checkpoint that the server refuses is not an error.</summary>
     Task PrepareAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken);
 

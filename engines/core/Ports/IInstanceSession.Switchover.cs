@@ -9,6 +9,10 @@ public partial interface IInstanceSession
     Task<ServerActivity?> ReadActivityAsync(CancellationToken cancellationToken) =>
         Task.FromResult<ServerActivity?>(null);
 
+    /// <summary>What would not move to a successor; null if the engine cannot tell.</summary>
+    Task<UnreplicatedWork?> FindUnreplicatedWorkAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<UnreplicatedWork?>(null);
+
     /// <summary>
     /// Makes the server read-only, and gives running writes a part of <paramref name="budget"/> to finish. It kills no
     /// write whose rollback would outlast the budget. A request that cannot be withdrawn ignores the cancellation.

@@ -6,7 +6,7 @@ namespace Ham4Db.Engines.PostgreSql.Probing;
 internal static class ProbeStatements
 {
     /// <summary>Everything about the server itself. A standby's own position and a primary's are read by functions that fail on the other. pg_settings would list all settings for each.</summary>
-    public const string Server = """
+    public const string Server = $"""
         SELECT current_setting('server_version'), version(), (SELECT system_identifier::text FROM pg_control_system()),
           pg_is_in_recovery()::text, current_setting('default_transaction_read_only'),
           to_char(pg_postmaster_start_time() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'),
@@ -32,9 +32,10 @@ internal static class ProbeStatements
           CASE WHEN pg_is_in_recovery() THEN (SELECT wait_event_type || ':' || wait_event FROM pg_stat_activity WHERE backend_type = 'startup') END,
           CASE WHEN NOT pg_is_in_recovery() THEN NULL WHEN pg_is_wal_replay_paused() THEN
             (SELECT string_agg(name || ' = ' || current_setting(name), ', ')
-            FROM pg_control_recovery(), unnest('{max_connections,max_worker_processes,max_wal_senders,max_prepared_transactions,max_locks_per_transaction}'::text[]) name
+            FROM pg_control_recovery(), {StandbyLimits} name
             WHERE min_recovery_end_lsn > pg_last_wal_replay_lsn()) END,
-          (SELECT min(backend_xid::text::bigint)::text FROM pg_stat_activity WHERE wait_event = 'SyncRep')
+          (SELECT min(backend_xid::text::bigint)::text FROM pg_stat_activity WHERE wait_event = 'SyncRep'),
+          (SELECT string_agg(name || '=' || current_setting(name), ',') FROM {StandbyLimits} name)
         FROM pg_control_checkpoint()
         """;
 
@@ -99,6 +100,9 @@ internal static class ProbeStatements
     /// <summary>The newest segment of each timeline that the server holds.</summary>
     public const string Segments =
         "SELECT substr(name, 1, 8), max(substr(name, 9)) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$' GROUP BY 1";
+
+    private const string StandbyLimits =
+        "unnest('{max_connections,max_worker_processes,max_wal_senders,max_prepared_transactions,max_locks_per_transaction}'::text[])";
 
     /// <summary>Where the timelines before one were left.</summary>
     public static string History(uint timeline) =>

@@ -81,6 +81,12 @@ internal sealed class ServerFacts(string?[] row, InstanceKey? lastSender = null)
     /// <summary>The lowest transaction ID among the commits that wait for a standby; null for none.</summary>
     public string? WaitingCommit => Text(32) is { Length: > 0 } id ? id : null;
 
+    public Dictionary<string, int> StandbyLimits =>
+        Text(33)
+            .Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .Select(setting => setting.Split('='))
+            .ToDictionary(pair => pair[0], pair => int.Parse(pair[1], CultureInfo.InvariantCulture));
+
     public string ClusterName => Text(18);
 
     /// <summary>The name under which it shows itself at a source.</summary>

@@ -61,6 +61,7 @@ internal sealed class SnapshotBuilder(
             ReplicationClients = Clients(),
             SemiSync = SemiSync(),
             XidMark = Mark(),
+            StandbyLimits = facts.StandbyLimits,
             StartPosition = beginning is null
                 ? BinlogCoordinates.None
                 : Coordinates(beginning.Timeline, beginning.Position),

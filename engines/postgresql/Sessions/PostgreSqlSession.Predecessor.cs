@@ -35,6 +35,9 @@ internal sealed partial class PostgreSqlSession
         await AdmitAsync(facts.StandbyName, cancellationToken);
         await AskAsync(RetentionSlot.Drop(standby.Key), cancellationToken);
 
+        // The agent keeps the server's settings, and this one would block every commit after a promotion by hand.
+        await standby.Commits(cancellationToken).LiftAsync();
+
         // The promotion emptied the list if no other standby was left.
         var synchronizes = await standby.ScalarAsync(
             "SELECT current_setting('sync_replication_slots', true)",

@@ -8,12 +8,20 @@ namespace Ham4Db.Engines.PostgreSql.Sessions;
 /// <content>Stopping the writes of a healthy primary.</content>
 internal sealed partial class PostgreSqlSession
 {
+    // CREATE INDEX CONCURRENTLY and similar commands have no transaction ID, so only their locks show that they write.
     private const string ClientActivities = """
+        WITH locker AS (
+          SELECT pid, bool_or(mode NOT IN ('RowExclusiveLock', 'ShareUpdateExclusiveLock')) AS blocks_writes FROM pg_locks
+          WHERE locktype = 'relation' AND granted AND mode NOT IN ('AccessShareLock', 'RowShareLock', 'SIReadLock')
+            AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum UNION SELECT pid FROM pg_stat_progress_analyze)
+          GROUP BY pid)
         SELECT pid::text, coalesce(usename, '') || '@' || coalesce(host(client_addr), 'localhost'),
           CASE WHEN wait_event IS DISTINCT FROM 'SyncRep' THEN backend_xid::text END,
           extract(epoch FROM clock_timestamp() - xact_start)::text,
-          CASE WHEN state = 'active' THEN extract(epoch FROM clock_timestamp() - query_start)::text END
-        FROM pg_stat_activity WHERE backend_type = 'client backend' AND usename IS DISTINCT FROM current_user
+          CASE WHEN state = 'active' THEN extract(epoch FROM clock_timestamp() - query_start)::text END,
+          CASE WHEN wait_event IS DISTINCT FROM 'SyncRep' THEN blocks_writes::text END
+        FROM pg_stat_activity LEFT JOIN locker USING (pid)
+        WHERE backend_type = 'client backend' AND usename IS DISTINCT FROM current_user
         """;
 
     // These writers do not wait for standbys, so blocking commits does not stop them.
@@ -87,7 +95,8 @@ internal sealed partial class PostgreSqlSession
                 WriteTransaction = row[2] ?? "",
                 TransactionAge = Duration(row[3]),
                 StatementAge = Duration(row[4]),
-                IsWriting = row[2] is not null && row[4] is not null,
+                IsWriting = (row[2] is not null || row[5] is not null) && row[4] is not null,
+                HoldsTableLock = row[5] == "true",
             }),
         ];
 

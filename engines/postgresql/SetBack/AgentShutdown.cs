@@ -2,6 +2,7 @@ using Ham4Db.Agents;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Engines.PostgreSql.Connections;
 using Ham4Db.OpenGaussAgent.Protocol;
 using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 
@@ -12,6 +13,7 @@ internal sealed class AgentShutdown(AgentClient client, IAgentDirectory director
 {
     private static readonly TimeSpan DatabasePatience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan TrialTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan ActionTimeout = TimeSpan.FromMinutes(5);
 
     /// <inheritdoc/>
@@ -31,6 +33,13 @@ internal sealed class AgentShutdown(AgentClient client, IAgentDirectory director
         {
             return false;
         }
+    }
+
+    /// <inheritdoc/>
+    public async Task<StartCheck?> CheckStartAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        var start = await client.CheckStartAsync(directory.Require(key), TrialTimeout, cancellationToken);
+        return start is null ? null : new(FailureClassifier.Clean(start.Problem), start.StandbyLimits);
     }
 
     /// <inheritdoc/>

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Monitoring;
@@ -18,6 +19,9 @@ public sealed class Rejoins(
 {
     // What kept a replica from following may have gone.
     private static readonly TimeSpan ReplicaAgain = TimeSpan.FromSeconds(20);
+
+    // Each search writes WAL itself, which would prompt the next one forever.
+    private static readonly TimeSpan LateCommitSearch = TimeSpan.FromMinutes(10);
 
     /// <summary>Starts the rejoin of a member, unless it is running or waits for an operator.</summary>
     public async Task StartAsync(
@@ -80,6 +84,16 @@ public sealed class Rejoins(
             && MayRejoin(demoted, member, primary)
         );
 
+    // Clients can still commit on a primary that a switchover left running. The rejoin finds and reports their commits.
+    private bool MayHaveLateCommits(DemotedInstance demoted, InstanceSnapshot old) =>
+        cluster.State.LastRecovery is { Plan: { Loss.Correction: null } plan } recovery
+        && recovery.Uid == demoted.RecoveryUid
+        && old.SeenAt - demoted.At < LateCommitSearch
+        && SwitchoverRules.BlocksCommits(plan)
+        && old is { IsReplica: false, GtidKind: GtidKind.Wal }
+        && demoted is { AwaitsDecision: false, ErrantGtidSet: { Length: > 0 } examined }
+        && WalSet.Parse(old.ExecutedGtidSet).End > WalSet.Parse(examined).End;
+
     private bool MayRejoin(DemotedInstance demoted, ClusterMember member, ClusterMember primary)
     {
         // What it alone has does not stand in the way of one that is set back: that is counted there.
@@ -115,6 +129,7 @@ public sealed class Rejoins(
         return member.IsLastCheckValid
             && (
                 !demoted.IsInvalidated
+                || MayHaveLateCommits(demoted, member.Snapshot)
                 || ErrantTransactions.AreDealtWith(member.Snapshot, primary.Snapshot, demoted.PromotedAt)
             );
     }

@@ -106,6 +106,7 @@ public static class RecoverCluster
         }
 
         outcome = await run.RepointAsync(step, outcome, promotion!.Repointed);
+        outcome = outcome with { PromotedAtXid = promotion.PromotedAtXid };
         if (promotion.PossibleLoss is { } doubt)
         {
             var loss = step.Plan!.Loss with { Verdict = LossVerdict.Possible, Description = doubt };

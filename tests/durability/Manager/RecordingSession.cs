@@ -72,6 +72,9 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
     public Task<ServerActivity?> ReadActivityAsync(CancellationToken cancellationToken) =>
         session.ReadActivityAsync(cancellationToken);
 
+    public Task<UnreplicatedWork?> FindUnreplicatedWorkAsync(CancellationToken cancellationToken) =>
+        session.FindUnreplicatedWorkAsync(cancellationToken);
+
     public Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken) =>
         breakpoints.AroundAsync(Key, "server read-only", () => session.StopWritesAsync(budget, cancellationToken));
 

@@ -159,6 +159,47 @@ public sealed class RejoinTests
         Assert.True(await fleet.Topology.Primary.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
     }
 
+    [Theory, InlineData(null), InlineData(13), InlineData(18)]
+    public async Task A_switchover_is_refused_unless_the_old_primary_could_start_and_replay(int? version)
+    {
+        await using var fleet = await StartAsync(new() { Layout = new TopologyLayout([-1, 0]), Version = version });
+        using var agent = await BesideAsync(fleet, 0);
+        (string File, string Line, string Named)[] mistakes =
+        [
+            ("pg_hba.conf", "host all all 127.0.0.9 scram-sha-256", "pg_hba.conf"),
+            ("postgresql.auto.conf", "work_men = 1", "work_men"),
+            ("postgresql.auto.conf", "shared_preload_libraries = 'absent'", "absent"),
+            ("postgresql.auto.conf", "ssl = on\nssl_cert_file = 'absent.crt'", "absent.crt"),
+            ("postgresql.auto.conf", "max_locks_per_transaction = 10", "max_locks_per_transaction"),
+        ];
+        foreach (var (file, line, named) in mistakes)
+        {
+            var path = Path.Combine(fleet.Topology.Primary.DataFolder, file);
+            var original = await File.ReadAllTextAsync(path, Cancelled);
+            await File.WriteAllTextAsync(path, $"{original}\n{line}\n", Cancelled);
+            var refused = await fleet.TakeOverAsync(fleet.Key(1));
+            Assert.Contains(named, Assert.Single(refused.Plan!.Blockers).Reason, StringComparison.Ordinal);
+            await File.WriteAllTextAsync(path, original, Cancelled);
+        }
+
+        Assert.Equal(fleet.Key(1), (await fleet.TakeOverAsync(fleet.Key(1))).Successor);
+        await WaitForRejoinAsync(fleet);
+    }
+
+    [Fact]
+    public async Task A_rejoin_lifts_the_commit_block()
+    {
+        await using var fleet = await StartAsync(
+            new() { Layout = new TopologyLayout([-1, 0]), ExtraSettings = ["autovacuum = off"] }
+        );
+        const string Names = "SHOW synchronous_standby_names";
+        await fleet.TakeOverAsync(fleet.Key(1));
+        Assert.NotEqual("", await fleet.Topology.Primary.QueryAsync<string>(Names, Cancelled));
+        using var agent = await BesideAsync(fleet, 0);
+        await WaitForRejoinAsync(fleet);
+        Assert.Equal("", await fleet.Topology.Primary.QueryAsync<string>(Names, Cancelled));
+    }
+
     [Fact]
     public async Task One_that_died_with_unreplicated_rows_starts_read_only_and_keeps_them()
     {

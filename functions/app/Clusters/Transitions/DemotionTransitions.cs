@@ -70,7 +70,19 @@ internal static class DemotionTransitions
             Description =
                 $"{report.Lost} lost: found on {report.Key} when it returned, and missing on the new primary.{caveat}",
         };
-        return recovery with { Plan = plan with { Loss = loss } };
+        if (SwitchoverRules.BlocksCommits(plan))
+        {
+            loss = loss with
+            {
+                Verdict = LossVerdict.Possible,
+                Description = SwitchoverRules.DescribeLateCommits(report.Key),
+            };
+        }
+
+        return recovery with
+        {
+            Plan = plan with { Loss = loss },
+        };
     }
 
     /// <summary>Ends the demotion of a server under a new epoch, unless anything was decided since the facts were checked.</summary>

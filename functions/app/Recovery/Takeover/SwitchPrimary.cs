@@ -1,3 +1,4 @@
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -19,6 +20,7 @@ public sealed class SwitchPrimary(
     OldPrimaryFence oldPrimaries,
     AbsentReplicas absent,
     RecoveryTimeline timeline,
+    PromotionOutcomes promotions,
     FleetStore store,
     TimeProvider time
 )
@@ -85,7 +87,7 @@ public sealed class SwitchPrimary(
         await claim.TakenAsync();
         var siblings = new SiblingMoves(replicas, input.Ticket, input.Plan!, time, cancellationToken);
         var switchover = new Switchover(input, candidate, siblings, claim);
-        string? doubt = null;
+        var result = PromotionResult.Promoted;
         RepointResult moved;
         try
         {
@@ -106,7 +108,7 @@ public sealed class SwitchPrimary(
             }
             else
             {
-                doubt = await HandOverAsync(switchover, begun.Contains(RecoveryTimeline.Demote), cancellationToken);
+                result = await HandOverAsync(switchover, begun.Contains(RecoveryTimeline.Demote), cancellationToken);
             }
         }
         finally
@@ -116,15 +118,10 @@ public sealed class SwitchPrimary(
         }
 
         var problems = await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
-        return PromotionResult.Promoted with
-        {
-            Repointed = moved with { Errors = [.. moved.Errors, .. problems] },
-            PossibleLoss = doubt,
-        };
+        return result with { Repointed = moved with { Errors = [.. moved.Errors, .. problems] } };
     }
 
-    /// <returns>Why commits may have been lost; null if the old primary's position is proven final.</returns>
-    private async Task<string?> HandOverAsync(
+    private async Task<PromotionResult> HandOverAsync(
         Switchover switchover,
         bool areWritesStopped,
         CancellationToken cancellationToken
@@ -159,23 +156,34 @@ public sealed class SwitchPrimary(
             throw;
         }
 
+        var replayed = SwitchoverRules.BlocksCommits(switchover.Plan)
+            ? await switchover.Candidate.Session.ProbeAsync(cancellationToken)
+            : null;
         await PromoteAsync(switchover, cancellationToken);
 
         // openGauss restarts the old primary as part of the promotion.
         var keepsRunning = !switchover.ShutsDown && !engines.For(old.Key).FenceStops;
-        return keepsRunning ? await CompareAgainAsync(old.Session, final, cancellationToken) : null;
+        var xid = replayed?.XidMark?.Next;
+        var doubt = keepsRunning
+            ? await CompareAgainAsync(old.Session, final, switchover.Candidate.Key, xid, cancellationToken)
+            : null;
+        return PromotionResult.Promoted with { PossibleLoss = doubt, PromotedAtXid = xid };
     }
 
+    /// <returns>Why commits may have been lost; null if the old primary has none after its final position.</returns>
     private static async Task<string?> CompareAgainAsync(
         IInstanceSession old,
         InstanceSnapshot final,
+        InstanceKey successor,
+        long? firstOwnXid,
         CancellationToken cancellationToken
     )
     {
         try
         {
             await WriteStop.EnsureUnchangedAsync(old, final, cancellationToken);
-            return null;
+            var hasCommits = firstOwnXid is { } xid && await old.HasOwnCommitsAsync(successor, xid, cancellationToken);
+            return hasCommits ? SwitchoverRules.DescribeLateCommits(old.Key) : null;
         }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {
@@ -190,7 +198,12 @@ public sealed class SwitchPrimary(
         await candidate.ChangeAsync(
             RecoveryTimeline.Promote,
             $"Promote {candidate.Key}: reset replication and make it writable.",
-            session => PromotionSequence.RunAsync(session, switchover.Plan, switchover.Claim, cancellationToken),
+            session =>
+                promotions.CompleteAsync(
+                    session.Key,
+                    PromotionSequence.RunAsync(session, switchover.Plan, switchover.Claim, cancellationToken),
+                    cancellationToken
+                ),
             cancellationToken
         );
         await AnnounceAsync(switchover.Input, candidate, cancellationToken);

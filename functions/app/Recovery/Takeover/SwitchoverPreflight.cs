@@ -47,13 +47,9 @@ public sealed class SwitchoverPreflight(
             ShutsDown = shutsDown,
         };
         var logins = CheckAccountsAsync(topology, plan, cancellationToken);
-        var (lines, unstoppable) = await InspectAsync(
-            plan,
-            TimeSpan.FromMilliseconds(terms.BudgetMilliseconds),
-            cancellationToken
-        );
+        var (lines, findings) = await InspectAsync(plan, terms, cancellationToken);
         terms = terms with { Preflight = [.. lines, .. await logins] };
-        return SwitchoverRules.Complete(plan, topology, policy, terms, unstoppable);
+        return SwitchoverRules.Complete(plan, topology, policy, terms, findings);
     }
 
     private async Task<(bool ShutsDown, bool StaysPrimary)> AskAgentAsync(
@@ -73,14 +69,17 @@ public sealed class SwitchoverPreflight(
         return (shutsDown, !shutsDown && !hasAgent);
     }
 
-    private async Task<(List<CheckLine> Lines, List<string> Unstoppable)> InspectAsync(
+    private async Task<(List<CheckLine> Lines, OldPrimaryFindings Findings)> InspectAsync(
         RecoveryPlan plan,
-        TimeSpan budget,
+        SwitchoverTerms terms,
         CancellationToken cancellationToken
     )
     {
         List<CheckLine> lines = [];
         List<string> unstoppable = [];
+        UnreplicatedWork? work = null;
+        StartCheck? start = null;
+        var budget = TimeSpan.FromMilliseconds(terms.BudgetMilliseconds);
         var engine = engines.For(plan.OldPrimary);
         try
         {
@@ -99,6 +98,12 @@ public sealed class SwitchoverPreflight(
             if (await candidate.ReadActivityAsync(cancellationToken) is { } readers)
             {
                 lines.AddRange(ActivityRules.OfCandidate(candidate.Key, readers, budget));
+            }
+
+            work = await old.FindUnreplicatedWorkAsync(cancellationToken);
+            if (terms.ShutsDown)
+            {
+                start = await engine.CleanShutdown!.CheckStartAsync(old.Key, cancellationToken);
             }
 
             // Where commits are stuck, a probe is too. The write stop then frees them.
@@ -121,7 +126,7 @@ public sealed class SwitchoverPreflight(
             );
         }
 
-        return (lines, unstoppable);
+        return (lines, new(unstoppable, work, start));
     }
 
     private static async Task<CheckLine> CheckPositionAsync(

@@ -1260,6 +1260,10 @@ export interface components {
             binlogRowImage?: string;
             /** @description Its binlog-do-db and binlog-ignore-db options; null if it logs every schema. */
             binlogFilter?: string | null;
+            /** @description The PostgreSQL settings that must not be lower on a standby than on its primary; null if unknown. */
+            standbyLimits?: {
+                [key: string]: number;
+            } | null;
             /** @description It refuses unencrypted connections: require_secure_transport. */
             requiresTls?: boolean;
             /** @description The instance's own binary log coordinates. */
