@@ -142,7 +142,7 @@ internal sealed partial class TrialStart(DatabasePrograms programs, ServerConfig
     private static partial Regex ProblemPattern { get; }
 
     [GeneratedRegex(
-        "(?:LOG|CONTEXT|FATAL):  (?!starting |listening |database system )(.+)",
+        "(?:LOG|CONTEXT|FATAL):  (?!skipping |could not open directory |starting |listening |database system )(.+)",
         RegexOptions.None,
         matchTimeoutMilliseconds: 1000
     )]
