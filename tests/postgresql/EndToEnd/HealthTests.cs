@@ -91,7 +91,7 @@ public sealed class HealthTests
     [Fact]
     public async Task The_check_notices_that_only_reserved_connections_are_left()
     {
-        var servers = Servers with { ExtraSettings = ["max_connections = 40", "superuser_reserved_connections = 39"] };
+        var servers = Servers with { ExtraSettings = ["max_connections = 100", "superuser_reserved_connections = 99"] };
         await using var fleet = await PostgreSqlFleet.StartAsync(servers);
         Assert.Contains("fail", (await LinesAsync(fleet, "connection")).Select(StatusOf));
     }
