@@ -1,5 +1,4 @@
 using Ham4Db.Core.Health;
-using Ham4Db.Core.Model;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Topologies;
 using MySqlConnector;
