@@ -8,7 +8,12 @@ namespace Ham4Db.OpenGaussAgent.Tests.Real;
 /// <summary>A rejoined PostgreSQL server keeps what is its own.</summary>
 public sealed class WholeRejoinTests
 {
-    private static readonly PostgreSqlTopologyOptions Pair = new() { Layout = new([-1, 0]), UseSlots = true, ExtraSettings = ["wal_keep_size = 0"] };
+    private static readonly PostgreSqlTopologyOptions Pair = new()
+    {
+        Layout = new([-1, 0]),
+        UseSlots = true,
+        ExtraSettings = ["wal_keep_size = 0"],
+    };
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -22,14 +27,27 @@ public sealed class WholeRejoinTests
         await agent.SucceedAsync(new() { Action = Action.Demote, Order = "switchover" });
         await RunningAgent.EventuallyAsync("it has exited", () => Task.FromResult(!old.IsRunning));
         await successor.ExecuteAsync("SELECT pg_promote()", Token);
-        await successor.ExecuteAsync("ALTER SYSTEM SET primary_conninfo = 'port=0 sslmode=allow application_name=n2'", Token);
+        await successor.ExecuteAsync(
+            "ALTER SYSTEM SET primary_conninfo = 'port=0 sslmode=allow application_name=n2'",
+            Token
+        );
         await successor.ExecuteAsync("SELECT pg_reload_conf()", Token);
 
         await agent.SucceedAsync(Build(successor));
 
         Assert.True(File.Exists(witness));
-        Assert.Contains("sslmode='allow'", await old.QueryAsync<string>("SHOW primary_conninfo", Token), StringComparison.Ordinal);
-        Assert.Equal("n1", await successor.QueryAsync<string>("SELECT application_name FROM pg_stat_replication JOIN pg_replication_slots ON active_pid = pid", Token));
+        Assert.Contains(
+            "sslmode='allow'",
+            await old.QueryAsync<string>("SHOW primary_conninfo", Token),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(
+            "n1",
+            await successor.QueryAsync<string>(
+                "SELECT application_name FROM pg_stat_replication JOIN pg_replication_slots ON active_pid = pid",
+                Token
+            )
+        );
         Assert.Empty((await agent.DescribeAsync()).Slots);
     }
 
@@ -44,7 +62,14 @@ public sealed class WholeRejoinTests
         await FillSegmentsAsync(old, from: 1);
         await WaitForRowsAsync(successor, 3);
         old.Kill();
-        await agent.SucceedAsync(new() { Action = Action.Fence, Role = Role.Standby, Order = "failover" });
+        await agent.SucceedAsync(
+            new()
+            {
+                Action = Action.Fence,
+                Role = Role.Standby,
+                Order = "failover",
+            }
+        );
         await successor.ExecuteAsync($"SELECT pg_create_physical_replication_slot('retention', {isRetained})", Token);
         await successor.ExecuteAsync("SELECT pg_promote()", Token);
         await FillSegmentsAsync(successor, from: 4);
@@ -52,7 +77,10 @@ public sealed class WholeRejoinTests
 
         var build = await agent.SucceedAsync(Build(successor));
 
-        Assert.True(isRetained != build.Warnings.Any(warning => warning.Contains("base backup", StringComparison.Ordinal)), build.ToString());
+        Assert.True(
+            isRetained != build.Warnings.Any(warning => warning.Contains("base backup", StringComparison.Ordinal)),
+            build.ToString()
+        );
         Assert.Equal(old.Name, await File.ReadAllTextAsync(key, Token));
         await WaitForRowsAsync(old, 6);
     }
@@ -65,7 +93,10 @@ public sealed class WholeRejoinTests
         await using var agent = await RunningAgent.StartAsync(NodeAgents.OptionsFor(topology, standby));
         await standby.StopAsync(Token);
         await primary.ExecuteAsync($"CREATE TABLESPACE fast LOCATION '{CreateFolder(topology, primary)}'", Token);
-        await primary.ExecuteAsync("ALTER TABLE writes SET TABLESPACE fast; INSERT INTO writes VALUES (1, 'moved')", Token);
+        await primary.ExecuteAsync(
+            "ALTER TABLE writes SET TABLESPACE fast; INSERT INTO writes VALUES (1, 'moved')",
+            Token
+        );
         var oid = await primary.QueryAsync<string>("SELECT oid::text FROM pg_tablespace WHERE spcname = 'fast'", Token);
         var space = CreateFolder(topology, standby);
         var wal = Path.Combine(standby.Folder, "wal");
@@ -85,7 +116,13 @@ public sealed class WholeRejoinTests
         Assert.Empty(Directory.GetFileSystemEntries(standby.Folder, "*.ham4db-*", SearchOption.AllDirectories));
     }
 
-    private static ActRequest Build(PostgreSqlNode source) => new() { Action = Action.Build, SourceHost = source.Host, SourcePort = source.Port };
+    private static ActRequest Build(PostgreSqlNode source) =>
+        new()
+        {
+            Action = Action.Build,
+            SourceHost = source.Host,
+            SourcePort = source.Port,
+        };
 
     private static string WriteFile(PostgreSqlTopology topology, PostgreSqlNode node, string name)
     {
@@ -112,5 +149,7 @@ public sealed class WholeRejoinTests
     }
 
     private static Task WaitForRowsAsync(PostgreSqlNode node, long count) =>
-        RunningAgent.EventuallyAsync($"{node.Name} has {count} rows", async () => await node.QueryAsync<long>("SELECT count(*) FROM writes", Token) == count);
+        RunningAgent.EventuallyAsync($"{node.Name} has {count} rows", async () =>
+            await node.QueryAsync<long>("SELECT count(*) FROM writes", Token) == count
+        );
 }

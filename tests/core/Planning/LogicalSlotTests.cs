@@ -11,13 +11,28 @@ public class LogicalSlotTests
     [InlineData(true, null, true, true)]
     [InlineData(true, false, true, true)]
     [InlineData(true, true, false, false)]
-    public void A_switchover_names_a_lost_slot_and_waits_for_a_failover_slot(bool isFailover, bool? copyIsSynchronized, bool warns, bool blocks)
+    public void A_switchover_names_a_lost_slot_and_waits_for_a_failover_slot(
+        bool isFailover,
+        bool? copyIsSynchronized,
+        bool warns,
+        bool blocks
+    )
     {
-        var fleet = PhysicalFleet.Of(DatabaseEngine.PostgreSql)
+        var fleet = PhysicalFleet
+            .Of(DatabaseEngine.PostgreSql)
             .Snapshot([1], s => s with { LogicalSlots = [new("cdc", "debezium", isFailover)] })
-            .Snapshot([2], s => s with { LogicalSlots = copyIsSynchronized is { } synced ? [new("cdc", "", synced)] : null });
+            .Snapshot([2], s =>
+                s with
+                {
+                    LogicalSlots = copyIsSynchronized is { } synced ? [new("cdc", "", synced)] : null,
+                }
+            );
 
-        var plan = RecoveryPlanner.PlanTakeover(fleet.Topology, new RecoveryPolicy(), PhysicalFleet.Key(2, DatabaseEngine.PostgreSql));
+        var plan = RecoveryPlanner.PlanTakeover(
+            fleet.Topology,
+            new RecoveryPolicy(),
+            PhysicalFleet.Key(2, DatabaseEngine.PostgreSql)
+        );
 
         Assert.Equal(warns, plan.Risks.Any(risk => risk.Setting.Risk.Contains("debezium", StringComparison.Ordinal)));
         Assert.Equal(blocks, plan.Blockers.Any(blocker => blocker.Code == BlockerCode.SlotNotSynchronized));
