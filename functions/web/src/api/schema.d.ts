@@ -2312,6 +2312,8 @@ export interface components {
             budgetMilliseconds: number;
             /** @description The old primary's agent shuts it down before the promotion. */
             shutsDown?: boolean;
+            /** @description The data loss policy is require, so the write stop watches longer for privileged writers. */
+            isStrict?: boolean;
             /** @description The results of the preflight. Each failure is also a blocker of the plan. */
             preflight?: components["schemas"]["CheckLine"][];
         };
