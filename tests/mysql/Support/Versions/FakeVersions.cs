@@ -137,6 +137,7 @@ internal static class FakeVersions
             {
                 ["log_slave_updates"] = "1",
                 ["gtid_binlog_pos"] = "0-2-3",
+                ["gtid_binlog_state"] = "0-2-3",
                 ["gtid_slave_pos"] = "0-1-77",
                 ["rpl_semi_sync_master_enabled"] = "OFF",
                 ["rpl_semi_sync_slave_enabled"] = "ON",
