@@ -118,6 +118,7 @@ internal static class CommandLine
             PoolCommand.Create(environment),
             KeyCommand.Create(environment),
             WebhooksCommand.Create(environment),
+            ReceiveHooksCommand.Create(environment),
             OperationsCommand.Create(environment),
             CanReplicateCommand.Create(environment),
             AliasCommand.Create(environment),

@@ -6,6 +6,9 @@ namespace Ham4Db.Topologies;
 /// <summary>A service that is no database of ours, such as Consul: fetched from Debian like a database server, and run on loopback for as long as a test needs it.</summary>
 public sealed class ServiceProgram : IAsyncDisposable
 {
+    /// <summary>The Java runtime, which ZooKeeper needs.</summary>
+    public const string Java = "/usr/bin/java";
+
     private readonly Process _process;
     private readonly string _folder;
     private readonly Lock _lock = new();
@@ -23,8 +26,8 @@ public sealed class ServiceProgram : IAsyncDisposable
     /// <summary>Where it answers, on 127.0.0.1.</summary>
     public int Port { get; }
 
-    /// <summary>etcd, of one member.</summary>
-    public static Task<ServiceProgram> StartEtcdAsync(CancellationToken cancellationToken) =>
+    /// <summary>etcd, of one member. It serves HTTPS if <paramref name="tls"/> has the arguments for that.</summary>
+    public static Task<ServiceProgram> StartEtcdAsync(CancellationToken cancellationToken, string[]? tls = null) =>
         StartAsync(
             "etcd",
             "etcd-server",
@@ -35,15 +38,16 @@ public sealed class ServiceProgram : IAsyncDisposable
                     "--data-dir",
                     folder,
                     "--listen-client-urls",
-                    $"http://127.0.0.1:{ports[0]}",
+                    $"{(tls is null ? "http" : "https")}://127.0.0.1:{ports[0]}",
                     "--advertise-client-urls",
-                    $"http://127.0.0.1:{ports[0]}",
+                    $"{(tls is null ? "http" : "https")}://127.0.0.1:{ports[0]}",
                     "--listen-peer-urls",
                     $"http://127.0.0.1:{ports[1]}",
                     "--initial-advertise-peer-urls",
                     $"http://127.0.0.1:{ports[1]}",
                     "--initial-cluster",
                     $"default=http://127.0.0.1:{ports[1]}",
+                    .. tls ?? [],
                 ],
             cancellationToken
         );
@@ -51,7 +55,12 @@ public sealed class ServiceProgram : IAsyncDisposable
     /// <summary>Consul, one agent that keeps all in memory; the last Debian release that has it is 11.</summary>
     /// <param name="cancellationToken">Gives up.</param>
     /// <param name="settings">Further settings, in its own language.</param>
-    public static Task<ServiceProgram> StartConsulAsync(CancellationToken cancellationToken, string settings = "") =>
+    /// <param name="usesTls">Serve HTTPS in place of HTTP.</param>
+    public static Task<ServiceProgram> StartConsulAsync(
+        CancellationToken cancellationToken,
+        string settings = "",
+        bool usesTls = false
+    ) =>
         StartAsync(
             "consul",
             "consul",
@@ -65,8 +74,8 @@ public sealed class ServiceProgram : IAsyncDisposable
                     "127.0.0.1",
                     "-client",
                     "127.0.0.1",
-                    "-http-port",
-                    $"{ports[0]}",
+                    "-hcl",
+                    usesTls ? $"ports {{ http = -1 https = {ports[0]} }}" : $"ports {{ http = {ports[0]} }}",
                     "-server-port",
                     $"{ports[1]}",
                     "-serf-lan-port",
@@ -82,6 +91,40 @@ public sealed class ServiceProgram : IAsyncDisposable
                     "-hcl",
                     settings,
                 ],
+            cancellationToken
+        );
+
+    /// <summary>ZooKeeper, of one server.</summary>
+    public static Task<ServiceProgram> StartZooKeeperAsync(CancellationToken cancellationToken) =>
+        StartAsync(
+            "zookeeper",
+            "libzookeeper-java",
+            suite: null,
+            Java,
+            (folder, ports) =>
+            {
+                var file = Path.Combine(folder, "zoo.cfg");
+                File.WriteAllLines(
+                    file,
+                    [
+                        $"dataDir={folder}",
+                        $"clientPort={ports[0]}",
+                        "clientPortAddress=127.0.0.1",
+                        "tickTime=200",
+                        "forceSync=no",
+                        "admin.enableServer=false",
+                    ]
+                );
+                return [.. ZooKeeperClass("server.ZooKeeperServerMain"), file];
+            },
+            cancellationToken
+        );
+
+    /// <summary>Runs a command of ZooKeeper's own client.</summary>
+    public Task<string> AskZooKeeperAsync(string[] command, CancellationToken cancellationToken) =>
+        Shell.RunAsync(
+            Java,
+            [.. ZooKeeperClass("ZooKeeperMain"), "-server", $"127.0.0.1:{Port}", .. command],
             cancellationToken
         );
 
@@ -106,12 +149,11 @@ public sealed class ServiceProgram : IAsyncDisposable
         }
     }
 
-    private static async Task<ServiceProgram> StartAsync(
+    /// <summary>Unpacks a Debian package and its dependencies into the cache, and returns their root.</summary>
+    public static async Task<string> UnpackAsync(
         string name,
         string package,
         string? suite,
-        string program,
-        Func<string, int[], string[]> arguments,
         CancellationToken cancellationToken
     )
     {
@@ -125,6 +167,40 @@ public sealed class ServiceProgram : IAsyncDisposable
                 await DebianArchive.UnpackAsync(name, package, suite, root, progress: null, cancellationToken);
             }
         }
+
+        return root;
+    }
+
+    private static string[] ZooKeeperClass(string name)
+    {
+        string[] jars =
+        [
+            "zookeeper",
+            "zookeeper-jute",
+            "slf4j-api",
+            "slf4j-nop",
+            "metrics-core",
+            "snappy-java",
+            "commons-cli",
+            "commons-io",
+        ];
+        var path = string.Join(
+            ':',
+            jars.Select(jar => $"{ServerBinaries.CacheFolder}/zookeeper/usr/share/java/{jar}.jar")
+        );
+        return ["-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", path, $"org.apache.zookeeper.{name}"];
+    }
+
+    private static async Task<ServiceProgram> StartAsync(
+        string name,
+        string package,
+        string? suite,
+        string program,
+        Func<string, int[], string[]> arguments,
+        CancellationToken cancellationToken
+    )
+    {
+        var root = await UnpackAsync(name, package, suite, cancellationToken);
 
         // Between the choice of a port and its use another program may take it: one that ends at once is started again elsewhere.
         for (var attempt = 1; ; attempt++)

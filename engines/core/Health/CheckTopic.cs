@@ -21,6 +21,9 @@ public static class CheckTopic
     /// <summary>Whether the new primary's commits would be acknowledged.</summary>
     public const string Acknowledgers = "acknowledgers";
 
+    /// <summary>Whether the configured hooks would run.</summary>
+    public const string Hooks = "hooks";
+
     /// <summary>A server's settings.</summary>
     public const string Settings = "settings";
 

@@ -121,7 +121,7 @@ public static class FailoverReadiness
             yield return OfAcknowledgers(commits);
         }
 
-        foreach (var omission in plan.Omissions)
+        foreach (var omission in plan.Omissions.Except([RecoveryPolicy.DisabledHooks]))
         {
             yield return new(CheckTopic.Candidate, CheckStatus.Warn, omission);
         }

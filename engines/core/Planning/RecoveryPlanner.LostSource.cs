@@ -43,6 +43,7 @@ public static partial class RecoveryPlanner
             ClusterId = topology.ClusterId,
             OldPrimary = failed,
             Loss = new DataLoss(topology.Durability, "", "Nothing: the primary stays."),
+            Omissions = policy.Omissions,
         };
         if (!topology.Members.TryGetValue(failed, out var member))
         {

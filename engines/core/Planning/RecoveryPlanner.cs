@@ -108,7 +108,13 @@ public static partial class RecoveryPlanner
                 commits?.Outcome == CommitOutcome.Acknowledged
                     ? context.Topology.Desired.Durability.Safety?.NeededBy(chosen.Member.Snapshot)
                     : null,
-            Omissions = [.. OutsideChannels(chosen), .. BinlogFilters(chosen), .. LowLimits(chosen)],
+            Omissions =
+            [
+                .. OutsideChannels(chosen),
+                .. BinlogFilters(chosen),
+                .. LowLimits(chosen),
+                .. context.Policy.Omissions,
+            ],
             SemiSyncWaitCount = context.SemiSyncWaitCountFor(chosen.Member),
             Blockers =
             [

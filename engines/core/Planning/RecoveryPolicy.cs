@@ -5,6 +5,15 @@ namespace Ham4Db.Core.Planning;
 /// <summary>The user's rules for choosing a new primary. Patterns are decided by the caller: core gets their outcome.</summary>
 public sealed record RecoveryPolicy
 {
+    /// <summary>What a plan says under <see cref="HasDisabledHooks"/>.</summary>
+    public const string DisabledHooks = "The configured hooks will not run until RunProcessHooks is true.";
+
+    /// <summary>Hooks are configured, and running them has not been enabled.</summary>
+    public bool HasDisabledHooks { get; init; }
+
+    /// <summary>What every plan that replaces a server leaves undone.</summary>
+    internal IReadOnlyList<string> Omissions => HasDisabledHooks ? [DisabledHooks] : [];
+
     /// <summary>What may be lost.</summary>
     public DataLossPolicy DataLoss { get; init; } = DataLossPolicy.Prefer;
 

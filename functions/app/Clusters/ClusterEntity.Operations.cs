@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.ProcessHooks;
 
 namespace Ham4Db.Functions.Clusters;
 
@@ -33,6 +34,7 @@ public sealed partial class ClusterEntity
         return new OpenOperationResult(IsAccepted: true, state.Epoch, "")
         {
             AsksFirst = await outbox.RequiresApprovalAsync(state.ActiveOperation!),
+            RunsPostHooks = RecoveryHooks.Follow(options, state.ActiveOperation!),
         };
     }
 

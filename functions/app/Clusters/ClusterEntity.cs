@@ -3,6 +3,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Store;
@@ -18,6 +19,7 @@ namespace Ham4Db.Functions.Clusters;
 public sealed partial class ClusterEntity(
     FleetStore store,
     ClusterOutbox outbox,
+    DetectionHooks detectionHooks,
     ManagerHeartbeats managers,
     Ham4DbOptions options,
     TimeProvider time,
@@ -72,6 +74,8 @@ public sealed partial class ClusterEntity(
         return new OpenRecoveryResult(IsAccepted: true, active.Epoch, "")
         {
             AsksFirst = outbox.RequiresApproval(active),
+            RunsPreHooks = RecoveryHooks.Precede(options, open.Request),
+            RunsPostHooks = RecoveryHooks.Apply(options, open.Request),
             SoFar = RecoveryTransitions.SoFar(state, active),
         };
     }
@@ -231,7 +235,7 @@ public sealed partial class ClusterEntity(
     public async Task Detect(IReadOnlyList<Detection> seen)
     {
         List<Detection> announced = [];
-        await DecideAsync(async state =>
+        var decided = await DecideAsync(async state =>
         {
             (var detected, announced) = DetectionTransitions.Detect(
                 state,
@@ -242,6 +246,7 @@ public sealed partial class ClusterEntity(
             var (events, detections) = await outbox.AppendAsync(Context.Id.Key, state, detected.Detections, announced);
             return detected with { Outbox = events, Detections = detections };
         });
+        detectionHooks.Start(Context.Id.Key, decided, announced);
         foreach (var detection in announced)
         {
             await store.Detections.SaveAsync(new DetectionRecord(Context.Id.Key, detection), CancellationToken.None);

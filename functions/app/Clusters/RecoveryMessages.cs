@@ -19,6 +19,12 @@ public sealed record OpenRecoveryResult(bool IsAccepted, long Epoch, string Reas
     /// <summary>Webhooks are to be asked before anything is changed.</summary>
     public bool AsksFirst { get; init; }
 
+    /// <summary>Hooks run before anything is changed.</summary>
+    public bool RunsPreHooks { get; init; }
+
+    /// <summary>Hooks run at the end. The history stores this, so that a replay does not depend on the configuration.</summary>
+    public bool RunsPostHooks { get; init; }
+
     /// <summary>How far it had come under another manager; null where it begins, or had changed nothing but receivers and fences.</summary>
     public RecoverySoFar? SoFar { get; init; }
 }

@@ -33,4 +33,7 @@ internal sealed class OptionRuleAttribute : Attribute
 
     /// <summary>The values of the map may be written as JSON numbers.</summary>
     public bool Numbers { get; init; }
+
+    /// <summary>The key decides which commands run. A caller of the API cannot set it, and a list is taken verbatim.</summary>
+    public bool Command { get; init; }
 }

@@ -44,6 +44,7 @@ public static class Policies
                     ? options.PostponeReplicaRecoveryOnLagMinutes * 60L
                     : null,
             ExactSemiSyncReplicas = options.EnforceExactSemiSyncReplicas,
+            HasDisabledHooks = options.HasDisabledHooks(),
             HasSemiSyncPriorities = options.DetectSemiSyncEnforcedQuery.Length > 0,
             IgnoredForPromotion = topology
                 .Members.Keys.Where(key =>

@@ -49,6 +49,12 @@ public sealed record WebhookEndpoint
     /// <summary>It may have a link-local or cloud metadata address.</summary>
     public bool AllowLinkLocal { get; init; }
 
+    /// <summary>The outbound proxy, as <c>http://[user:password@]host:port</c>; empty to connect directly.</summary>
+    public string Proxy { get; init; } = "";
+
+    /// <summary>PEM file of the certificate authorities to trust; empty for the system's.</summary>
+    public string CAFile { get; init; } = "";
+
     /// <summary>Its address without what may be a secret.</summary>
     public string ShownUrl =>
         Uri.TryCreate(Url, UriKind.Absolute, out var url)

@@ -14,6 +14,9 @@ public static class DurableNames
     public const string OperateCluster = "OperateCluster";
     public const string PrepareFailover = "PrepareFailover";
     public const string PrepareOperation = "PrepareOperation";
+    public const string RunOperationHooks = "RunOperationHooks";
+    public const string RunPostHooks = "RunPostHooks";
+    public const string RunPreHooks = "RunPreHooks";
     public const string VerifyCommit = "VerifyCommit";
     public const string PrepareRepair = "PrepareRepair";
     public const string PrepareTakeover = "PrepareTakeover";

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Operations;
+using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Webhooks;
@@ -26,6 +27,11 @@ public static class OperateCluster
 
         var input = new OperationStepInput(new FencingToken(order.Request.ClusterId, order.Uid, opened.Epoch), order);
         var outcome = await OperateAsync(context, input, opened.AsksFirst);
+        if (opened.RunsPostHooks && outcome.Status is OperationStatus.Succeeded or OperationStatus.PartlySucceeded)
+        {
+            outcome = await RunHooksAsync(context, input with { Plan = outcome.Plan }, outcome);
+        }
+
         await cluster.CallAsync(ClusterOperations.CloseOperation, outcome);
         return outcome;
     }
@@ -81,6 +87,23 @@ public static class OperateCluster
                 Status = result.Status,
                 Done = result.Done,
                 Errors = result.Errors,
+            };
+    }
+
+    private static async Task<OperationOutcome> RunHooksAsync(
+        TaskOrchestrationContext context,
+        OperationStepInput input,
+        OperationOutcome outcome
+    )
+    {
+        var (report, problem) = await context.TryActivityAsync<HookReport>(DurableNames.RunOperationHooks, input);
+        var failures = report?.Failures ?? [$"The hooks may not have run: {problem}"];
+        return failures.Count == 0
+            ? outcome
+            : outcome with
+            {
+                Status = OperationStatus.PartlySucceeded,
+                Errors = [.. outcome.Errors, .. failures],
             };
     }
 }

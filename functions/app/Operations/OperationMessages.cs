@@ -13,6 +13,9 @@ public sealed record OpenOperationResult(bool IsAccepted, long Epoch, string Rea
 {
     /// <summary>Webhooks are to be asked before anything is changed.</summary>
     public bool AsksFirst { get; init; }
+
+    /// <summary>Hooks run at the end. The history stores this, so that a replay does not depend on the configuration.</summary>
+    public bool RunsPostHooks { get; init; }
 }
 
 /// <summary>Asks the cluster's entity to cancel an operation.</summary>

@@ -32,6 +32,11 @@ public static class RecoverCluster
         var input = new RecoveryStepInput(new FencingToken(request.ClusterId, uid, opened.Epoch), request);
         var run = new RecoveryRun(context, cluster);
         var outcome = await ExecuteAsync(run, input, opened);
+        if (opened.RunsPostHooks)
+        {
+            outcome = await run.RunPostHooksAsync(input, outcome, isFinal: true);
+        }
+
         if (outcome.IsSuccessful)
         {
             outcome = await run.VerifyAsync(input, outcome);
@@ -66,7 +71,7 @@ public static class RecoverCluster
 
         return input.Request.Kind == RecoveryKind.DeadPrimary
             ? await new FailoverFlow(run, input, outcome).RunAsync(opened.SoFar)
-            : await RepairAsync(run, input, outcome, opened.SoFar);
+            : await RepairAsync(run, input, outcome, opened);
     }
 
     private static async Task<RecoveryOutcome> TakeOverAsync(
@@ -83,6 +88,11 @@ public static class RecoverCluster
             if (result.IsDone && opened.AsksFirst)
             {
                 result = await run.AskAsync(input with { Plan = prepared!.Plan });
+            }
+
+            if (result.IsDone && opened.RunsPreHooks)
+            {
+                (result, prepared) = await run.RunPreHooksAsync(DurableNames.PrepareTakeover, input, prepared!);
             }
 
             if (result.IsDone)
@@ -113,6 +123,12 @@ public static class RecoverCluster
             outcome = outcome.With(doubt) with { Plan = step.Plan with { Loss = loss } };
         }
 
+        // A hook that moves the clients must not wait for the old primary to rejoin.
+        if (opened.RunsPostHooks)
+        {
+            outcome = await run.RunPostHooksAsync(input, outcome, isFinal: false);
+        }
+
         var rejoins = step.Plan!.Steps.Any(s => s.Kind == PlanStepKind.RejoinOldPrimary);
         return rejoins ? await RejoinAsync(run, step, outcome) : outcome;
     }
@@ -133,15 +149,20 @@ public static class RecoverCluster
         RecoveryRun run,
         RecoveryStepInput input,
         RecoveryOutcome outcome,
-        RecoverySoFar? soFar
+        OpenRecoveryResult opened
     )
     {
         // Of two primaries, the one that is stopped loses its role and rejoins like any former primary.
         var demotes = input.Request.Kind == RecoveryKind.DuplicatePrimary;
-        var step = input with { Plan = soFar?.Plan };
+        var step = input with { Plan = opened.SoFar?.Plan };
         if (step.Plan is null)
         {
             var (result, prepared) = await run.StepAsync<PreparedRecovery>(DurableNames.PrepareRepair, input);
+            if (result.IsDone && opened.RunsPreHooks)
+            {
+                (result, prepared) = await run.RunPreHooksAsync(DurableNames.PrepareRepair, input, prepared!);
+            }
+
             if (result.IsDone && demotes)
             {
                 result = await run.DemoteAsync(input, prepared!);

@@ -97,4 +97,7 @@ public sealed record RecoveryRequest : StoredRecord
 
     /// <summary>How long a switchover may stop writes; null for the cluster's budget.</summary>
     public int? BudgetMilliseconds { get; init; }
+
+    /// <summary>The operator asked for a recovery without hooks, as <c>recover-lite</c> does.</summary>
+    public bool SkipsHooks { get; init; }
 }

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Recovery.Verification;
 using Ham4Db.Functions.Webhooks;
@@ -31,6 +32,39 @@ internal sealed class RecoveryRun(TaskOrchestrationContext context, ClusterCalls
     {
         var (result, answer) = await StepAsync<ApprovalResult>(DurableNames.AskBeforeRecovery, input);
         return answer?.Refusal is { } refusal ? StepResult.NotDone(refusal) : result;
+    }
+
+    /// <summary>Runs the pre-hooks and then prepares again, because hooks take time and can change the servers.</summary>
+    public async Task<(StepResult Result, PreparedRecovery? Report)> RunPreHooksAsync(
+        string prepare,
+        RecoveryStepInput input,
+        PreparedRecovery prepared
+    )
+    {
+        var (result, _) = await StepAsync<HookReport>(DurableNames.RunPreHooks, input with { Plan = prepared.Plan });
+        if (!result.IsDone)
+        {
+            return (result, prepared);
+        }
+
+        // The hooks of a switchover were given its successor, which therefore must not change.
+        var request =
+            input.Request.Kind == RecoveryKind.PlannedTakeover
+                ? input.Request with
+                {
+                    Designated = prepared.Plan.Candidate,
+                }
+                : input.Request;
+        return await StepAsync<PreparedRecovery>(prepare, input with { Request = request });
+    }
+
+    /// <summary>Runs the post-hooks. A failure undoes nothing, and makes a successful recovery a degraded one.</summary>
+    public async Task<RecoveryOutcome> RunPostHooksAsync(RecoveryStepInput input, RecoveryOutcome outcome, bool isFinal)
+    {
+        var hooks = new PostHookInput(input.Ticket, outcome with { Plan = null }, isFinal);
+        var (report, problem) = await context.TryActivityAsync<HookReport>(DurableNames.RunPostHooks, hooks);
+        var failures = report?.Failures ?? [$"The hooks may not have run: {problem}"];
+        return outcome with { Errors = [.. outcome.Errors.Union(failures)] };
     }
 
     /// <summary>Records the plan and demotes the old primary, which is from now on fenced wherever it appears.</summary>

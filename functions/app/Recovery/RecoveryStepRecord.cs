@@ -27,6 +27,9 @@ public sealed record RecoveryStepRecord(
     /// <summary>Begins the name of a step in which a webhook is told.</summary>
     public const string DeliveryPrefix = "tell-";
 
+    /// <summary>Begins the name of a step that runs a hook.</summary>
+    public const string HookPrefix = "hook-";
+
     /// <summary>It is the delivery of an event to a webhook.</summary>
     public bool IsDelivery => Step.StartsWith(DeliveryPrefix, StringComparison.Ordinal);
 

@@ -1,22 +1,28 @@
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.ServiceDiscovery.Targets;
+using Ham4Db.Functions.ServiceDiscovery.Targets.ZooKeeper;
 
 namespace Ham4Db.Functions.ServiceDiscovery;
 
 /// <summary>The stores outside that are configured now.</summary>
-internal sealed class KeyValueTargets(HttpJson http, Ham4DbOptions options, TimeProvider time)
+internal sealed class KeyValueTargets(Ham4DbOptions options, TimeProvider time, ILogger<KeyValueTargets> logger)
+    : IDisposable
 {
     private static readonly TimeSpan DatacentresHold = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan DatacentresRetry = TimeSpan.FromSeconds(10);
 
-    private IReadOnlyList<string> _datacentres = [];
+    private readonly HttpJson _consulHttp = new(() => ClientTls.OfConsul(options));
+    private readonly HttpJson _etcdHttp = new(() => ClientTls.OfEtcd(options));
+    private readonly ZooKeeperTarget _zooKeeper = new(options);
+    private IReadOnlyList<string> _datacentres = [""];
     private DateTimeOffset _datacentresUntil;
     private (string Key, EtcdTarget Target)? _etcd;
 
     /// <summary>Whether there are any.</summary>
-    public bool AreConfigured => options.ConsulAddress.Length > 0 || options.EtcdAddresses.Count > 0;
+    public bool AreConfigured =>
+        options.ConsulAddress.Length > 0 || options.EtcdAddresses.Count > 0 || options.ZkAddress.Length > 0;
 
     /// <summary>All of them.</summary>
-    /// <exception cref="PublishException">Consul does not tell its datacentres.</exception>
     public async Task<IReadOnlyList<IKeyValueTarget>> ListAsync(CancellationToken cancellationToken)
     {
         var targets = new List<IKeyValueTarget>();
@@ -24,20 +30,27 @@ internal sealed class KeyValueTargets(HttpJson http, Ham4DbOptions options, Time
         {
             targets.Add(Etcd());
         }
+        if (options.ZkAddress.Length > 0)
+        {
+            targets.Add(_zooKeeper);
+        }
         if (options.ConsulAddress.Length == 0)
         {
             return targets;
         }
-        var address = Address(options.ConsulAddress, options.ConsulScheme);
+        var address = Address(
+            options.ConsulAddress,
+            ClientTls.OfConsul(options).IsSet ? Uri.UriSchemeHttps : options.ConsulScheme
+        );
         if (!options.ConsulCrossDataCenterDistribution)
         {
-            return [.. targets, new ConsulTarget(http, address, options.ConsulAclToken, "")];
+            return [.. targets, new ConsulTarget(_consulHttp, address, options.ConsulAclToken, "")];
         }
         return
         [
             .. targets,
             .. (await DatacentresAsync(address, cancellationToken)).Select(dc => new ConsulTarget(
-                http,
+                _consulHttp,
                 address,
                 options.ConsulAclToken,
                 dc
@@ -49,17 +62,25 @@ internal sealed class KeyValueTargets(HttpJson http, Ham4DbOptions options, Time
     public static Uri Address(string text, string scheme) =>
         new(text.Contains("://", StringComparison.Ordinal) ? text : $"{scheme}://{text}");
 
+    public void Dispose()
+    {
+        _consulHttp.Dispose();
+        _etcdHttp.Dispose();
+        _zooKeeper.Dispose();
+    }
+
     // It keeps the token that it logged in with.
     private EtcdTarget Etcd()
     {
-        var key = string.Join('\n', [.. options.EtcdAddresses, options.EtcdUser, options.EtcdPassword]);
+        var scheme = ClientTls.OfEtcd(options).IsSet ? Uri.UriSchemeHttps : Uri.UriSchemeHttp;
+        var key = string.Join('\n', [scheme, .. options.EtcdAddresses, options.EtcdUser, options.EtcdPassword]);
         if (_etcd is not { } known || known.Key != key)
         {
             _etcd = known = (
                 key,
                 new EtcdTarget(
-                    http,
-                    [.. options.EtcdAddresses.Select(address => Address(address, Uri.UriSchemeHttp))],
+                    _etcdHttp,
+                    [.. options.EtcdAddresses.Select(address => Address(address, scheme))],
                     options.EtcdUser,
                     options.EtcdPassword
                 )
@@ -75,8 +96,23 @@ internal sealed class KeyValueTargets(HttpJson http, Ham4DbOptions options, Time
         {
             return _datacentres;
         }
-        _datacentres = await ConsulTarget.DatacentresAsync(http, address, options.ConsulAclToken, cancellationToken);
-        _datacentresUntil = now + DatacentresHold;
+        try
+        {
+            _datacentres = await ConsulTarget.DatacentresAsync(
+                _consulHttp,
+                address,
+                options.ConsulAclToken,
+                cancellationToken
+            );
+            _datacentresUntil = now + DatacentresHold;
+        }
+        catch (PublishException exception)
+        {
+            // The other stores and the known datacenters must still be written.
+            PublishLog.Failed(logger, "consul", exception.Message);
+            _datacentresUntil = now + DatacentresRetry;
+        }
+
         return _datacentres;
     }
 }

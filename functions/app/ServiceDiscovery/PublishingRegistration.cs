@@ -1,5 +1,4 @@
 using Ham4Db.Functions.ServiceDiscovery.ProxySql;
-using Ham4Db.Functions.ServiceDiscovery.Targets;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.ServiceDiscovery;
@@ -10,7 +9,6 @@ internal static class PublishingRegistration
     /// <summary>Registers it.</summary>
     public static IServiceCollection AddPublishing(this IServiceCollection services) =>
         services
-            .AddSingleton<HttpJson>()
             .AddSingleton<KeyValueTargets>()
             .AddSingleton<KeyValuePublisher>()
             .AddSingleton<ProxySqlPublisher>()

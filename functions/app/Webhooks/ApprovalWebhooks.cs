@@ -106,7 +106,7 @@ public sealed class ApprovalWebhooks(
             var mayAskAgain =
                 answer.Status is not null
                 || time.GetElapsedTime(started) < TimeSpan.FromSeconds(endpoint.TimeoutSeconds) / 2;
-            if (attempt == Attempts || !mayAskAgain)
+            if (attempt == Attempts || !mayAskAgain || answer.RetryAfter is not null)
             {
                 return (null, answer.Problem);
             }
@@ -114,7 +114,7 @@ public sealed class ApprovalWebhooks(
     }
 
     // Whatever else an answer holds means nothing: most receivers answer with nothing, or with "ok".
-    private static (bool IsAllowed, string Reason) Read(string text)
+    internal static (bool IsAllowed, string Reason) Read(string text)
     {
         try
         {

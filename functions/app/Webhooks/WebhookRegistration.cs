@@ -1,5 +1,7 @@
 using Ham4Db.Functions.Alerts;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.ProcessHooks;
+using Ham4Db.Functions.ProcessHooks.Shell;
 using Ham4Db.Functions.Webhooks.Delivery;
 using Ham4Db.Functions.Webhooks.Events;
 using Microsoft.Extensions.DependencyInjection;
@@ -18,5 +20,10 @@ internal static class WebhookRegistration
             .AddSingleton<WebhookSender>()
             .AddSingleton<WebhookDispatcher>()
             .AddSingleton<ApprovalWebhooks>()
+            .AddSingleton<HookShell>()
+            .AddSingleton<HookSequence>()
+            .AddSingleton<RecordedHooks>()
+            .AddSingleton<DetectionHooks>()
+            .AddSingleton<RecoveryHooks>()
             .AddSingleton<IncomingAlerts>();
 }

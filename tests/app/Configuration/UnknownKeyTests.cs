@@ -87,7 +87,6 @@ public sealed class UnknownKeyTests : IDisposable
     [InlineData("sqlite3datafile", "\"/x.db\"", ConfigurationNoteLevel.Information)]
     [InlineData("OAuthClientSecret", "\"hunter2\"", ConfigurationNoteLevel.Information)]
     [InlineData("SSLSkipVerify", "true", ConfigurationNoteLevel.Information)]
-    [InlineData("PreFailoverProcesses", "[]", ConfigurationNoteLevel.Information)]
     [InlineData("PreFailoverProcesses", "[\"fence.sh\"]", ConfigurationNoteLevel.Warning)]
     [InlineData("ApplyMySQLPromotionAfterMasterFailover", "true", ConfigurationNoteLevel.Information)]
     [InlineData("ApplyMySQLPromotionAfterMasterFailover", "false", ConfigurationNoteLevel.Warning)]

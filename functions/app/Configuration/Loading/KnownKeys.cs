@@ -3,8 +3,6 @@ namespace Ham4Db.Functions.Configuration.Loading;
 /// <summary>Keys of Ham4DB and orchestrator that are understood but not in force, each with the reason. Whose absence somebody could rely on without noticing is told as a warning.</summary>
 public static class KnownKeys
 {
-    private static readonly string[] Nothing = ["", "false", "[]"];
-
     /// <summary>All of them; upper and lower case are the same.</summary>
     public static IReadOnlyDictionary<string, KnownKey> All { get; } =
         new (KnownKey Key, string Names)[]
@@ -47,16 +45,6 @@ public static class KnownKeys
                 "StatusOUVerify"
             ),
             (new("the service's own certificate is checked by those who call it"), "SSLSkipVerify"),
-            (Hook("detection"), "OnFailureDetectionProcesses"),
-            (Hook("pre-graceful-takeover"), "PreGracefulTakeoverProcesses"),
-            (Hook("pre-failover"), "PreFailoverProcesses"),
-            (Hook("post-failover"), "PostFailoverProcesses"),
-            (Hook("post-unsuccessful-failover"), "PostUnsuccessfulFailoverProcesses"),
-            (Hook("post-primary-failover"), "PostMasterFailoverProcesses"),
-            (Hook("post-intermediate-failover"), "PostIntermediateMasterFailoverProcesses"),
-            (Hook("post-graceful-takeover"), "PostGracefulTakeoverProcesses"),
-            (Hook("post-take-primary"), "PostTakeMasterProcesses"),
-            (new("no shell is run: Webhooks are called over HTTP"), "ProcessesShellCommand"),
             (
                 new("a new primary is always made writable and detached from its source", ["true"]),
                 "ApplyMySQLPromotionAfterMasterFailover"
@@ -102,10 +90,6 @@ public static class KnownKeys
                 "ConsulKVStoreProvider ConsulMaxKVsPerTransaction"
             ),
             (
-                new("ZooKeeper is not written: Consul and etcd are, and keys are read over the API", ["", "false"]),
-                "ZkAddress"
-            ),
-            (
                 new("metrics are read at /metrics or sent by OpenTelemetry"),
                 "MonitorType GraphiteAddr GraphitePath GraphiteConvertHostnameDotsToUnderscores GraphitePollSeconds"
             ),
@@ -124,12 +108,6 @@ public static class KnownKeys
                 (group, name) => (Name: name, group.Key)
             )
             .ToDictionary(pair => pair.Name, pair => pair.Key, StringComparer.OrdinalIgnoreCase);
-
-    private static KnownKey Hook(string point) =>
-        new(
-            $"no shell command is run: an address in Webhooks with the event {point} is called over HTTP, with the placeholders as fields",
-            Nothing
-        );
 
     internal static void Report(ConfigurationEntry entry, ConfigurationReport report)
     {

@@ -79,10 +79,17 @@ internal sealed class OptionParser(VariableExpansion variables)
 
     private object? Convert(OptionKey key, JsonElement given, List<string> unset)
     {
+        // Variables and commas in a command belong to the shell.
+        if (key.Rule.Command && key.Type == typeof(IReadOnlyList<string>))
+        {
+            return ToCommands(given);
+        }
+
         var text = given.ValueKind == JsonValueKind.String ? variables.Expand(given.GetString()!, unset) : null;
         string Expand(string item) => variables.Expand(item, unset);
         return key.Type switch
         {
+            _ when key.Name.EndsWith("File", StringComparison.Ordinal) && text is not null => InlinePem.PathOf(text),
             var type when type == typeof(string) => text is null ? null : Canonical(key, text),
             var type when type == typeof(bool) => ToBoolean(given, text),
             var type when type == typeof(int) => ToNumber(key, given, text),
@@ -150,6 +157,11 @@ internal sealed class OptionParser(VariableExpansion variables)
         }
         return text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
+
+    private static string[]? ToCommands(JsonElement given) =>
+        given.ValueKind == JsonValueKind.String
+            ? ToList(ParseJson(given.GetString()!), item => item) ?? [given.GetString()!]
+            : ToList(given, item => item);
 
     private static string[]? ToList(JsonElement given, Func<string, string> expand) =>
         given.ValueKind == JsonValueKind.Array

@@ -25,13 +25,15 @@ public sealed class OptionsLoader(Func<string, string?> environment, string work
     {
         var report = new ConfigurationReport();
         var values = new OptionValues();
-        foreach (
-            var path in FindFiles(file)
-                .Concat(furtherFile is null ? [] : [Path.GetFullPath(furtherFile, workingFolder)])
-        )
+        foreach (var path in FindFiles(file))
         {
             report.Inform(path, "", "Configuration file in use.");
             Assign(ConfigurationFile.Read(path, report), values, report);
+        }
+
+        if (furtherFile is not null)
+        {
+            AssignFurther(Path.GetFullPath(furtherFile, workingFolder), values, report);
         }
 
         if (settings is not null)
@@ -41,6 +43,21 @@ public sealed class OptionsLoader(Func<string, string?> environment, string work
         var options = new OptionRules(environment, workingFolder, values, report).Complete(values.ToOptions());
         report.ThrowIfFailed();
         return new(options, report.Notes);
+    }
+
+    // A caller of the API names this file, and must not gain a shell on the manager's host with it.
+    private void AssignFurther(string path, OptionValues values, ConfigurationReport report)
+    {
+        report.Inform(path, "", "Configuration file in use.");
+        var entries = ConfigurationFile
+            .Read(path, report)
+            .ToLookup(entry => OptionKey.Find(entry.Key) is { Rule.Command: true });
+        foreach (var entry in entries[true])
+        {
+            report.Warn(entry.Place, entry.Key, $"{entry.Key} has no effect: hooks cannot be set in an extra file.");
+        }
+
+        Assign(entries[false], values, report);
     }
 
     private string[] FindFiles(string? file)

@@ -28,6 +28,7 @@ internal sealed class OptionRules(
         options = Derive(options);
         options = options with { Storage = new BackendRules(values, report, ReadClient, Unreadable).Storage(options) };
         CheckManagers(options);
+        new IntegrationRules(values, report).Check(options);
         return options;
     }
 
@@ -396,6 +397,12 @@ internal sealed class OptionRules(
             MySQLTopologySSLCAFile = Absolute(options.MySQLTopologySSLCAFile),
             MySQLTopologySSLCertFile = Absolute(options.MySQLTopologySSLCertFile),
             MySQLTopologySSLPrivateKeyFile = Absolute(options.MySQLTopologySSLPrivateKeyFile),
+            ConsulCAFile = Absolute(options.ConsulCAFile),
+            ConsulCertFile = Absolute(options.ConsulCertFile),
+            ConsulKeyFile = Absolute(options.ConsulKeyFile),
+            EtcdCAFile = Absolute(options.EtcdCAFile),
+            EtcdCertFile = Absolute(options.EtcdCertFile),
+            EtcdKeyFile = Absolute(options.EtcdKeyFile),
             AgentCertFile = Absolute(options.AgentCertFile),
             AgentKeyFile = Absolute(options.AgentKeyFile),
             AgentCAFile = Absolute(options.AgentCAFile),

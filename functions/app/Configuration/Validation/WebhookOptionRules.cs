@@ -55,6 +55,7 @@ internal sealed partial class WebhookOptionRules(string workingFolder, OptionVal
                 );
             }
         }
+        endpoint = CompleteConnection(endpoint);
         endpoint = ReadSecrets(endpoint);
         if (endpoint.Secrets.Any(secret => WebhookSignature.KeyOf(secret) is null))
         {
@@ -69,6 +70,32 @@ internal sealed partial class WebhookOptionRules(string workingFolder, OptionVal
             );
         }
         return endpoint;
+    }
+
+    private WebhookEndpoint CompleteConnection(WebhookEndpoint endpoint)
+    {
+        var isProxy =
+            Uri.TryCreate(endpoint.Proxy, UriKind.Absolute, out var proxy)
+            && proxy is { Scheme: "http" or "https", PathAndQuery: "/" };
+        if (endpoint.Proxy is not "" && !isProxy)
+        {
+            Fail(
+                $"{Key}: {endpoint.Name} has an invalid Proxy (it is not shown); allowed: http://host:port or https://host:port, optionally with user:password@."
+            );
+        }
+
+        var path = string.IsNullOrEmpty(endpoint.CAFile)
+            ? ""
+            : Path.GetFullPath(InlinePem.PathOf(endpoint.CAFile), workingFolder);
+        if (new ClientTls(path).FindProblem() is { } problem)
+        {
+            Fail($"{Key}: the CAFile of {endpoint.Name} cannot be used: {problem}");
+        }
+
+        return endpoint with
+        {
+            CAFile = path,
+        };
     }
 
     private void CheckUrl(WebhookEndpoint endpoint)

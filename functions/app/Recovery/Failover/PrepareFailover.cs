@@ -6,6 +6,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Store;
 
@@ -27,6 +28,7 @@ public sealed class PrepareFailover(
     RecoveryTimeline timeline,
     LostEventCounter losses,
     SelfFencingWait selfFencing,
+    RecoveryHooks hooks,
     Ham4DbOptions options,
     TimeProvider time
 )
@@ -63,6 +65,11 @@ public sealed class PrepareFailover(
                 refusal = Verify(input, seen);
             }
 
+            if (refusal is null && RecoveryHooks.Precede(options, request))
+            {
+                return await PrepareWithHooksAsync(input, seen, context);
+            }
+
             return refusal ?? await PrepareAsync(input, seen, cancellationToken);
         }
         catch (RecoverySupersededException exception)
@@ -73,6 +80,38 @@ public sealed class PrepareFailover(
 
     /// <summary>What forbids a plan, in words.</summary>
     internal static string Explain(RecoveryPlan plan) => string.Join(' ', plan.Blockers.Select(b => b.Reason));
+
+    /// <summary>
+    /// A pre-hook may power the primary off, so it runs only after the gate has passed and under the lock. The primary
+    /// may return while the hook runs, so the gate must then pass again on new probes.
+    /// </summary>
+    private async Task<PreparedRecovery> PrepareWithHooksAsync(
+        RecoveryStepInput input,
+        Observation seen,
+        FunctionContext context
+    )
+    {
+        var started = time.GetTimestamp();
+        var result = (await hooks.BeforeAsync(input, context)).ToResult();
+        if (!result.IsDone)
+        {
+            return Refuse(input, seen, result.Reason);
+        }
+
+        // A hasty ping is only enough while the monitor's own evidence is fresh.
+        var isStale = time.GetElapsedTime(started) >= Evidence.Patient;
+        var request = isStale ? input.Request with { SeenBy = "" } : input.Request;
+        seen = await ObserveAsync(input with { Request = request }, context.CancellationToken);
+
+        // A host that the hook has powered off is silent now, and silence is measured against the tolerance.
+        if (request.Outage is { } outage)
+        {
+            var longer = outage with { Duration = outage.Duration + time.GetElapsedTime(started) };
+            input = input with { Request = input.Request with { Outage = longer } };
+        }
+
+        return Verify(input, seen) ?? await PrepareAsync(input, seen, context.CancellationToken);
+    }
 
     private async Task<PreparedRecovery> PrepareAsync(
         RecoveryStepInput input,

@@ -1,29 +1,23 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.ServiceDiscovery.Targets;
 
 /// <summary>Requests with JSON to stores that administrators configured.</summary>
-internal sealed class HttpJson : IDisposable
+/// <param name="tls">Returns the current certificate settings; null for none.</param>
+internal sealed class HttpJson(Func<ClientTls>? tls = null) : IDisposable
 {
     private const int MaxAnswer = 4 * 1024 * 1024;
 
-    private readonly HttpClient _http = new(
-        new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false,
-            UseProxy = false,
-            UseCookies = false,
-            PooledConnectionLifetime = TimeSpan.FromMinutes(2),
-        }
-    )
-    {
-        Timeout = TimeSpan.FromSeconds(3),
-        MaxResponseContentBufferSize = MaxAnswer,
-    };
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _lock = new();
+    private HttpClient? _http;
+    private string _stamp = "";
 
     /// <summary>Asks.</summary>
     /// <param name="method">How.</param>
@@ -56,22 +50,26 @@ internal sealed class HttpJson : IDisposable
         }
         try
         {
-            using var response = await _http.SendAsync(request, cancellationToken);
+            using var response = await Client().SendAsync(request, cancellationToken);
             return (response.StatusCode, Parse(await response.Content.ReadAsStringAsync(cancellationToken)));
+        }
+        catch (CryptographicException exception)
+        {
+            throw new PublishException(
+                $"The certificates for {url.Authority} cannot be used: {exception.Message}",
+                exception
+            );
         }
         catch (HttpRequestException exception)
         {
             throw new PublishException(
-                $"{url.Authority} cannot be reached: {(exception.InnerException is SocketException socket ? socket.Message : exception.HttpRequestError)}",
+                $"{url.Authority} cannot be reached: {exception.GetBaseException().Message}",
                 exception
             );
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new PublishException(
-                $"{url.Authority} did not answer within {_http.Timeout.TotalSeconds:F0} s",
-                exception
-            );
+            throw new PublishException($"{url.Authority} did not answer within {Limit.TotalSeconds:F0} s", exception);
         }
     }
 
@@ -81,7 +79,40 @@ internal sealed class HttpJson : IDisposable
     /// <summary>A text that came so.</summary>
     public static string Decode(string base64) => Encoding.UTF8.GetString(Convert.FromBase64String(base64));
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => _http?.Dispose();
+
+    // Renewed certificates take effect without a restart. The replaced client finishes its requests and is collected.
+    private HttpClient Client()
+    {
+        var files = tls?.Invoke() ?? new ClientTls();
+        var stamp = files.Stamp;
+        lock (_lock)
+        {
+            if (_http is null || stamp != _stamp)
+            {
+                _http = Create(files);
+                _stamp = stamp;
+            }
+
+            return _http;
+        }
+    }
+
+    private static HttpClient Create(ClientTls files) =>
+        new(
+            new SocketsHttpHandler
+            {
+                AllowAutoRedirect = false,
+                UseProxy = false,
+                UseCookies = false,
+                PooledConnectionLifetime = TimeSpan.FromMinutes(2),
+                SslOptions = files.Load(),
+            }
+        )
+        {
+            Timeout = Limit,
+            MaxResponseContentBufferSize = MaxAnswer,
+        };
 
     private static JsonElement Parse(string text)
     {

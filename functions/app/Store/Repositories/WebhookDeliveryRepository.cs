@@ -59,6 +59,10 @@ public sealed class WebhookDeliveryRepository(ITableStore store)
     public Task RemoveAsync(WebhookDelivery delivery, CancellationToken cancellationToken) =>
         _webhooks.RemoveAsync(QueuedRow(delivery), cancellationToken);
 
+    /// <summary>Removes a dead letter.</summary>
+    public Task RemoveDeadAsync(WebhookDelivery delivery, CancellationToken cancellationToken) =>
+        _webhooks.RemoveAsync(DeadRow(delivery), cancellationToken);
+
     /// <summary>Removes deliveries that were given up before a time.</summary>
     /// <returns>How many.</returns>
     public Task<int> PurgeAsync(DateTimeOffset before, int limit, CancellationToken cancellationToken) =>

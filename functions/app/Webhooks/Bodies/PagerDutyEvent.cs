@@ -14,12 +14,7 @@ internal static class PagerDutyEvent
 
     public static JsonObject Of(HookEvent hook, string routingKey)
     {
-        var resolves =
-            HookText.Mood(hook) is HookSeverity.Good
-            || hook.Point
-                is HookPoint.PostPrimaryFailover
-                    or HookPoint.PostIntermediateFailover
-                    or HookPoint.PostFailover;
+        var resolves = Resolves(hook);
         var key = $"ham4db/{hook.Fields.ClusterId}/{hook.Subject}";
         var message = new JsonObject
         {
@@ -51,4 +46,15 @@ internal static class PagerDutyEvent
         };
         return message;
     }
+
+    /// <summary>Whether an event resolves the incident that an earlier one would open.</summary>
+    public static bool Supersedes(HookEvent later, HookEvent earlier) =>
+        Resolves(later)
+        && !Resolves(earlier)
+        && earlier.At <= later.At
+        && (later.Fields.ClusterId, later.Subject) == (earlier.Fields.ClusterId, earlier.Subject);
+
+    private static bool Resolves(HookEvent hook) =>
+        HookText.Mood(hook) is HookSeverity.Good
+        || hook.Point is HookPoint.PostPrimaryFailover or HookPoint.PostIntermediateFailover or HookPoint.PostFailover;
 }

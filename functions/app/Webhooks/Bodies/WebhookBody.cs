@@ -33,6 +33,24 @@ internal sealed record WebhookBody(byte[] Content, string ContentType)
             _ => OfCloudEvent(hook),
         };
 
+    /// <summary>Reads one of our CloudEvents; null for anything else.</summary>
+    public static HookEvent? Parse(byte[] body)
+    {
+        try
+        {
+            return
+                JsonSerializer.Deserialize<Envelope>(body, Json)
+                    is { Id: { } id, Type: { } type, Data: { } data } envelope
+                && type.StartsWith(TypePrefix, StringComparison.Ordinal)
+                ? new HookEvent(id, type[TypePrefix.Length..], envelope.Time, data)
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
     private static WebhookBody Of(JsonObject message) =>
         new(JsonSerializer.SerializeToUtf8Bytes(message, Json), "application/json; charset=utf-8");
 
@@ -51,4 +69,6 @@ internal sealed record WebhookBody(byte[] Content, string ContentType)
         var bytes = new JsonEventFormatter(Json, default).EncodeStructuredModeMessage(cloudEvent, out var type);
         return new WebhookBody(bytes.ToArray(), type.ToString());
     }
+
+    private sealed record Envelope(string? Id, string? Type, DateTimeOffset Time, HookFields? Data);
 }

@@ -8,4 +8,7 @@ public sealed record WebhookAnswer(int? Status, string Problem, string Text)
 {
     /// <summary>The receiver took it.</summary>
     public bool IsTaken => Problem.Length == 0;
+
+    /// <summary>The pause that the receiver asks for; null for none.</summary>
+    public TimeSpan? RetryAfter { get; init; }
 }

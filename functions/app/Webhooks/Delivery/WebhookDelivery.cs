@@ -16,6 +16,12 @@ public sealed record WebhookDelivery(string Endpoint, HookEvent Event) : StoredR
     /// <summary>What the latest attempt came to; empty before the first.</summary>
     public string Problem { get; init; } = "";
 
+    /// <summary>A process is sending it, until <see cref="DueAt"/> at the latest.</summary>
+    public bool IsLeased { get; init; }
+
+    /// <summary>The endpoint has asked not to be called before this time (UTC).</summary>
+    public DateTimeOffset? NotBefore { get; init; }
+
     /// <summary>Its id: that of the event and the address.</summary>
     public string Id => $"{Event.Id}-to-{Endpoint}";
 }

@@ -1,11 +1,12 @@
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Webhooks.Bodies;
 
 namespace Ham4Db.Functions.Webhooks.Delivery;
 
 /// <summary>
-/// Delivers what is due. Before a request its row is moved to the time at which the request is given up as lost, so that no other process sends it too,
+/// Delivers what is due, in the order of <see cref="DeliveryLanes"/>. Before a request its row is moved to the time at which the request is given up as lost, so that no other process sends it too,
 /// and a process that dies in it leaves it to the next.
 /// </summary>
 public sealed class WebhookDispatcher(
@@ -18,7 +19,6 @@ public sealed class WebhookDispatcher(
     ILogger<WebhookDispatcher> logger
 )
 {
-    private const int MaxDue = 200;
     private const int AtOncePerEndpoint = 4;
     private const int Gone = 410;
 
@@ -26,7 +26,7 @@ public sealed class WebhookDispatcher(
     private static readonly TimeSpan MaxRound = TimeSpan.FromMilliseconds(800);
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<string, int> _running = new(StringComparer.Ordinal);
+    private readonly HashSet<(string Endpoint, string Subject)> _running = [];
     private readonly Lock _lock = new();
     private (DateTimeOffset Clock, DateTimeOffset Steady)? _last;
 
@@ -38,8 +38,25 @@ public sealed class WebhookDispatcher(
             return;
         }
         await FollowClockAsync(cancellationToken);
-        var due = await store.Deliveries.ListDueAsync(time.GetUtcNow(), MaxDue, cancellationToken);
-        var begun = due.Where(TryEnter).Select(delivery => RunAsync(delivery)).ToList();
+        var due = await store.Deliveries.ListDueAsync(time.GetUtcNow(), limit: 1, cancellationToken);
+        if (due.Count == 0)
+        {
+            return;
+        }
+
+        // The rows of a running lane move while the queue is read, so that the listing can miss one.
+        HashSet<(string, string)> busy;
+        lock (_lock)
+        {
+            busy = [.. _running];
+        }
+
+        var queued = await store.Deliveries.ListQueuedAsync(cancellationToken).ToListAsync(cancellationToken);
+        var begun = DeliveryLanes
+            .Ready(queued, time.GetUtcNow())
+            .Where(lane => !busy.Contains(DeliveryLanes.KeyOf(lane[0])))
+            .Select(RunAsync)
+            .ToList();
         if (begun.Count > 0)
         {
             await Task.WhenAny(Task.WhenAll(begun), Task.Delay(MaxRound, time, cancellationToken));
@@ -67,77 +84,157 @@ public sealed class WebhookDispatcher(
         }
     }
 
-    private bool TryEnter(WebhookDelivery delivery)
+    private async Task RunAsync(List<WebhookDelivery> lane)
     {
+        var key = DeliveryLanes.KeyOf(lane[0]);
         lock (_lock)
         {
-            var running = _running.GetValueOrDefault(delivery.Endpoint);
-            if (running == AtOncePerEndpoint)
+            if (_running.Contains(key) || _running.Count(other => other.Endpoint == key.Endpoint) >= AtOncePerEndpoint)
             {
-                return false;
+                return;
             }
-            _running[delivery.Endpoint] = running + 1;
-            return true;
-        }
-    }
 
-    private async Task RunAsync(WebhookDelivery delivery)
-    {
+            _running.Add(key);
+        }
+
         try
         {
-            await DeliverAsync(delivery, CancellationToken.None);
+            var mayContinue = true;
+            for (var i = 0; i < lane.Count && mayContinue; i++)
+            {
+                mayContinue = await DeliverAsync(lane[i], lane[(i + 1)..], CancellationToken.None);
+            }
         }
         catch (Exception exception)
         {
             // It is due again when its lease has run out.
-            WebhookLog.DeliveryFailed(logger, exception, delivery.Event.Id, delivery.Endpoint);
+            WebhookLog.DeliveryFailed(logger, exception, lane[0].Event.Id, key.Endpoint);
         }
         finally
         {
             lock (_lock)
             {
-                _running[delivery.Endpoint]--;
+                _running.Remove(key);
             }
         }
     }
 
-    private async Task DeliverAsync(WebhookDelivery delivery, CancellationToken cancellationToken)
+    /// <returns>Whether the next event of the lane may be sent.</returns>
+    private async Task<bool> DeliverAsync(
+        WebhookDelivery delivery,
+        List<WebhookDelivery> later,
+        CancellationToken cancellationToken
+    )
     {
+        var idle = delivery with { IsLeased = false, NotBefore = null };
         var endpoint = options.Webhooks.FirstOrDefault(e => e.Name == delivery.Endpoint);
         if (endpoint is null)
         {
-            await GiveUpAsync(delivery, delivery with { Problem = "it is not configured any more" }, cancellationToken);
-            return;
+            await GiveUpAsync(delivery, idle with { Problem = "it is not configured any more" }, cancellationToken);
+            return true;
         }
 
-        var leased = delivery with { DueAt = time.GetUtcNow() + TimeSpan.FromSeconds(endpoint.TimeoutSeconds) + Grace };
-        if (!await store.Deliveries.TryMoveAsync(delivery, leased, cancellationToken))
+        var now = time.GetUtcNow();
+        var leased = idle with { IsLeased = true, DueAt = now + TimeSpan.FromSeconds(endpoint.TimeoutSeconds) + Grace };
+        var isOurs = await store.Deliveries.TryMoveAsync(delivery, leased, cancellationToken);
+        if (!isOurs)
         {
-            return;
+            return false;
         }
+
         var started = time.GetTimestamp();
         var answer = await sender.SendAsync(endpoint, delivery.Event, cancellationToken);
         metrics.Called(endpoint.Name, answer.IsTaken, time.GetElapsedTime(started));
-        var tried = leased with { Attempts = delivery.Attempts + 1, Problem = answer.Problem };
+
+        // A request that a later event has brought forward does not use up an attempt.
+        var counts = delivery.DueAt <= now || delivery.Attempts == 0 || answer.IsTaken;
+        var tried = idle with { Attempts = delivery.Attempts + (counts ? 1 : 0), Problem = Describe(answer) };
         if (answer.IsTaken)
         {
+            await DropResolvedAsync(endpoint, delivery, cancellationToken);
             await queue.RecordAsync(tried, time.GetUtcNow(), problem: "", cancellationToken);
             await store.Deliveries.RemoveAsync(leased, cancellationToken);
             WebhookLog.Delivered(logger, delivery.Event.Id, endpoint.Name, tried.Attempts);
+            return true;
         }
-        else if (tried.Attempts >= endpoint.MaxAttempts || answer.Status == Gone)
+
+        // An event whose content the receiver rejects must not block the later ones for hours.
+        var isObstacle = later.Count > 0 && answer.Status is 400 or 413 or 422;
+        var isLast = tried.Attempts >= endpoint.MaxAttempts || answer.Status == Gone || isObstacle;
+        if (isLast)
         {
             await GiveUpAsync(leased, tried, cancellationToken);
         }
         else
         {
-            var next = tried with
-            {
-                DueAt = time.GetUtcNow() + WebhookSchedule.After(tried.Attempts, Random.Shared.NextDouble()),
-            };
-            await queue.RecordAsync(next, endedAt: null, problem: "", cancellationToken);
-            await store.Deliveries.TryMoveAsync(leased, next, cancellationToken);
+            await PostponeAsync(leased, tried, answer.RetryAfter, cancellationToken);
             WebhookLog.NotDelivered(logger, delivery.Event.Id, endpoint.Name, tried.Attempts, answer.Problem);
+        }
+
+        if (isLast && answer.RetryAfter is null)
+        {
+            return true;
+        }
+
+        foreach (var waiting in later.Where(d => d.DueAt <= now))
+        {
+            var blocked = waiting with
+            {
+                Attempts = waiting.Attempts + 1,
+                Problem = $"it waits for an earlier event, for which {answer.Problem}",
+            };
+            await PostponeAsync(waiting, blocked, answer.RetryAfter, cancellationToken);
+        }
+
+        return false;
+    }
+
+    // A receiver of hooks explains in its final answer which command failed.
+    private static string Describe(WebhookAnswer answer) =>
+        answer.Status == Gone && ApprovalWebhooks.Read(answer.Text).Reason is { Length: > 0 } reason
+            ? $"{answer.Problem}: {reason.TrimEnd('.')}"
+            : answer.Problem;
+
+    private async Task PostponeAsync(
+        WebhookDelivery from,
+        WebhookDelivery tried,
+        TimeSpan? retryAfter,
+        CancellationToken cancellationToken
+    )
+    {
+        var now = time.GetUtcNow();
+        var dueAt =
+            tried.DueAt > now ? tried.DueAt : now + WebhookSchedule.After(tried.Attempts, Random.Shared.NextDouble());
+        var notBefore = now + retryAfter;
+        var next = tried with
+        {
+            DueAt = notBefore > dueAt ? notBefore.Value : dueAt,
+            NotBefore = notBefore,
+            IsLeased = false,
+        };
+        await queue.RecordAsync(next, endedAt: null, problem: "", cancellationToken);
+        await store.Deliveries.TryMoveAsync(from, next, cancellationToken);
+    }
+
+    // Replaying a trigger after its resolve would open an incident that nothing closes.
+    private async Task DropResolvedAsync(
+        WebhookEndpoint endpoint,
+        WebhookDelivery delivered,
+        CancellationToken cancellationToken
+    )
+    {
+        if (endpoint.Format != "pagerduty")
+        {
+            return;
+        }
+
+        var resolved = await store
+            .Deliveries.ListDeadAsync(cancellationToken)
+            .Where(dead => dead.Endpoint == endpoint.Name && PagerDutyEvent.Supersedes(delivered.Event, dead.Event))
+            .ToListAsync(cancellationToken);
+        foreach (var dead in resolved)
+        {
+            await store.Deliveries.RemoveDeadAsync(dead, cancellationToken);
         }
     }
 

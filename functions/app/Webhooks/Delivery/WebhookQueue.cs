@@ -19,6 +19,12 @@ public sealed class WebhookQueue(FleetStore store, HookEvents hooks, TimeProvide
     /// <summary>Queues an event for one address.</summary>
     public async Task QueueAsync(string endpoint, HookEvent hook, CancellationToken cancellationToken)
     {
+        if (hook.Fields is { Epoch: null, ClusterId.Length: > 0 })
+        {
+            var state = await store.States.GetAsync(hook.Fields.ClusterId, cancellationToken);
+            hook = hook with { Fields = hook.Fields with { Epoch = state.Epoch } };
+        }
+
         var delivery = new WebhookDelivery(endpoint, hook) { DueAt = hook.At };
         await RecordAsync(delivery, endedAt: null, problem: "", cancellationToken);
         await store.Deliveries.QueueAsync(delivery, cancellationToken);

@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory.Hosts;
 using Ham4Db.Functions.Webhooks.Bodies;
@@ -17,9 +19,9 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
     private const int MaxAnswer = 64 * 1024;
 
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromHours(1);
 
-    private readonly HttpClient _strict = Create(allowLinkLocal: false);
-    private readonly HttpClient _lenient = Create(allowLinkLocal: true);
+    private readonly ConcurrentDictionary<(bool AllowLinkLocal, string Proxy, string Tls), HttpClient> _clients = new();
 
     /// <summary>Sends it.</summary>
     public async Task<WebhookAnswer> SendAsync(
@@ -32,21 +34,23 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         limit.CancelAfter(TimeSpan.FromSeconds(endpoint.TimeoutSeconds));
         try
         {
+            var key = (endpoint.AllowLinkLocal, endpoint.Proxy, new ClientTls(endpoint.CAFile).Stamp);
+            var client = _clients.GetOrAdd(key, static (_, settings) => Create(settings), endpoint);
             using var request = Request(endpoint, hook);
-            using var response = await (endpoint.AllowLinkLocal ? _lenient : _strict).SendAsync(
-                request,
-                HttpCompletionOption.ResponseContentRead,
-                limit.Token
-            );
+            using var response = await client.SendAsync(request, HttpCompletionOption.ResponseContentRead, limit.Token);
             var text = await response.Content.ReadAsStringAsync(limit.Token);
             var problem = response.IsSuccessStatusCode
                 ? ""
                 : $"it answered {(int)response.StatusCode}{(IsRedirect(response) ? ", which is not followed" : "")}";
-            return new WebhookAnswer((int)response.StatusCode, problem, text);
+            return new WebhookAnswer((int)response.StatusCode, problem, text) { RetryAfter = RetryAfter(response) };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             return new WebhookAnswer(null, $"it did not answer within {endpoint.TimeoutSeconds} s", "");
+        }
+        catch (CryptographicException exception)
+        {
+            return new WebhookAnswer(null, $"its CAFile cannot be used: {exception.Message}", "");
         }
         catch (HttpRequestException exception)
         {
@@ -57,8 +61,10 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        _strict.Dispose();
-        _lenient.Dispose();
+        foreach (var client in _clients.Values)
+        {
+            client.Dispose();
+        }
     }
 
     private HttpRequestMessage Request(WebhookEndpoint endpoint, HookEvent hook)
@@ -86,17 +92,44 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         return request;
     }
 
-    private static HttpClient Create(bool allowLinkLocal) =>
+    // A date is compared with the receiver's own clock, which may differ from ours.
+    private TimeSpan? RetryAfter(HttpResponseMessage response)
+    {
+        var header = response.Headers.RetryAfter;
+        var pause = header?.Delta ?? (header?.Date - (response.Headers.Date ?? time.GetUtcNow()));
+        if (pause > MaxRetryAfter)
+        {
+            return MaxRetryAfter;
+        }
+
+        return pause > TimeSpan.Zero ? pause : null;
+    }
+
+    private static WebProxy ProxyOf(Uri url)
+    {
+        var proxy = new WebProxy(new Uri($"{url.Scheme}://{url.Authority}"));
+        if (url.UserInfo.Length > 0)
+        {
+            var parts = url.UserInfo.Split(':', 2).Select(Uri.UnescapeDataString).ToList();
+            proxy.Credentials = new NetworkCredential(parts[0], parts.ElementAtOrDefault(1));
+        }
+
+        return proxy;
+    }
+
+    private static HttpClient Create(WebhookEndpoint endpoint) =>
         new(
             new SocketsHttpHandler
             {
                 AllowAutoRedirect = false,
                 UseCookies = false,
-                // A proxy would connect in our place, to wherever a name leads.
-                UseProxy = false,
+                // A proxy resolves names in our place, so the environment alone must not select one.
+                UseProxy = endpoint.Proxy.Length > 0,
+                Proxy = endpoint.Proxy.Length > 0 ? ProxyOf(new Uri(endpoint.Proxy)) : null,
+                SslOptions = new ClientTls(endpoint.CAFile).Load(),
                 PooledConnectionLifetime = ConnectionLifetime,
                 ConnectCallback = (context, cancellationToken) =>
-                    ConnectAsync(context.DnsEndPoint, allowLinkLocal, cancellationToken),
+                    ConnectAsync(context.DnsEndPoint, endpoint.AllowLinkLocal, cancellationToken),
             }
         )
         {
@@ -145,6 +178,8 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         {
             { InnerException: HttpRequestException refused } => refused.Message,
             { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => "its answer is longer than 64 KiB",
+            { HttpRequestError: HttpRequestError.ProxyTunnelError } =>
+                $"its proxy answered {(int?)exception.StatusCode}",
             { InnerException: SocketException socket } => $"it cannot be reached: {socket.Message}",
             { HttpRequestError: HttpRequestError.SecureConnectionError } =>
                 $"its certificate or TLS is not right: {exception.InnerException?.Message}",

@@ -9,6 +9,7 @@ internal static class WebhookSignature
 {
     private const string Prefix = "whsec_";
     private const string Version = "v1,";
+    private const int MaxAgeSeconds = 300;
     private const int MinKeyLength = 24;
     private const int MaxKeyLength = 64;
 
@@ -42,6 +43,32 @@ internal static class WebhookSignature
                 .Where(key => key is not null)
                 .Select(key => Version + Convert.ToBase64String(HMACSHA256.HashData(key!, signed)))
         );
+    }
+
+    /// <summary>Whether a request was signed with one of the secrets within five minutes of now.</summary>
+    public static bool Verify(
+        IReadOnlyList<string> secrets,
+        string id,
+        string timestamp,
+        string signatures,
+        byte[] body,
+        DateTimeOffset now
+    )
+    {
+        if (
+            !long.TryParse(timestamp, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+            || Math.Abs(seconds - now.ToUnixTimeSeconds()) > MaxAgeSeconds
+        )
+        {
+            return false;
+        }
+
+        var expected = Split(Sign(secrets, id, DateTimeOffset.FromUnixTimeSeconds(seconds), body));
+        return Split(signatures)
+            .Exists(given => expected.Exists(own => CryptographicOperations.FixedTimeEquals(own, given)));
+
+        static List<byte[]> Split(string header) =>
+            [.. header.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Encoding.UTF8.GetBytes)];
     }
 
     /// <summary>The header <c>webhook-timestamp</c>: seconds since 1970.</summary>

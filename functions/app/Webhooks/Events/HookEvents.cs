@@ -201,6 +201,7 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
         ) with
         {
             Command = recovery.Command,
+            RecoveryKind = recovery.Kind.ToString(),
             ReplicaHosts = Texts(recovery.Replicas),
             RecoveryUID = recovery.Uid,
             IsSuccessful = recovery.Status == RecoveryStatus.Succeeded,
@@ -249,15 +250,22 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
                 or AnalysisCode.DeadCoPrimaryAndSomeReplicas
                 or AnalysisCode.UnreachableCoPrimary
                 or AnalysisCode.AllCoPrimaryReplicasNotReplicating;
+        var type = code switch
+        {
+            _ when isCoPrimary => CoPrimary,
+            _ when code.ToString().Contains("Intermediate", StringComparison.Ordinal) => "intermediate-master",
+            _ => Primary,
+        };
         var cluster = await store.Clusters.FindAsync(clusterId, cancellationToken);
         return new HookFields
         {
             ClusterId = clusterId,
+            Epoch = state.Epoch,
             FailureType = code == AnalysisCode.NoProblem ? "" : FailureAnalysis.LegacyName(code),
             Runbook = code == AnalysisCode.NoProblem ? "" : Runbook.Command(code),
             RunbookUrl = code == AnalysisCode.NoProblem ? "" : Runbook.Url(code, options),
-            InstanceType = isCoPrimary ? CoPrimary : Primary,
-            IsMaster = !isCoPrimary,
+            InstanceType = type,
+            IsMaster = type == Primary,
             IsCoMaster = isCoPrimary,
             FailureDescription = state
                 .Detections.Concat(state.Announced)

@@ -96,6 +96,12 @@ public sealed record HookFields
     /// <summary>Id of the cluster, which stays when its primary changes.</summary>
     public string ClusterId { get; init; } = "";
 
+    /// <summary>The cluster's epoch, which orders its events; null in events of earlier releases.</summary>
+    public long? Epoch { get; init; }
+
+    /// <summary>The kind of the recovery, such as <c>DeadPrimary</c>; null for other events.</summary>
+    public string? RecoveryKind { get; init; }
+
     /// <summary>Who asked; <c>ham4db</c> when nobody did.</summary>
     public string Actor { get; init; } = "";
 

@@ -83,7 +83,7 @@ internal static class UpCommand
         );
     }
 
-    private static ConfigurationState Load(CliEnvironment environment, string? file, string? listen, string? data)
+    internal static ConfigurationState Load(CliEnvironment environment, string? file, string? listen, string? data)
     {
         // The command line is stronger than everything else.
         var given = new Dictionary<string, string?>(StringComparer.Ordinal);

@@ -2,6 +2,7 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
@@ -21,8 +22,8 @@ internal sealed class RecoveryCalls(
         [
             Change("recover/{host}/{port}", RecoverAsync),
             Change("recover/{host}/{port}/{designatedHost}/{designatedPort}", RecoverAsync),
-            Change("recover-lite/{host}/{port}", RecoverAsync),
-            Change("recover-lite/{host}/{port}/{designatedHost}/{designatedPort}", RecoverAsync),
+            Change("recover-lite/{host}/{port}", RecoverWithoutHooksAsync),
+            Change("recover-lite/{host}/{port}/{designatedHost}/{designatedPort}", RecoverWithoutHooksAsync),
             .. Takeovers("graceful-master-takeover", TakeOverAsync),
             .. Takeovers("graceful-master-takeover-auto", TakeOverByItselfAsync),
             Change("force-master-failover/{hint}", ForceAsync),
@@ -31,11 +32,21 @@ internal sealed class RecoveryCalls(
             Change("force-master-takeover/{host}/{port}/{designatedHost}/{designatedPort}", ForceAsync),
         ];
 
-    public async Task<LegacyAnswer> RecoverAsync(LegacyCall call)
+    public Task<LegacyAnswer> RecoverAsync(LegacyCall call) => RecoverAsync(call, skipsHooks: false);
+
+    private Task<LegacyAnswer> RecoverWithoutHooksAsync(LegacyCall call) => RecoverAsync(call, skipsHooks: true);
+
+    private async Task<LegacyAnswer> RecoverAsync(LegacyCall call, bool skipsHooks)
     {
         var failed = await targets.KeyAsync(call);
+        var wanted = recoveries.RecoverAsync(
+            failed,
+            await targets.DesignatedAsync(call),
+            call.Caller,
+            call.Cancellation
+        );
         var run = await recoveries.RunAsync(
-            recoveries.RecoverAsync(failed, await targets.DesignatedAsync(call), call.Caller, call.Cancellation),
+            skipsHooks ? WithoutHooksAsync(wanted) : wanted,
             call.Caller,
             call.Cancellation
         );
@@ -102,6 +113,12 @@ internal sealed class RecoveryCalls(
         }
         var wanted = recoveries.RecoverAsync(primary, await targets.KeyAsync(call), call.Caller, call.Cancellation);
         return Answer(await recoveries.RunAsync(wanted, call.Caller, call.Cancellation));
+    }
+
+    private static async Task<AcceptedOperation> WithoutHooksAsync(Task<AcceptedOperation> wanted)
+    {
+        var operation = await wanted;
+        return operation with { Recovery = operation.Recovery! with { SkipsHooks = true } };
     }
 
     private static IEnumerable<string> Shortcomings(OperationRun run)

@@ -2,6 +2,7 @@ using Ham4Db.Core.Health;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Recovery.Triggers;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
@@ -29,7 +30,7 @@ internal static class StoredHealth
                 Hold = HoldOf(view, global),
                 FailoverBlocksCommits = view.Record.Outlook?.BlocksCommits == true,
                 Differences = Differences.Find(view.Topology, view.Rules.Recovery),
-                FailedChecks = view.Record.FailedChecks,
+                FailedChecks = [.. view.Record.FailedChecks, .. HookCatalog.Check(view.Options)],
             }
         );
 

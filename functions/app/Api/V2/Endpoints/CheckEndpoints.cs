@@ -4,6 +4,7 @@ using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Replicas;
@@ -49,6 +50,7 @@ internal sealed class CheckEndpoints(
         List<CheckLine> lines =
         [
             .. FailoverReadiness.Check(topology, Policies.ForRecovery(options, topology), gate, hold),
+            .. HookCatalog.Check(options),
         ];
         var members = await Task.WhenAll(
             topology.Members.Values.Select(member => CheckMemberAsync(member, cancellationToken))

@@ -1,0 +1,59 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Loading;
+using Ham4Db.Functions.Webhooks.Events;
+
+namespace Ham4Db.Functions.ProcessHooks;
+
+/// <summary>Which commands an event runs, in orchestrator's order.</summary>
+internal static class HookCatalog
+{
+    private const string PreFailover = nameof(Ham4DbOptions.PreFailoverProcesses);
+    private const string PostPrimary = nameof(Ham4DbOptions.PostMasterFailoverProcesses);
+    private const string PostFailover = nameof(Ham4DbOptions.PostFailoverProcesses);
+
+    private static readonly Dictionary<string, string[]> Settings = new(StringComparer.Ordinal)
+    {
+        [HookPoint.Detection] = [nameof(Ham4DbOptions.OnFailureDetectionProcesses)],
+        [HookPoint.PreFailover] = [PreFailover],
+        [HookPoint.PreGracefulTakeover] = [nameof(Ham4DbOptions.PreGracefulTakeoverProcesses), PreFailover],
+        [HookPoint.PostPrimaryFailover] = [PostPrimary, PostFailover],
+        [HookPoint.PostIntermediateFailover] =
+        [
+            nameof(Ham4DbOptions.PostIntermediateMasterFailoverProcesses),
+            PostFailover,
+        ],
+        [HookPoint.PostGracefulTakeover] =
+        [
+            PostPrimary,
+            PostFailover,
+            nameof(Ham4DbOptions.PostGracefulTakeoverProcesses),
+        ],
+        [HookPoint.PostUnsuccessfulFailover] = [nameof(Ham4DbOptions.PostUnsuccessfulFailoverProcesses)],
+        [HookPoint.PostTakePrimary] = [nameof(Ham4DbOptions.PostTakeMasterProcesses)],
+    };
+
+    /// <summary>The commands of an event; none unless hooks are enabled.</summary>
+    public static IReadOnlyList<HookCommand> Of(Ham4DbOptions options, string point) =>
+        options.RunProcessHooks
+            ? [.. Settings.GetValueOrDefault(point, []).SelectMany(setting => Read(options, setting))]
+            : [];
+
+    /// <summary>Hooks are written to fence the failed server, so a repair of a server that keeps its role runs none.</summary>
+    public static bool AppliesTo(RecoveryKind kind) =>
+        kind is RecoveryKind.DeadPrimary or RecoveryKind.PlannedTakeover || kind.ReplacesSource();
+
+    public static bool StopsAtFailure(string point) => HookPoint.Asks(point) || point == HookPoint.Detection;
+
+    /// <summary>The failed readiness check, if hooks are configured and would not run.</summary>
+    public static IReadOnlyList<CheckLine> Check(Ham4DbOptions options) =>
+        options.HasDisabledHooks()
+            ? [new(CheckTopic.Hooks, CheckStatus.Fail, RecoveryPolicy.DisabledHooks, "\"RunProcessHooks\": true")]
+            : [];
+
+    private static IEnumerable<HookCommand> Read(Ham4DbOptions options, string setting) =>
+        ((IReadOnlyList<string>)OptionKey.Find(setting)!.Get(options))
+            .Select((text, index) => new HookCommand(setting, index + 1, text.Trim()))
+            .Where(command => command.Script.Length > 0);
+}

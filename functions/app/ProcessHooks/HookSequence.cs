@@ -1,0 +1,54 @@
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Webhooks.Events;
+
+namespace Ham4Db.Functions.ProcessHooks;
+
+/// <summary>Applies orchestrator's rules to the commands of an event: their order, the ampersand, and what a failure stops.</summary>
+public sealed class HookSequence(Ham4DbOptions options, ILogger<HookSequence> logger)
+{
+    /// <summary>Calls <paramref name="start"/> for each command. Its task ends when the command has started, the inner task when it has ended.</summary>
+    internal async Task<HookReport> RunAsync(
+        HookEvent hook,
+        Func<HookCommand, CancellationToken, Task<Task<HookResult>>> start,
+        CancellationToken cancellationToken
+    )
+    {
+        List<string> failures = [];
+        foreach (var command in HookCatalog.Of(options, hook.Point))
+        {
+            var running = await start(command, command.IsBackground ? CancellationToken.None : cancellationToken);
+            if (command.IsBackground)
+            {
+                _ = ObserveAsync(hook.Id, running);
+                continue;
+            }
+
+            var result = await running;
+            if (result.IsSuccessful)
+            {
+                continue;
+            }
+
+            failures.Add(result.Description);
+            if (HookCatalog.StopsAtFailure(hook.Point))
+            {
+                break;
+            }
+        }
+
+        return new HookReport(failures);
+    }
+
+    /// <summary>Logs the failure of work for which no caller waits.</summary>
+    internal async Task ObserveAsync(string what, Task work)
+    {
+        try
+        {
+            await work;
+        }
+        catch (Exception exception)
+        {
+            HookLog.Failed(logger, exception, what);
+        }
+    }
+}

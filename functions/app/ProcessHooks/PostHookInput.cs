@@ -1,0 +1,10 @@
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Fencing;
+
+namespace Ham4Db.Functions.ProcessHooks;
+
+/// <summary>The input of the hooks that follow a recovery.</summary>
+/// <param name="Ticket">The recovery.</param>
+/// <param name="Outcome">What it has achieved.</param>
+/// <param name="IsFinal">False if the old primary of a switchover has yet to rejoin.</param>
+public sealed record PostHookInput(FencingToken Ticket, RecoveryOutcome Outcome, bool IsFinal);

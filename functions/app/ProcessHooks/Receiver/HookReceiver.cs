@@ -1,0 +1,97 @@
+using System.Collections.Concurrent;
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.ProcessHooks.Shell;
+using Ham4Db.Functions.Webhooks.Bodies;
+using Ham4Db.Functions.Webhooks.Delivery;
+using Ham4Db.Functions.Webhooks.Events;
+using Microsoft.AspNetCore.Http;
+
+namespace Ham4Db.Functions.ProcessHooks.Receiver;
+
+/// <summary>Runs hooks for signed webhooks: each event once, and one event of a cluster at a time.</summary>
+internal sealed class HookReceiver(
+    IReadOnlyList<string> secrets,
+    ReceiverLedger ledger,
+    HookSequence sequence,
+    HookShell shell,
+    TimeProvider time
+)
+{
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = new(StringComparer.Ordinal);
+
+    public async Task HandleAsync(HttpContext context)
+    {
+        var (status, reason) = await AnswerAsync(context.Request, context.RequestAborted);
+        context.Response.StatusCode = status;
+        await context.Response.WriteAsJsonAsync(
+            new { allow = status == StatusCodes.Status200OK, reason },
+            context.RequestAborted
+        );
+    }
+
+    private async Task<(int Status, string Reason)> AnswerAsync(HttpRequest request, CancellationToken aborted)
+    {
+        using var buffer = new MemoryStream();
+        await request.Body.CopyToAsync(buffer, aborted);
+        var (body, headers) = (buffer.ToArray(), request.Headers);
+        var isSigned = WebhookSignature.Verify(
+            secrets,
+            $"{headers["webhook-id"]}",
+            $"{headers["webhook-timestamp"]}",
+            $"{headers["webhook-signature"]}",
+            body,
+            time.GetUtcNow()
+        );
+        if (!isSigned)
+        {
+            return (
+                StatusCodes.Status401Unauthorized,
+                "The signature is wrong, or the clocks differ by more than five minutes."
+            );
+        }
+
+        if (WebhookBody.Parse(body) is not { } hook)
+        {
+            return (StatusCodes.Status400BadRequest, "The body is not an event in the format cloudevents.");
+        }
+
+        if (Enum.TryParse<RecoveryKind>(hook.Fields.RecoveryKind, out var kind) && !HookCatalog.AppliesTo(kind))
+        {
+            return (StatusCodes.Status200OK, "");
+        }
+
+        // A slow notification must not hold up the pre-hooks of the failover.
+        var lane = hook.Point == HookPoint.Detection ? $"{hook.Point} {hook.Fields.ClusterId}" : hook.Fields.ClusterId;
+        var turn = _turns.GetOrAdd(lane, _ => new SemaphoreSlim(1));
+        await turn.WaitAsync(aborted);
+        try
+        {
+            // 410 refuses a recovery, and makes any other event a dead letter without further attempts.
+            var failure = ledger.Find(hook) ?? await RunAsync(hook, aborted);
+            return (failure.Length == 0 ? StatusCodes.Status200OK : StatusCodes.Status410Gone, failure);
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
+
+    private async Task<string> RunAsync(HookEvent hook, CancellationToken aborted)
+    {
+        if (ledger.IsOutdated(hook))
+        {
+            return "The primary has changed again since this event, so its hooks did not run.";
+        }
+
+        // A pre-hook must not go on fencing after the manager has stopped waiting. A post-hook must finish.
+        var cancellationToken = HookPoint.Asks(hook.Point) ? aborted : CancellationToken.None;
+        var report = await sequence.RunAsync(
+            hook,
+            (command, token) => Task.FromResult(shell.RunAsync(command, hook, token)),
+            cancellationToken
+        );
+        var failure = string.Join(' ', report.Failures);
+        ledger.Add(hook, failure);
+        return failure;
+    }
+}
