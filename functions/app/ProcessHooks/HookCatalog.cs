@@ -2,6 +2,7 @@ using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Loading;
+using Ham4Db.Functions.ProcessHooks.Shell;
 using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.ProcessHooks;
@@ -47,10 +48,24 @@ internal static class HookCatalog
     public static bool StopsAtFailure(string point) => HookPoint.Asks(point) || point == HookPoint.Detection;
 
     /// <summary>The failed readiness check, if hooks are configured and would not run.</summary>
-    public static IReadOnlyList<CheckLine> Check(Ham4DbOptions options) =>
-        options.HasDisabledHooks()
-            ? [new(CheckTopic.Hooks, CheckStatus.Fail, RecoveryPolicy.DisabledHooks, "\"RunProcessHooks\": true")]
+    public static IReadOnlyList<CheckLine> Check(Ham4DbOptions options)
+    {
+        if (options.HasDisabledHooks())
+        {
+            return [new(CheckTopic.Hooks, CheckStatus.Fail, RecoveryPolicy.DisabledHooks, "\"RunProcessHooks\": true")];
+        }
+
+        return options.RunProcessHooks && HookShell.FindMissingProgram(options) is { } program
+            ?
+            [
+                new(
+                    CheckTopic.Hooks,
+                    CheckStatus.Fail,
+                    $"Every hook would fail, because {program} is not installed on the manager's host."
+                ),
+            ]
             : [];
+    }
 
     private static IEnumerable<HookCommand> Read(Ham4DbOptions options, string setting) =>
         ((IReadOnlyList<string>)OptionKey.Find(setting)!.Get(options))

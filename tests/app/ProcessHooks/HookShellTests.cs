@@ -55,6 +55,14 @@ public sealed class HookShellTests
     }
 
     [Fact]
+    public void A_missing_shell_fails_the_check()
+    {
+        var options = new Ham4DbOptions { RunProcessHooks = true };
+        Assert.Empty(HookCatalog.Check(options));
+        Assert.Single(HookCatalog.Check(options with { ProcessesShellCommand = "no-such-shell" }));
+    }
+
+    [Fact]
     public async Task The_timeout_kills_orphaned_children_too()
     {
         var result = await RunAsync("(sleep 100 & echo $!); sleep 100", new() { ProcessesTimeoutSeconds = 3 });

@@ -22,6 +22,19 @@ public sealed class HookShell(Ham4DbOptions options, TimeProvider time, ILogger<
         return result;
     }
 
+    /// <summary>A program that every hook needs and that this host lacks; null for none.</summary>
+    internal static string? FindMissingProgram(Ham4DbOptions options)
+    {
+        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
+        string[] programs = ["timeout", ShellOf(options)];
+        return Array.Find(programs, program =>
+            !folders.Any(folder => File.Exists(program.Contains('/') ? program : Path.Combine(folder, program)))
+        );
+    }
+
+    private static string ShellOf(Ham4DbOptions options) =>
+        options.ProcessesShellCommand is { Length: > 0 } configured ? configured : "bash";
+
     private async Task<HookResult> ExecuteAsync(
         HookCommand command,
         HookEvent hook,
@@ -29,7 +42,7 @@ public sealed class HookShell(Ham4DbOptions options, TimeProvider time, ILogger<
     )
     {
         var seconds = options.ProcessesTimeoutSeconds;
-        var shell = options.ProcessesShellCommand is { Length: > 0 } configured ? configured : "bash";
+        var shell = ShellOf(options);
         var template = new ShellTemplate(shell, command.Script);
         var started = time.GetTimestamp();
         using var process = new Process();

@@ -1,0 +1,93 @@
+using Ham4Db.EndToEnd.Tests.Support;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Topologies;
+
+namespace Ham4Db.EndToEnd.Tests;
+
+/// <summary>Slow hooks in the recoveries of real servers.</summary>
+public sealed class ProcessHookTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-hooks-").FullName;
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    private string[] Lines => File.Exists($"{_folder}/log") ? File.ReadAllLines($"{_folder}/log") : [];
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task A_primary_that_returns_during_a_pre_hook_keeps_its_role()
+    {
+        await using var fleet = await StartAsync();
+        fleet.Server(0).Hang();
+        await WaitForHookAsync(fleet, times: 1);
+
+        fleet.Server(0).Resume();
+        await ReleaseAsync();
+
+        Assert.Equal(RecoveryResult.Failed, (await fleet.WaitForRecoveryAsync()).Result);
+        Assert.False(await fleet.Server(0).QueryAsync<bool>("SELECT @@read_only", Cancelled));
+        Assert.Equal("detected", Lines[0]);
+        Assert.Equal(["first", "waiting", "undo"], Lines.Where(line => line != "detected"));
+    }
+
+    [Fact]
+    public async Task A_restarted_manager_repeats_only_the_interrupted_hook()
+    {
+        await using var fleet = await StartAsync();
+        fleet.Server(0).Kill();
+        await WaitForHookAsync(fleet, times: 1);
+
+        await fleet.EndHostAsync();
+        await fleet.StartHostAsync(Cancelled);
+        await WaitForHookAsync(fleet, times: 2);
+        await ReleaseAsync();
+
+        var recovery = await fleet.WaitForRecoveryAsync();
+        Assert.Equal(
+            ["first", "waiting", "waiting", $"{recovery.Successor?.Port}"],
+            Lines.Where(line => line != "detected")
+        );
+    }
+
+    [Fact]
+    public async Task Clients_write_during_the_pre_hooks_of_a_switchover()
+    {
+        await using var fleet = await StartAsync();
+        var switching = fleet.TakeOverAsync(fleet.Key(1));
+        await WaitForHookAsync(fleet, times: 1);
+
+        Assert.False(await fleet.Server(0).QueryAsync<bool>("SELECT @@read_only", Cancelled));
+        await ReleaseAsync();
+
+        Assert.Empty((await switching).Errors);
+        Assert.Equal(["first", "waiting", $"{fleet.Key(1).Port}"], Lines.Where(line => line != "detected"));
+    }
+
+    private Task WaitForHookAsync(Fleet fleet, int times) =>
+        fleet.WaitForAsync("the pre-hook runs", () => Task.FromResult(Lines.Count(line => line == "waiting") == times));
+
+    private Task ReleaseAsync() => File.WriteAllTextAsync($"{_folder}/go", "", Cancelled);
+
+    private string Write(string word) => $"echo {word} >>{_folder}/log";
+
+    private Task<Fleet> StartAsync() =>
+        Fleet.StartAsync(
+            new TopologyOptions { Layout = TopologyLayout.ThreeNodes },
+            options =>
+                options with
+                {
+                    RunProcessHooks = true,
+                    ProcessesTimeoutSeconds = 120,
+                    OnFailureDetectionProcesses = [Write("detected")],
+                    PreFailoverProcesses =
+                    [
+                        Write("first"),
+                        $"{Write("waiting")}; until test -e {_folder}/go; do sleep 0.1; done",
+                    ],
+                    PostMasterFailoverProcesses = [Write("{successorPort}")],
+                    PostUnsuccessfulFailoverProcesses = [Write("undo")],
+                },
+            Cancelled
+        );
+}
