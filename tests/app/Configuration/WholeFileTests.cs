@@ -27,7 +27,10 @@ public sealed class WholeFileTests : IDisposable
         var keys = json.RootElement.EnumerateObject().Select(pair => pair.Name).ToList();
         Assert.Equal(count, keys.Count);
         Assert.DoesNotContain(loaded.Notes, note => note.Text.Contains("is not a key", StringComparison.Ordinal));
-        var ignored = keys.Where(key => OptionKey.Find(key) is null).Order(StringComparer.Ordinal);
+        // The samples have one hook, and do not set RunProcessHooks.
+        var ignored = keys.Where(key => OptionKey.Find(key) is null)
+            .Append("PreFailoverProcesses")
+            .Order(StringComparer.Ordinal);
         Assert.Equal(
             ignored,
             loaded
