@@ -1169,6 +1169,10 @@ export interface components {
             successorAlias?: string | null;
             /** @description Id of the cluster, which stays when its primary changes. */
             clusterId?: string;
+            /** @description The cluster's epoch, which orders its events; null in events of earlier releases. */
+            epoch?: number | null;
+            /** @description The kind of the recovery, such as DeadPrimary; null for other events. */
+            recoveryKind?: string | null;
             /** @description Who asked; ham4db when nobody did. */
             actor?: string;
             /** @description The command that prints the finding's section of the runbook; empty without a finding. */
@@ -1866,6 +1870,8 @@ export interface components {
         };
         /** @description The user's rules for choosing a new primary. Patterns are decided by the caller: core gets their outcome. */
         RecoveryPolicy: {
+            /** @description Hooks are configured, and running them has not been enabled. */
+            hasDisabledHooks?: boolean;
             /** @description What may be lost. */
             dataLoss?: components["schemas"]["DataLossPolicy"];
             /** @description A person insists: what is only doubtful, and no known loss, does not forbid it. */
