@@ -22,6 +22,11 @@ internal static class FailoverBench
         {
             RivalBench.Settling = TimeSpan.FromSeconds(int.Parse(seconds));
         }
+        if (args.Contains("--via"))
+        {
+            return await RouterBench.RunAsync(args, faults);
+        }
+
         var code = 0;
         // A rival speaks orchestrator's API, which knows MySQL and MariaDB only.
         foreach (var one in engines)

@@ -30,7 +30,7 @@ return args switch
 static int Usage()
 {
     Console.Error.WriteLine(
-        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|takeover] [--rival 'COMMAND {config}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql]"
+        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|takeover] [--via haproxy|haproxy-agent|pgbouncer] [--rival 'COMMAND {config}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql]"
     );
     return 2;
 }

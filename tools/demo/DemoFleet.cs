@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Commands;
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Topologies;
+using Ham4Db.Topologies.Routing;
 using Microsoft.Extensions.Logging;
 
 namespace Ham4Db.Cli.Demo;
@@ -17,6 +19,7 @@ internal sealed class DemoFleet : IAsyncDisposable
 
     private readonly string _dataFolder = Directory.CreateTempSubdirectory("ham4db-demo-").FullName;
     private readonly List<DemoCluster> _clusters = [];
+    private readonly Dictionary<DemoCluster, RouterProgram> _routers = [];
     private readonly ScratchFolder _scratch;
     private AppHost? _app;
     private DemoManagers? _managers;
@@ -48,7 +51,12 @@ internal sealed class DemoFleet : IAsyncDisposable
             foreach (var engine in options.Engines)
             {
                 progress.Report("Starting five database servers");
-                fleet._clusters.Add(await DemoCluster.StartAsync(engine, progress, cancellationToken));
+                var cluster = await DemoCluster.StartAsync(engine, progress, cancellationToken);
+                fleet._clusters.Add(cluster);
+                progress.Report("Starting HAProxy");
+                var names = string.Join('|', cluster.Servers.Select(Name));
+                fleet._routers[cluster] = new RouterProgram("haproxy", $"^({names})$");
+                await fleet._routers[cluster].StartAsync(cluster.Servers, progress, cancellationToken);
             }
 
             progress.Report("Starting the app");
@@ -84,6 +92,9 @@ internal sealed class DemoFleet : IAsyncDisposable
         }
     }
 
+    /// <summary>The HAProxy in front of a cluster.</summary>
+    public RouterProgram RouterOf(DemoCluster cluster) => _routers[cluster];
+
     public static bool Matches(IDatabaseServer server, InstanceAddress? address) =>
         address is { } a && server.Host == a.Host && server.Port == a.Port;
 
@@ -99,6 +110,10 @@ internal sealed class DemoFleet : IAsyncDisposable
         if (_managers is not null)
         {
             await _managers.DisposeAsync();
+        }
+        foreach (var router in _routers.Values)
+        {
+            await router.DisposeAsync();
         }
         foreach (var cluster in _clusters)
         {
@@ -126,6 +141,12 @@ internal sealed class DemoFleet : IAsyncDisposable
                 DataFolder = _dataFolder,
                 DiscoveryAllowedHosts = ["127.0.0.0/8"],
                 RecoverMasterClusterFilters = ["*"],
+                HAProxyAdmins =
+                [
+                    .. _routers.Values.SelectMany(router =>
+                        JsonSerializer.Deserialize<Ham4DbOptions>(router.Settings)!.HAProxyAdmins
+                    ),
+                ],
             },
             (configured, cluster) => cluster.Configure(configured)
         );

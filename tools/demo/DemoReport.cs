@@ -22,6 +22,9 @@ internal sealed record DemoReport
     /// <summary>Where the API was served.</summary>
     public string Api { get; init; } = "";
 
+    /// <summary>The address of the HAProxy through which the client wrote.</summary>
+    public string Router { get; init; } = "";
+
     public string ClusterId { get; init; } = "";
 
     public string OldPrimary { get; init; } = "";

@@ -3,6 +3,7 @@ using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Commands;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Topologies;
+using Ham4Db.Topologies.Routing;
 
 namespace Ham4Db.Cli.Demo;
 
@@ -42,10 +43,15 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
     {
         await DiscoverAsync(cancellationToken);
         await using var checker = new WritableChecker(cluster.Servers);
-        await using var writer = new WriterProbe(_watch.FindPrimaryAsync, cluster.Writing);
+        var port = fleet.RouterOf(cluster).Port;
+        Report = Report with { Router = $"{RouterProgram.Host}:{port}" };
+        await using var writer = new WriterProbe(
+            _ => ValueTask.FromResult((RouterProgram.Host, port)),
+            cluster.Writing
+        );
         screen.Line(
             SafeText.Markup(
-                $"A client writes row after row to whatever the API says is the primary: {DemoFleet.Name(_old)}"
+                $"A client writes row after row through HAProxy at {Report.Router} to the primary: {DemoFleet.Name(_old)}"
             )
         );
         await WaitForWritesAsync(
@@ -55,7 +61,9 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
             cancellationToken
         );
 
+        var earlierErrors = writer.Errors;
         var timeline = _timeline = await InflictFaultAsync(cancellationToken);
+        var faultDone = RunClock.Now;
         var failed = new InstanceAddress(_old.Host, _old.Port);
         var recovery = await screen.BusyAsync("Waiting for the recovery", _ =>
             _watch.UntilRecoveredAsync(failed, RecoveryLimit, cancellationToken)
@@ -65,7 +73,7 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
         Report = Report with { NewPrimary = DemoFleet.Name(successor) };
         var first = await WaitForWritesAsync(
             writer,
-            write => write.Port == successor.Port,
+            write => write.SentAt > faultDone,
             "the new primary acknowledges a write",
             cancellationToken
         );
@@ -83,12 +91,15 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
         {
             WriteOutageMilliseconds = writer.Outage!.Duration.TotalMilliseconds,
             AcknowledgedRows = writer.Acknowledged.Count,
-            FailedWrites = writer.Errors,
+            FailedWrites = writer.Errors - earlierErrors,
         };
         await checker.StopAsync();
         Judge(checker, timeline.FaultAt);
         TimelineView.Show(screen, Report.Timeline);
         TopologyView.Show(screen, returned);
+        screen.Line(
+            $"Through HAProxy, the client went {Milliseconds.Text(writer.Outage.Duration)} without a commit. Failed attempts: {Report.FailedWrites}."
+        );
         await VerifyAsync(writer, cancellationToken);
         Report = Report with { Succeeded = true };
     }

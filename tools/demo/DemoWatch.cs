@@ -23,14 +23,6 @@ internal sealed class DemoWatch(ApiClient api, InstanceAddress instance)
         return detail;
     }
 
-    /// <summary>Who the API says is the primary: what any client asks before it connects.</summary>
-    public async ValueTask<(string Host, int Port)> FindPrimaryAsync(CancellationToken cancellationToken)
-    {
-        var primary = (await ReadAsync(cancellationToken)).Cluster.Primary
-            ?? throw new InvalidOperationException("The API knows no primary.");
-        return (primary.Host, primary.Port);
-    }
-
     /// <summary>Waits until the cluster is as it should be.</summary>
     /// <param name="step">What is waited for, as the end of "did not happen: …".</param>
     /// <param name="limit">How long.</param>

@@ -36,6 +36,9 @@ public static class CheckTopic
     /// <summary>Whether the replication account can log in.</summary>
     public const string ReplicationLogin = "replication-login";
 
+    /// <summary>Whether a router follows the cluster.</summary>
+    public const string Router = "router";
+
     /// <summary>Long transactions and locks, before a switchover.</summary>
     public const string Transactions = "transactions";
 

@@ -17,6 +17,7 @@ public static class HealthVerdict
             .Concat(OfFindings(facts))
             .Concat(MemberHealth.Of(facts))
             .Concat(OfDrift(facts))
+            .Concat(OfRouters(facts))
             .Concat(failover)
             .OrderByDescending(reason => reason.State)
             .ToList();
@@ -141,6 +142,16 @@ public static class HealthVerdict
         }
     }
 
+    private static IEnumerable<HealthReason> OfRouters(HealthFacts facts) =>
+        facts
+            .FailedChecks.Where(line => line.Topic == CheckTopic.Router)
+            .Select(line => new HealthReason(
+                HealthCode.RouterProblem,
+                HealthState.AtRisk,
+                line.Description,
+                $"ham4db check {facts.Topology.ClusterId}"
+            ));
+
     // The other kinds of differences have reasons of their own.
     private static IEnumerable<HealthReason> OfDrift(HealthFacts facts) =>
         facts
@@ -245,7 +256,12 @@ public static class HealthVerdict
             );
         }
 
-        if (facts.FailedChecks.FirstOrDefault(line => !RefusesClients(line, primary)) is { } failed)
+        if (
+            facts.FailedChecks.FirstOrDefault(line =>
+                line.Topic != CheckTopic.Router && !RefusesClients(line, primary)
+            ) is
+            { } failed
+        )
         {
             yield return new(HealthCode.CheckFailed, HealthState.AtRisk, failed.Description, check);
         }

@@ -37,6 +37,7 @@ public static class ApiRegistration
             .AddSingleton<FleetModel>()
             .AddSingleton<FleetReader>()
             .AddSingleton<FleetLookup>()
+            .AddSingleton<RoleChecks>()
             .AddSingleton<Audit>()
             .AddSingleton<Instances>()
             .AddSingleton<Recoveries>()

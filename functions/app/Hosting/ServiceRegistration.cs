@@ -161,6 +161,11 @@ public static class ServiceRegistration
         services.AddAgents();
         services.AddWebhooks();
         services.AddPublishing();
+        if (options.HAProxyAgentCheckAddress.Length > 0)
+        {
+            services.AddHostedService<AgentCheckListener>();
+        }
+
         services.AddOperations();
         return services.AddApi();
     }

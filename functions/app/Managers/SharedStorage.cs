@@ -22,6 +22,7 @@ public static class SharedStorage
             FleetTables.Forgotten,
             FleetTables.PseudoGtids,
             FleetTables.PrimaryKeys,
+            FleetTables.Routes,
             FleetTables.PublishedKeys,
             FleetTables.Maintenance,
             FleetTables.Agents,

@@ -18,6 +18,7 @@ public sealed class ClusterEvaluation(
     OrphanedWork orphans,
     Reconciler reconciler,
     HealthAnnouncer health,
+    PrimaryWatch primaries,
     DemotionReview demotions,
     WriteFence fence,
     DetectionTrigger detections,
@@ -120,6 +121,7 @@ public sealed class ClusterEvaluation(
         await orphans.ResumeAsync(record, topology, client, cancellationToken);
         await trigger.StartAsync(record, topology, silent, client, cancellationToken);
         await writer.WriteAsync(record, topology, cancellationToken);
+        await primaries.RunAsync(record, topology);
         await detections.SignalAsync(record, topology, client, cancellationToken);
         await demotions.ReviewAsync(topology, client, cancellationToken);
         await reconciler.RunAsync(topology, client, cancellationToken);

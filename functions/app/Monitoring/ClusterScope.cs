@@ -27,6 +27,7 @@ public static class ClusterScope
             .AddScoped<Rejoins>()
             .AddScoped<Reconciler>()
             .AddScoped<HealthAnnouncer>()
+            .AddScoped<PrimaryWatch>()
             .AddScoped<DetectionTrigger>()
             .AddScoped<DemotedPrimaryFencer>()
             .AddScoped<ReturnedReplicas>()

@@ -4,6 +4,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Monitoring;
@@ -46,7 +47,11 @@ public sealed class ClusterStateWriter(
                 ? await forecast.MakeAsync(topology, primary, names, cluster.State, cancellationToken)
                 : null,
             Findings = findings,
-            FailedChecks = access.FailuresOf(topology),
+            FailedChecks =
+            [
+                .. access.FailuresOf(topology),
+                .. await RouterFindings.ReadAsync(store, options, cluster.Id, cancellationToken),
+            ],
         };
     }
 

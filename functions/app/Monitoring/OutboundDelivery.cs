@@ -14,6 +14,7 @@ public sealed class OutboundDelivery(
 )
 {
     private Task _delivering = Task.CompletedTask;
+    private Task _routing = Task.CompletedTask;
     private Task _publishing = Task.CompletedTask;
 
     /// <summary>Begins what has ended since the last second.</summary>
@@ -22,6 +23,10 @@ public sealed class OutboundDelivery(
         if (_delivering.IsCompleted)
         {
             _delivering = RunAsync("Delivering events to webhooks", webhooks.TickAsync, cancellationToken);
+        }
+        if (_routing.IsCompleted)
+        {
+            _routing = RunAsync("Updating routers", publication.WatchRoutersAsync, cancellationToken);
         }
         if (_publishing.IsCompleted)
         {

@@ -8,12 +8,42 @@ namespace Ham4Db.Functions.ServiceDiscovery;
 /// </summary>
 internal sealed class KeyValuePublisher(
     KeyValueTargets targets,
+    KeyReadBack readBack,
     FleetStore store,
     TimeProvider time,
     ILogger<KeyValuePublisher> logger
 )
 {
     private readonly PublishPauses _pauses = new(time);
+
+    /// <summary>Publishes the changed keys of one cluster. It does not throw, because the timer tries again.</summary>
+    public async Task PublishChangedAsync(string clusterId)
+    {
+        if (!targets.AreConfigured)
+        {
+            return;
+        }
+
+        try
+        {
+            var rows = await store.PrimaryEndpoints.ListAsync(clusterId, CancellationToken.None);
+            var all = await ListAsync(CancellationToken.None);
+            await Task.WhenAll(all.SelectMany(target => rows.Select(row => PublishIfChangedAsync(target, row))));
+        }
+        catch (Exception exception)
+        {
+            PublishLog.Failed(logger, "a key-value store", exception.Message);
+        }
+
+        async Task PublishIfChangedAsync(IKeyValueTarget target, PrimaryEndpoint row)
+        {
+            var given = await store.PublishedKeys.FindAsync(target.Name, row.Key, CancellationToken.None);
+            if (given?.Row != row)
+            {
+                await PublishAsync(target, row.Key, CancellationToken.None);
+            }
+        }
+    }
 
     /// <summary>Publishes what differs from what each store was given, where it is not waited because of an earlier failure.</summary>
     public async Task TickAsync(CancellationToken cancellationToken)
@@ -93,6 +123,16 @@ internal sealed class KeyValuePublisher(
                     await PublishAsync(target, above, cancellationToken);
                 }
                 await store.PublishedKeys.RemoveAsync(target.Name, gone, cancellationToken);
+            }
+
+            // Without the shared store, a difference may be another manager's newer decision.
+            var damaged =
+                force || store.DetachedSince is not null
+                    ? []
+                    : await readBack.FindDamagedAsync(target, rows, cancellationToken);
+            foreach (var key in damaged)
+            {
+                await PublishAsync(target, key, cancellationToken);
             }
 
             _pauses.Succeed(target.Name);

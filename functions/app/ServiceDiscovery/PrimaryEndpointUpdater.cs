@@ -21,13 +21,13 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
 
     /// <summary>Makes the keys of a cluster name its primary: one that answers, takes writes and has not lost its role.</summary>
     /// <param name="cluster">The cluster.</param>
-    /// <param name="known">Ids of all clusters that are known.</param>
+    /// <param name="known">Ids of all clusters that are known; null to look them up.</param>
     /// <param name="seen">What was found under all keys a moment ago: where that is what would be written, nothing is read again. Null where it was not looked at.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>What is found under its key now; null where there is none, and where somebody else wrote at the same time.</returns>
     public async Task<PrimaryEndpoint?> PublishAsync(
         ClusterRecord cluster,
-        IReadOnlySet<string> known,
+        IReadOnlySet<string>? known,
         IReadOnlyDictionary<string, PrimaryEndpoint>? seen,
         CancellationToken cancellationToken
     )
@@ -54,9 +54,14 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
 
         // The row is read before what it is written from: should a recovery point it meanwhile, this write is refused.
         var (row, version) = await store.PrimaryEndpoints.FindAsync(key, cancellationToken);
-        if (row is not null && row.ClusterId != cluster.ClusterId && known.Contains(row.ClusterId))
+        if (row is not null && row.ClusterId != cluster.ClusterId)
         {
-            return null;
+            var isTaken = known?.Contains(row.ClusterId)
+                ?? (await store.Clusters.FindAsync(row.ClusterId, cancellationToken) is not null);
+            if (isTaken)
+            {
+                return null;
+            }
         }
         if (await FindPrimaryAsync(cluster.ClusterId, cancellationToken) is not { } primary)
         {
@@ -94,10 +99,15 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
             return null;
         }
         var state = await store.States.GetAsync(clusterId, cancellationToken);
+        if (state.ActiveRecovery is { } active)
+        {
+            var route = await store.Routes.FindAsync(clusterId, cancellationToken);
+            return route?.RecoveryUid == active.Uid ? route.Primary : null;
+        }
+
         var member = await store.Members.FindAsync(clusterId, primary, cancellationToken);
         return
-            state.ActiveRecovery is null
-            && member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }
+            member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }
             && !state.Demoted.Any(d => d.Matches(member.Snapshot))
             ? primary
             : null;

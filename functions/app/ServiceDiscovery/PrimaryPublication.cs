@@ -1,4 +1,4 @@
-using Ham4Db.Functions.ServiceDiscovery.ProxySql;
+using Ham4Db.Functions.Routing;
 
 namespace Ham4Db.Functions.ServiceDiscovery;
 
@@ -6,14 +6,20 @@ namespace Ham4Db.Functions.ServiceDiscovery;
 public sealed class PrimaryPublication
 {
     private readonly KeyValuePublisher _keyValues;
-    private readonly ProxySqlPublisher _proxies;
+    private readonly RouterWatch _routers;
 
-    internal PrimaryPublication(KeyValuePublisher keyValues, ProxySqlPublisher proxies) =>
-        (_keyValues, _proxies) = (keyValues, proxies);
+    internal PrimaryPublication(KeyValuePublisher keyValues, RouterWatch routers) =>
+        (_keyValues, _routers) = (keyValues, routers);
 
     /// <summary>Publishes what has changed.</summary>
-    public Task TickAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(_keyValues.TickAsync(cancellationToken), _proxies.PublishAsync(force: false, cancellationToken));
+    public Task TickAsync(CancellationToken cancellationToken) => _keyValues.TickAsync(cancellationToken);
+
+    /// <summary>Reads the routers back and repairs them.</summary>
+    public Task WatchRoutersAsync(CancellationToken cancellationToken) =>
+        _routers.RunAsync(force: false, cancellationToken);
+
+    /// <summary>Starts publishing a cluster's changed keys without waiting for the timer.</summary>
+    public void BeginKeys(string clusterId) => _ = _keyValues.PublishChangedAsync(clusterId);
 
     /// <summary>Publishes keys now, whatever was published before.</summary>
     /// <returns>What went wrong, a sentence each; it is tried again.</returns>
@@ -22,10 +28,10 @@ public sealed class PrimaryPublication
         CancellationToken cancellationToken
     )
     {
-        var (keyValues, proxies) = (
+        var (keyValues, routers) = (
             _keyValues.PublishAsync(keys, cancellationToken),
-            _proxies.PublishAsync(force: true, cancellationToken)
+            _routers.RunAsync(force: true, cancellationToken)
         );
-        return [.. await keyValues, .. await proxies];
+        return [.. await keyValues, .. await routers];
     }
 }

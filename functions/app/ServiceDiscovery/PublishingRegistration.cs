@@ -1,4 +1,4 @@
-using Ham4Db.Functions.ServiceDiscovery.ProxySql;
+using Ham4Db.Functions.Routing;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.ServiceDiscovery;
@@ -11,9 +11,14 @@ internal static class PublishingRegistration
         services
             .AddSingleton<KeyValueTargets>()
             .AddSingleton<KeyValuePublisher>()
-            .AddSingleton<ProxySqlPublisher>()
+            .AddSingleton<KeyReadBack>()
+            .AddSingleton<RouteDecisions>()
+            .AddSingleton<RouterUpdater>()
+            .AddSingleton<RouterHolds>()
+            .AddSingleton<RouterWatch>()
+            .AddSingleton<PrimaryAnnouncer>()
             .AddSingleton(provider => new PrimaryPublication(
                 provider.GetRequiredService<KeyValuePublisher>(),
-                provider.GetRequiredService<ProxySqlPublisher>()
+                provider.GetRequiredService<RouterWatch>()
             ));
 }

@@ -43,6 +43,7 @@ public sealed class FleetStore
         ShardLeases = new(store);
         Pools = new(store);
         Tags = new(store);
+        Routes = new(store);
         PrimaryEndpoints = new(store);
         PublishedKeys = new(store);
         Deliveries = new(store);
@@ -132,6 +133,9 @@ public sealed class FleetStore
 
     /// <inheritdoc cref="PrimaryEndpointRepository"/>
     public PrimaryEndpointRepository PrimaryEndpoints { get; }
+
+    /// <inheritdoc cref="RouteRepository"/>
+    public RouteRepository Routes { get; }
 
     /// <inheritdoc cref="PublishedKeyRepository"/>
     public PublishedKeyRepository PublishedKeys { get; }

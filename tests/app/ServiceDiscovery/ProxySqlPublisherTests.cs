@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ServiceDiscovery.ProxySql;
+using Ham4Db.Functions.Routing.ProxySql;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Configuration;
 

@@ -68,6 +68,12 @@ internal sealed class RecordingStore(ITableStore store, Breakpoints breakpoints)
                 ? "write cluster's primary"
             : null,
             FleetTables.PrimaryKeys => IsMoved(write, old, json) ? "write key of the primary" : null,
+            FleetTables.Routes => (IsHeld(old), IsHeld(json)) switch
+            {
+                (false, true) => "write hold",
+                (true, false) => "write end of hold",
+                _ => null,
+            },
             FleetTables.Recoveries => $"write recovery {FleetJson.Read<RecoveryRecord>(json).Status}",
             FleetTables.Operations => $"write operation {FleetJson.Read<OperationRecord>(json).Status}",
             FleetTables.Accepted => old is null ? "write accepted" : null,
@@ -81,6 +87,9 @@ internal sealed class RecordingStore(ITableStore store, Breakpoints breakpoints)
             _ => null,
         };
     }
+
+    private static bool IsHeld(string? route) =>
+        route is not null && FleetJson.Read<ClusterRoute>(route).Hold is not null;
 
     private static bool IsMoved(RowWrite write, string? old, string json) =>
         write.PartitionKey == FleetTables.PrimaryKeys

@@ -133,6 +133,64 @@ internal sealed class FleetLookup(FleetStore store, FleetReader reader, OwnMachi
             : throw Unknown(key);
     }
 
+    /// <summary>The instance at an address. The host may lack its domain if that is unambiguous, but no other part.</summary>
+    /// <exception cref="OperationException">It is no address, or is not known.</exception>
+    public async Task<KnownInstance> ReadNamedAsync(
+        string text,
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!InstanceKey.TryParse(text, engine ?? DatabaseEngine.MySql, options.DefaultInstancePort, out var address))
+        {
+            throw OperationException.Invalid($"'{text}' is not an address; use host:port.");
+        }
+
+        var key = (await reader.FindInstanceAsync(address, cancellationToken))?.Key;
+        if (key is null)
+        {
+            var directory = await reader.DirectoryAsync(cancellationToken);
+            key = await SameAsync(directory, address, engine, cancellationToken)
+                ?? WithDomain(directory, address, engine);
+        }
+
+        return await ReadInstanceAsync(key.Value, cancellationToken);
+    }
+
+    /// <summary>The cluster with this id, name or alias, or with the instance that <see cref="ReadNamedAsync"/> finds.</summary>
+    /// <exception cref="OperationException">None or several are meant.</exception>
+    public async Task<ClusterRecord> FindNamedClusterAsync(
+        string hint,
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    )
+    {
+        var clusters = await reader.ListAsync(engine, cancellationToken);
+        var isAddress =
+            InstanceKey.TryParse(hint, DatabaseEngine.MySql, options.DefaultInstancePort, out _)
+            && !clusters.Any(c => c.ClusterId == hint || c.Name == hint || c.Alias == hint);
+        return isAddress
+            ? (await ReadNamedAsync(hint, engine, cancellationToken)).Cluster.Record
+            : await FindClusterAsync(hint, engine, cancellationToken);
+    }
+
+    private static InstanceKey WithDomain(
+        IReadOnlyList<DirectoryEntry> directory,
+        InstanceKey address,
+        DatabaseEngine? engine
+    )
+    {
+        var named = directory
+            .Select(entry => entry.Key)
+            .Where(key => IsOf(key, engine) && key.Port == address.Port)
+            .Where(key =>
+                key.Host.StartsWith(address.Host + ".", StringComparison.OrdinalIgnoreCase)
+                && !IPAddress.TryParse(key.Host, out _)
+            )
+            .ToList();
+        return named is [var only] ? only : address;
+    }
+
     private static OperationException Unknown(InstanceKey key) =>
         OperationException.NotFound($"Cannot read instance: {key}: it is not known. Discover it first.");
 

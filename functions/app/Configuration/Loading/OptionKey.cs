@@ -54,6 +54,9 @@ internal sealed class OptionKey
             (IReadOnlyList<WebhookEndpoint> left, IReadOnlyList<WebhookEndpoint> right) => JsonSerializer.Serialize(
                 left
             ) == JsonSerializer.Serialize(right),
+            (IReadOnlyList<RouterAdmin> left, IReadOnlyList<RouterAdmin> right) => JsonSerializer.Serialize<
+                IEnumerable<object>
+            >(left) == JsonSerializer.Serialize<IEnumerable<object>>(right),
             (IReadOnlyList<ProxySqlAdmin> left, IReadOnlyList<ProxySqlAdmin> right) => JsonSerializer.Serialize(left)
                 == JsonSerializer.Serialize(right),
             (IReadOnlyDictionary<string, string> left, IReadOnlyDictionary<string, string> right) => left.SequenceEqual(
@@ -74,6 +77,7 @@ internal sealed class OptionKey
                 bool flag => flag ? "true" : "false",
                 DataLossPolicy policy => policy.ToString().ToLowerInvariant(),
                 IReadOnlyList<WebhookEndpoint> endpoints => $"[{string.Join(", ", endpoints)}]",
+                IReadOnlyList<RouterAdmin> routers => $"[{string.Join(", ", routers)}]",
                 IReadOnlyList<ProxySqlAdmin> admins => $"[{string.Join(", ", admins)}]",
                 IReadOnlyList<TopologyCredentials> accounts => $"[{string.Join(", ", accounts)}]",
                 IReadOnlyList<string> list => $"[{string.Join(", ", list)}]",

@@ -34,6 +34,14 @@ internal sealed class OptionParser(VariableExpansion variables)
         {
             return TryParseList<WebhookEndpoint>(key, given, unset, out value, out error);
         }
+        if (key.Type == typeof(IReadOnlyList<HAProxyAdmin>))
+        {
+            return TryParseList<HAProxyAdmin>(key, given, unset, out value, out error);
+        }
+        if (key.Type == typeof(IReadOnlyList<PgBouncerAdmin>))
+        {
+            return TryParseList<PgBouncerAdmin>(key, given, unset, out value, out error);
+        }
         if (key.Type == typeof(IReadOnlyList<ProxySqlAdmin>))
         {
             return TryParseList<ProxySqlAdmin>(key, given, unset, out value, out error);

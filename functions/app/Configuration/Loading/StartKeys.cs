@@ -8,6 +8,7 @@ internal static class StartKeys
         new HashSet<string>(StringComparer.Ordinal)
         {
             nameof(Ham4DbOptions.ListenAddress),
+            nameof(Ham4DbOptions.HAProxyAgentCheckAddress),
             nameof(Ham4DbOptions.URLPrefix),
             nameof(Ham4DbOptions.StatusEndpoint),
             nameof(Ham4DbOptions.DataFolder),

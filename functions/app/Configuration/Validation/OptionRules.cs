@@ -24,7 +24,7 @@ internal sealed class OptionRules(
         CheckAddresses(options);
         CheckCombinations(options);
         new AccessOptionRules(options, environment, values, report).Check();
-        new ProxySqlOptionRules(values, report).Check(options.ProxySQLAdmins);
+        new RouterOptionRules(values, report).Check(options);
         options = Derive(options);
         options = options with { Storage = new BackendRules(values, report, ReadClient, Unreadable).Storage(options) };
         CheckManagers(options);

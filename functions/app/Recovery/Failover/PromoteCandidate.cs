@@ -4,7 +4,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Routing;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 
@@ -15,7 +15,7 @@ public sealed class PromoteCandidate(
     PrimaryLock primaryLock,
     FencedSessionFactory sessions,
     WriteFence fence,
-    FleetStore store,
+    PrimaryAnnouncer announcer,
     TopologyReader reader,
     RecoveryTimeline timeline,
     CandidateCatchUp catchUp,
@@ -139,7 +139,7 @@ public sealed class PromoteCandidate(
             );
         }
 
-        await PromotionSequence.PublishAsync(store, plan, cancellationToken);
+        await announcer.PromotedAsync(input.Ticket, plan, cancellationToken);
         await fence.ResumeEventsAsync(input.Ticket, candidate, cancellationToken);
         return xid;
     }

@@ -3,6 +3,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Takeover;
@@ -21,6 +22,8 @@ public sealed class SwitchPrimary(
     AbsentReplicas absent,
     RecoveryTimeline timeline,
     PromotionOutcomes promotions,
+    PrimaryAnnouncer announcer,
+    RouterHolds routers,
     FleetStore store,
     TimeProvider time
 )
@@ -56,6 +59,10 @@ public sealed class SwitchPrimary(
             var restarting = undo.RestartReceiversAsync(input);
             var undone = await undo.RunAsync(input, exception.Message);
             return undone with { Error = string.Join(' ', [undone.Error, .. await restarting]) };
+        }
+        finally
+        {
+            await routers.ReleaseAsync(input.Ticket);
         }
     }
 
@@ -215,7 +222,7 @@ public sealed class SwitchPrimary(
         CancellationToken cancellationToken
     )
     {
-        await PromotionSequence.PublishAsync(store, input.Plan!, cancellationToken);
+        await announcer.PromotedAsync(input.Ticket, input.Plan!, cancellationToken);
         await fence.ResumeEventsAsync(input.Ticket, candidate, cancellationToken);
     }
 }

@@ -4,6 +4,7 @@ using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Takeover;
@@ -18,6 +19,7 @@ public sealed class SwitchoverUndo(
     ReplicationRestarter restarter,
     PromotionOutcomes promotions,
     WriteFence fence,
+    RouterHolds routers,
     RecoveryTimeline timeline,
     FleetStore store
 )
@@ -146,6 +148,7 @@ public sealed class SwitchoverUndo(
             await using var old = await sessions.ReplaceAsync(ticket, key, CancellationToken.None);
             await old.EnsureInChargeAsync(CancellationToken.None);
             await old.Session.SetReadOnlyAsync(readOnly: false, CancellationToken.None);
+            _ = routers.ReleaseAsync(ticket);
             await fence.ResumeEventsAsync(ticket, old, CancellationToken.None);
         }
     }

@@ -2,6 +2,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Routing;
 
 namespace Ham4Db.Functions.Recovery.Takeover;
 
@@ -9,7 +10,13 @@ namespace Ham4Db.Functions.Recovery.Takeover;
 /// Stops the old primary's writes and proves that the candidate has all of them, under one deadline. Everything here
 /// can be undone; the promotion, which follows, cannot.
 /// </summary>
-public sealed class WriteStop(EngineRegistry engines, WriteFence fence, BinlogPositionMap place, TimeProvider time)
+public sealed class WriteStop(
+    EngineRegistry engines,
+    WriteFence fence,
+    RouterHolds routers,
+    BinlogPositionMap place,
+    TimeProvider time
+)
 {
     // The rest of the budget is for the promotion, or for the undo.
     private const double ShareOfBudget = 0.85;
@@ -50,7 +57,9 @@ public sealed class WriteStop(EngineRegistry engines, WriteFence fence, BinlogPo
         CancellationToken cancellationToken
     )
     {
-        using var budget = new CancellationTokenSource(switchover.Budget * ShareOfBudget, time);
+        var held = await routers.HoldAsync(switchover.Ticket, switchover.Budget, cancellationToken);
+        var left = (switchover.Budget * ShareOfBudget) - held;
+        using var budget = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(budget.Token, cancellationToken);
         var overdue = $"{old.Key} did not stop its writes";
         try

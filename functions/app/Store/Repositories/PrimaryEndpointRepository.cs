@@ -18,6 +18,13 @@ public sealed class PrimaryEndpointRepository(ITableStore store)
         );
     }
 
+    /// <summary>The keys that a cluster has or had.</summary>
+    public async Task<List<PrimaryEndpoint>> ListAsync(string clusterId, CancellationToken cancellationToken)
+    {
+        var rows = await _endpoints.ListAsync(new RowRange(FleetTables.KeysOfCluster(clusterId)), cancellationToken);
+        return rows.FindAll(row => !PrimaryEndpoint.LeadsOut(row.Key));
+    }
+
     /// <summary>A key, with the version that <see cref="TrySaveAsync"/> asks for; null for none.</summary>
     public async Task<(PrimaryEndpoint? Row, string? Version)> FindAsync(
         string key,

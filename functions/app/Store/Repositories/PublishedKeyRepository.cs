@@ -12,6 +12,10 @@ public sealed class PublishedKeyRepository(ITableStore store)
     public Task<List<PublishedKey>> ListAsync(string target, CancellationToken cancellationToken) =>
         _publishedKeys.ListAsync(new RowRange(target), cancellationToken);
 
+    /// <summary>What a store outside was given under a key; null for nothing.</summary>
+    public Task<PublishedKey?> FindAsync(string target, string key, CancellationToken cancellationToken) =>
+        _publishedKeys.FindAsync(target, key, cancellationToken);
+
     /// <summary>Remembers what a store outside was given.</summary>
     public Task SaveAsync(PublishedKey published, CancellationToken cancellationToken) =>
         _publishedKeys.UpsertAsync(published.Target, published.Row.Key, published, cancellationToken);

@@ -26,6 +26,7 @@ internal static class HookText
                 HookPoint.PostUnsuccessfulFailover => $"{cluster}: recovery of {hook.Subject} FAILED",
                 HookPoint.PostTakePrimary => $"{cluster}: {successor} has changed places with {hook.Subject}",
                 HookPoint.HealthChanged => $"{cluster} is {(fields.Health == "atRisk" ? "at risk" : fields.Health)}",
+                HookPoint.PrimaryChanged => $"{cluster}: {successor} is the primary",
                 HookPoint.Test => "Ham4Db: this is a test, nothing happened",
                 _ => $"{cluster}: {hook.Point} of {hook.Subject}",
             }

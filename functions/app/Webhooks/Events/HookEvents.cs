@@ -41,7 +41,7 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
     public static bool Wants(WebhookEndpoint endpoint, string point, string clusterName, string alias) =>
         (
             endpoint.Events.Count == 0
-                ? !HookPoint.Asks(point) && point != HookPoint.HealthChanged
+                ? !HookPoint.Asks(point) && point is not (HookPoint.HealthChanged or HookPoint.PrimaryChanged)
                 : endpoint.Events.Any(name => HookPoint.Chooses(name, point))
         ) && (endpoint.Clusters.Count == 0 || ClusterFilters.Matches(endpoint.Clusters, clusterName, alias));
 

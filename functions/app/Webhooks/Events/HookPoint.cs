@@ -39,6 +39,9 @@ public static class HookPoint
     /// <summary>A cluster's verdict has changed. Only an endpoint that names this event is told.</summary>
     public const string HealthChanged = "health-changed";
 
+    /// <summary>A cluster has a new primary, for whatever reason. Only an endpoint that names this event is told.</summary>
+    public const string PrimaryChanged = "primary-changed";
+
     /// <summary>Somebody tries an address.</summary>
     public const string Test = "test";
 
@@ -57,6 +60,7 @@ public static class HookPoint
         PreTakePrimary,
         PostTakePrimary,
         HealthChanged,
+        PrimaryChanged,
     ];
 
     /// <summary>Whether what is about to happen waits for the answer.</summary>

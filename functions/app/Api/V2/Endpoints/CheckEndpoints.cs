@@ -8,6 +8,7 @@ using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -56,6 +57,7 @@ internal sealed class CheckEndpoints(
             topology.Members.Values.Select(member => CheckMemberAsync(member, cancellationToken))
         );
         lines.AddRange(members.OfType<CheckLine>());
+        lines.AddRange(await RouterFindings.ReadAsync(store, options, record.ClusterId, cancellationToken));
         if (!string.Equals(login, "false", StringComparison.OrdinalIgnoreCase))
         {
             lines.AddRange(await CheckLoginsAsync(topology, cancellationToken));

@@ -4,6 +4,7 @@ using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Routing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -11,7 +12,8 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>What load balancers ask: 200 where traffic may be sent, 503 with the reason where not.</summary>
-internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Ham4DbOptions options) : IEndpointGroup
+internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, RoleChecks checks, Ham4DbOptions options)
+    : IEndpointGroup
 {
     private const string MaxLag = "max-lag";
     private const int MaxMaxLag = 86_400;
@@ -25,7 +27,7 @@ internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Ham4
             .WithMetadata(LoadBalancerCheck.Mark)
             .Named(
                 "GetPrimary",
-                "The primary of a cluster: 200 only where exactly one instance takes writes and was seen a moment ago, else 503.",
+                "The primary of a cluster: 200 from its promotion until its demotion begins, else 503.",
                 new() { Answer = typeof(RoleView) }
             );
         group
@@ -48,18 +50,15 @@ internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Ham4
 
     private async Task OfClusterAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {
-        var record = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
-        await AnswerAsync(
-            context,
-            TrafficRoles.Primary(await reader.ReadAsync(record, cancellationToken)),
-            cancellationToken
-        );
+        var record = await lookup.FindNamedClusterAsync(id, EngineSegment.Of(context), cancellationToken);
+        var view = await reader.ReadAsync(record, cancellationToken);
+        await AnswerAsync(context, await checks.FindPrimaryAsync(view, cancellationToken), cancellationToken);
     }
 
     private async Task IsPrimaryAsync(string instance, HttpContext context, CancellationToken cancellationToken) =>
         await AnswerAsync(
             context,
-            TrafficRoles.Primary(await FindAsync(instance, context, cancellationToken)),
+            await checks.IsPrimaryAsync(instance, EngineSegment.Of(context), cancellationToken),
             cancellationToken
         );
 
@@ -74,20 +73,10 @@ internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Ham4
         );
         await AnswerAsync(
             context,
-            TrafficRoles.Replica(await FindAsync(instance, context, cancellationToken), maxLag),
+            await checks.IsReplicaAsync(instance, EngineSegment.Of(context), maxLag, cancellationToken),
             cancellationToken
         );
     }
-
-    private async Task<KnownInstance> FindAsync(
-        string instance,
-        HttpContext context,
-        CancellationToken cancellationToken
-    ) =>
-        await lookup.ReadInstanceAsync(
-            await lookup.FigureAsync(instance, EngineSegment.Of(context), cancellationToken),
-            cancellationToken
-        );
 
     private static Task AnswerAsync(HttpContext context, RoleCheck check, CancellationToken cancellationToken)
     {

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Ham4Db.Functions.ServiceDiscovery.ProxySql;
+namespace Ham4Db.Functions.Routing.ProxySql;
 
 /// <summary>A server in a hostgroup of ProxySQL.</summary>
 /// <param name="Hostgroup">The hostgroup.</param>
@@ -21,6 +21,12 @@ internal sealed record ProxySqlServer(int Hostgroup, string Host, int Port)
     /// <summary>How it is used: every other column of its row, such as <c>use_ssl</c> and <c>max_connections</c>.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Settings { get; init; } = [];
 
+    /// <summary>An operator or Ham4Db has set it to <c>OFFLINE_SOFT</c>.</summary>
+    public bool IsOffline { get; init; }
+
+    /// <summary>Ham4Db did so, and may undo it.</summary>
+    public bool IsSuspended { get; init; }
+
     /// <summary>Reads a row of <c>runtime_mysql_servers</c>, whatever columns this version has.</summary>
     public static ProxySqlServer Of(IReadOnlyDictionary<string, string> row) =>
         new(
@@ -29,6 +35,8 @@ internal sealed record ProxySqlServer(int Hostgroup, string Host, int Port)
             int.Parse(row["port"], CultureInfo.InvariantCulture)
         )
         {
+            IsOffline = row["status"] == "OFFLINE_SOFT",
+            IsSuspended = row["comment"].StartsWith(ProxySqlPlan.Mark, StringComparison.Ordinal),
             Settings = [.. row.Where(column => !Own.Contains(column.Key))],
         };
 

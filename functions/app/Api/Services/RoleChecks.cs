@@ -1,0 +1,61 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Takeover;
+using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Api.Services;
+
+/// <summary>Answers the checks of load balancers, over HTTP and as HAProxy's agent.</summary>
+internal sealed class RoleChecks(FleetLookup lookup, FleetStore store, ProbeRequests probes)
+{
+    public async Task<RoleCheck> FindPrimaryAsync(ClusterView view, CancellationToken cancellationToken)
+    {
+        var areWritesStopped = false;
+        if (view.State.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover } switchover)
+        {
+            var steps = await store.Steps.ListAsync(switchover.Uid, cancellationToken);
+            areWritesStopped =
+                steps.Exists(step => step.Step == RecoveryTimeline.Demote)
+                && !steps.Exists(step => step is { Step: SwitchoverUndo.Step, EndedAt: not null, Error: "" });
+        }
+
+        var route = await store.Routes.FindAsync(view.Record.ClusterId, cancellationToken);
+        return TrafficRoles.Primary(view, route, areWritesStopped);
+    }
+
+    public async Task<RoleCheck> IsPrimaryAsync(
+        string address,
+        DatabaseEngine? engine,
+        CancellationToken cancellationToken
+    )
+    {
+        var instance = await lookup.ReadNamedAsync(address, engine, cancellationToken);
+        var check = await FindPrimaryAsync(instance.Cluster, cancellationToken);
+        var isOther =
+            check.Instance is { } primary && primary != instance.Cluster.Topology.CanonicalKey(instance.Member.Key);
+        return isOther ? check with { Instance = null, Problem = $"The primary is {check.Instance}." } : check;
+    }
+
+    public async Task<RoleCheck> IsReplicaAsync(
+        string address,
+        DatabaseEngine? engine,
+        int maxLagSeconds,
+        CancellationToken cancellationToken
+    )
+    {
+        var instance = await lookup.ReadNamedAsync(address, engine, cancellationToken);
+        var (view, member) = (instance.Cluster, instance.Member);
+
+        // The regular probes cannot enforce a limit below the polling period.
+        var isDue = (view.Now - member.LastChecked).TotalSeconds >= maxLagSeconds - 1;
+        if (member.IsLastCheckValid && maxLagSeconds < view.Options.InstancePollSeconds && isDue)
+        {
+            probes.Want(member.Key);
+        }
+
+        return TrafficRoles.Replica(view, member, maxLagSeconds);
+    }
+}

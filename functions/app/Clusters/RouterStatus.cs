@@ -1,0 +1,13 @@
+namespace Ham4Db.Functions.Clusters;
+
+/// <summary>How far a router follows its cluster's route.</summary>
+/// <param name="Id">The router's entry in the configuration.</param>
+/// <param name="Revision">The last revision that it confirmed. A router that is behind may still be held.</param>
+public sealed record RouterStatus(string Id, long Revision) : StoredRecord
+{
+    /// <summary>What is wrong with it; empty for nothing.</summary>
+    public string Problem { get; init; } = "";
+
+    /// <summary>The last attempt to update it failed.</summary>
+    public bool HasFailed { get; init; }
+}

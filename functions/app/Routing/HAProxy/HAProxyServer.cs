@@ -1,0 +1,48 @@
+using System.Globalization;
+using Ham4Db.Functions.Configuration;
+
+namespace Ham4Db.Functions.Routing.HAProxy;
+
+/// <summary>A row of <c>show servers state</c>.</summary>
+internal sealed record HAProxyServer(string Backend, string Name, string Address, string Fqdn, int Port, int AdminState)
+{
+    private const int ForcedMaintenance = 0x01;
+    private const int ForcedDrain = 0x08;
+
+    /// <summary>The member of the cluster that it stands for; null if it is none.</summary>
+    public InstanceKey? Member { get; init; }
+
+    public string Path => $"{Backend}/{Name}";
+
+    public bool IsDisabled => (AdminState & ForcedMaintenance) != 0;
+
+    public bool IsDraining => (AdminState & ForcedDrain) != 0;
+
+    public static List<HAProxyServer> Parse(string backend, string answer)
+    {
+        var lines = answer.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        if (lines is not ["1", ['#', ' ', .. var header], .. var rows])
+        {
+            throw new RouterException($"backend {backend} cannot be read: {lines.FirstOrDefault() ?? "no answer"}");
+        }
+
+        var columns = header.Split(' ');
+        return
+        [
+            .. rows.Select(row => columns.Zip(row.Split(' ')).ToDictionary())
+                .Select(row => new HAProxyServer(
+                    backend,
+                    row["srv_name"],
+                    row["srv_addr"],
+                    row["srv_fqdn"],
+                    int.Parse(row["srv_port"], CultureInfo.InvariantCulture),
+                    int.Parse(row["srv_admin_state"], CultureInfo.InvariantCulture)
+                ))
+                .Where(server => RouterText.IsPlain(server.Name)),
+        ];
+    }
+
+    public bool IsNamed(InstanceKey key) =>
+        string.Equals(Name, key.ToString(), StringComparison.OrdinalIgnoreCase)
+        || (Port == key.Port && new[] { Address, Fqdn, Name }.Contains(key.Host, StringComparer.OrdinalIgnoreCase));
+}

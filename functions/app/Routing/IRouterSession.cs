@@ -1,0 +1,20 @@
+namespace Ham4Db.Functions.Routing;
+
+/// <summary>A conversation with a router, whose state was read when it was opened. Every operation can be repeated.</summary>
+internal interface IRouterSession : IAsyncDisposable
+{
+    /// <summary>Whether the router sends writes to this server.</summary>
+    bool WritesTo(InstanceKey server);
+
+    /// <summary>Whether the router's configuration lacks this server, so that it could not be pointed there.</summary>
+    bool Lacks(InstanceKey server);
+
+    /// <summary>Makes new work wait, and returns when open transactions have ended. Cancellation leaves the hold in place.</summary>
+    Task HoldAsync(CancellationToken cancellationToken);
+
+    /// <summary>Sends writes to the primary only, and reads to the readable replicas.</summary>
+    Task PointAsync(RouteTarget target, CancellationToken cancellationToken);
+
+    /// <summary>Lets the waiting work continue.</summary>
+    Task ReleaseAsync(CancellationToken cancellationToken);
+}

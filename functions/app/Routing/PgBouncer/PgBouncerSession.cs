@@ -1,0 +1,151 @@
+using Ham4Db.Functions.Configuration;
+
+namespace Ham4Db.Functions.Routing.PgBouncer;
+
+/// <summary>Pauses, repoints and resumes databases of a PgBouncer.</summary>
+internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole console) : IRouterSession
+{
+    private List<Dictionary<string, string>> _databases = [];
+
+    public static async Task<IRouterSession> OpenAsync(PgBouncerAdmin admin, CancellationToken cancellationToken)
+    {
+        var console = await PgBouncerConsole.ConnectAsync(admin, cancellationToken);
+        try
+        {
+            await console.LogInAsync(admin.User, admin.Password, cancellationToken);
+            var session = new PgBouncerSession(admin, console);
+            await session.ReadAsync(cancellationToken);
+            return session;
+        }
+        catch
+        {
+            await console.DisposeAsync();
+            throw;
+        }
+    }
+
+    public bool WritesTo(InstanceKey server) => _databases.Exists(database => IsAt(database, server));
+
+    // The console cannot show a configuration file without loading it.
+    public bool Lacks(InstanceKey server) => false;
+
+    // PAUSE answers only when the database is idle, so each further database needs a connection of its own.
+    public Task HoldAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(
+            admin.Databases.Select(
+                (name, index) =>
+                    index == 0
+                        ? console.RunAsync([$"PAUSE \"{name}\""], cancellationToken)
+                        : PauseApartAsync(name, cancellationToken)
+            )
+        );
+
+    public async Task PointAsync(RouteTarget target, CancellationToken cancellationToken)
+    {
+        if (FindAstray(target.Primary) is not null)
+        {
+            if (!RouterText.IsPlain(target.Primary.Host))
+            {
+                throw new RouterException($"the host name of {target.Primary} cannot be used in a configuration");
+            }
+
+            if (admin.DatabasesFile.Length > 0)
+            {
+                DatabasesFile.Point(admin.DatabasesFile, admin.Databases, target.Primary);
+                await ReloadAsync([], admin.DatabasesFile, target.Primary, cancellationToken);
+            }
+            else
+            {
+                await SwitchFileAsync(target.Primary, cancellationToken);
+            }
+        }
+
+        if (target.ClosesConnections)
+        {
+            await CloseObsoleteAsync(cancellationToken);
+        }
+    }
+
+    public async Task ReleaseAsync(CancellationToken cancellationToken)
+    {
+        foreach (var database in _databases.Where(database => database["paused"] == "1"))
+        {
+            try
+            {
+                await console.RunAsync([$"RESUME \"{database["name"]}\""], cancellationToken);
+            }
+            catch (RouterException exception)
+                when (exception.Message.EndsWith("is not paused", StringComparison.Ordinal))
+            {
+                // Another manager was faster.
+            }
+        }
+    }
+
+    public ValueTask DisposeAsync() => console.DisposeAsync();
+
+    private static bool IsAt(Dictionary<string, string> database, InstanceKey server) =>
+        string.Equals(database["host"], server.Host, StringComparison.OrdinalIgnoreCase)
+        && database["port"] == $"{server.Port}";
+
+    private static string SetFile(string path) =>
+        $"SET conffile = '{path.Replace("'", "''", StringComparison.Ordinal)}'";
+
+    private string? FindAstray(InstanceKey primary) =>
+        admin.Databases.FirstOrDefault(name =>
+            !_databases.Exists(database => database["name"] == name && IsAt(database, primary))
+        );
+
+    private async Task PauseApartAsync(string name, CancellationToken cancellationToken)
+    {
+        await using var other = await PgBouncerConsole.ConnectAsync(admin, cancellationToken);
+        await other.LogInAsync(admin.User, admin.Password, cancellationToken);
+        await other.RunAsync([$"PAUSE \"{name}\""], cancellationToken);
+    }
+
+    private async Task ReadAsync(CancellationToken cancellationToken)
+    {
+        var all = await console.RunAsync(["SHOW DATABASES"], cancellationToken);
+        _databases = all.FindAll(database => admin.Databases.Contains(database["name"]));
+    }
+
+    private Task SwitchFileAsync(InstanceKey primary, CancellationToken cancellationToken)
+    {
+        var file = admin
+            .ConfigFile.Replace("{host}", primary.Host, StringComparison.Ordinal)
+            .Replace("{port}", $"{primary.Port}", StringComparison.Ordinal);
+        return ReloadAsync([SetFile(file)], file, primary, cancellationToken);
+    }
+
+    // Older versions report success even if the file is missing, so the result is read back.
+    private async Task ReloadAsync(
+        string[] before,
+        string file,
+        InstanceKey primary,
+        CancellationToken cancellationToken
+    )
+    {
+        await console.RunAsync([.. before, "RELOAD"], cancellationToken);
+        await ReadAsync(cancellationToken);
+        if (FindAstray(primary) is { } name)
+        {
+            throw new RouterException(
+                $"{file} cannot be loaded, or does not give database {name} host={primary.Host} port={primary.Port}"
+            );
+        }
+    }
+
+    // KILL also disconnects idle clients, so it is used only if a connection still waits for the old server.
+    private async Task CloseObsoleteAsync(CancellationToken cancellationToken)
+    {
+        var servers = await console.RunAsync(["SHOW SERVERS"], cancellationToken);
+        var stuck = servers
+            .Where(server => server["close_needed"] == "1" && server["state"] is not ("idle" or "used"))
+            .Select(server => server["database"])
+            .Intersect(admin.Databases);
+        foreach (var name in stuck)
+        {
+            await console.RunAsync([$"KILL \"{name}\"", $"RESUME \"{name}\""], cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,109 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Webhooks.Delivery;
+
+namespace Ham4Db.Functions.Routing;
+
+/// <summary>Tells routers, key-value stores and webhooks of a primary at once. The timer repeats whatever fails.</summary>
+public sealed class PrimaryAnnouncer(
+    FleetStore store,
+    RouteDecisions decisions,
+    RouterUpdater routers,
+    PrimaryEndpointUpdater keys,
+    PrimaryPublication publication,
+    WebhookQueue queue,
+    WebhookDispatcher webhooks,
+    ILogger<PrimaryAnnouncer> logger
+)
+{
+    private static readonly TimeSpan AddressWait = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Records a promotion and starts announcing it. The recovery waits for nothing but the store.</summary>
+    public async Task PromotedAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken)
+    {
+        var deciding = decisions.PromoteAsync(ticket, plan, cancellationToken);
+        await Task.WhenAll(deciding, PromotionSequence.PublishAsync(store, plan, cancellationToken));
+        var route = (await deciding)!;
+        _ = routers.UpdateAllAsync(route, proven: plan.Candidate);
+        _ = Task.Run(() => TryAsync(ticket.ClusterId, () => AnnounceAsync(route)), CancellationToken.None);
+    }
+
+    /// <summary>Records and announces a primary that probes found.</summary>
+    /// <returns>Whether everything is stored; if not, the caller tries again.</returns>
+    public Task<bool> ObservedAsync(string clusterId, InstanceKey primary, long epoch) =>
+        TryAsync(clusterId, async () =>
+        {
+            var route = await decisions.ObserveAsync(clusterId, primary, epoch, CancellationToken.None);
+            if (route?.Primary != primary)
+            {
+                return false;
+            }
+
+            _ = routers.UpdateAllAsync(route, proven: null);
+            return await AnnounceAsync(route);
+        });
+
+    private async Task<bool> AnnounceAsync(ClusterRoute route)
+    {
+        await Task.WhenAll(QueueEventsAsync(route), PublishKeysAsync(route.ClusterId));
+        return true;
+    }
+
+    private async Task QueueEventsAsync(ClusterRoute route)
+    {
+        if (route.Outbox.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var hook in route.Outbox)
+        {
+            await queue.QueueAsync(hook, CancellationToken.None);
+        }
+
+        var queued = route.Outbox.Select(hook => hook.Id);
+        await store.Routes.UpdateAsync(
+            route.ClusterId,
+            now => now with { Outbox = [.. now.Outbox.ExceptBy(queued, hook => hook.Id)] },
+            CancellationToken.None
+        );
+        await webhooks.TickAsync(CancellationToken.None);
+    }
+
+    private async Task PublishKeysAsync(string clusterId)
+    {
+        var cluster = await store.Clusters.FindAsync(clusterId, CancellationToken.None);
+        if (cluster is null)
+        {
+            return;
+        }
+
+        // The keys should carry the primary's IP addresses, but a slow name server must not delay them.
+        var updating = keys.PublishAsync(cluster, known: null, seen: null, CancellationToken.None);
+        await Task.WhenAny(updating, Task.Delay(AddressWait));
+        publication.BeginKeys(clusterId);
+        await updating;
+    }
+
+    private async Task<bool> TryAsync(string clusterId, Func<Task<bool>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The service is stopping. Its next start continues from the store.
+            return false;
+        }
+        catch (Exception exception)
+        {
+            RoutingLog.Failed(logger, exception, clusterId);
+            return false;
+        }
+    }
+}

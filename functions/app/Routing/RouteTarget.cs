@@ -1,0 +1,16 @@
+namespace Ham4Db.Functions.Routing;
+
+/// <summary>Where a router is to send traffic.</summary>
+/// <param name="Primary">The only writer.</param>
+/// <param name="Readers">For each member, whether it may be read from; null leaves it as it is.</param>
+internal sealed record RouteTarget(InstanceKey Primary, IReadOnlyDictionary<InstanceKey, bool?> Readers)
+{
+    /// <summary>Former primaries that have not rejoined.</summary>
+    public IReadOnlyList<InstanceKey> Demoted { get; init; } = [];
+
+    /// <summary>Replicas that are not read-only.</summary>
+    public IReadOnlyList<InstanceKey> Writable { get; init; } = [];
+
+    /// <summary>The old primary may hang, so the router must close the connections that wait for it.</summary>
+    public bool ClosesConnections { get; init; }
+}

@@ -1,0 +1,4 @@
+namespace Ham4Db.Functions.Routing;
+
+/// <summary>A router refused a command, or is not configured as required. The message holds no secrets.</summary>
+internal sealed class RouterException(string message) : Exception(message);

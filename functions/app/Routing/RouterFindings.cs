@@ -1,0 +1,22 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Routing;
+
+/// <summary>Reports the problems of a cluster's routers to the health verdict and the readiness check.</summary>
+internal static class RouterFindings
+{
+    public static async Task<IEnumerable<CheckLine>> ReadAsync(
+        FleetStore store,
+        Ham4DbOptions options,
+        string clusterId,
+        CancellationToken cancellationToken
+    )
+    {
+        var route = Router.AreConfigured(options) ? await store.Routes.FindAsync(clusterId, cancellationToken) : null;
+        return (route?.Routers ?? [])
+            .Where(router => router.Problem.Length > 0)
+            .Select(router => new CheckLine(CheckTopic.Router, CheckStatus.Fail, router.Problem));
+    }
+}

@@ -1,0 +1,71 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Ham4Db.Functions.Configuration;
+
+namespace Ham4Db.Functions.Routing;
+
+/// <summary>Connects to a router's administrative interface.</summary>
+internal static class RouterSocket
+{
+    /// <param name="admin">The interface.</param>
+    /// <param name="requestTls">What the protocol exchanges before a TLS handshake; null for nothing.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public static async Task<Stream> ConnectAsync(
+        RouterAdmin admin,
+        Func<Stream, CancellationToken, Task>? requestTls,
+        CancellationToken cancellationToken
+    )
+    {
+        var isLocal = admin.Address.StartsWith('/');
+        _ = RouterText.TryParseAddress(admin.Address, 0, out var address);
+        EndPoint endpoint = isLocal
+            ? new UnixDomainSocketEndPoint(admin.Address)
+            : new DnsEndPoint(address.Host, address.Port);
+        var socket = isLocal
+            ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
+            : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(endpoint, cancellationToken);
+            var stream = new NetworkStream(socket, ownsSocket: true);
+            if (isLocal || admin.CAFile.Length == 0)
+            {
+                return stream;
+            }
+
+            if (requestTls is not null)
+            {
+                await requestTls(stream, cancellationToken);
+            }
+
+            var secure = new SslStream(stream);
+            await secure.AuthenticateAsClientAsync(TlsOptions(admin, address.Host), cancellationToken);
+            return secure;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static SslClientAuthenticationOptions TlsOptions(RouterAdmin admin, string host)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        policy.CustomTrustStore.ImportFromPemFile(admin.CAFile);
+        return new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            CertificateChainPolicy = policy,
+            ClientCertificates =
+                admin.CertFile.Length == 0 ? null : [X509Certificate2.CreateFromPemFile(admin.CertFile)],
+        };
+    }
+}

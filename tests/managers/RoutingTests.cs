@@ -1,0 +1,199 @@
+using System.Data.Common;
+using System.Reflection;
+using Ham4Db.Topologies;
+using Ham4Db.Topologies.PostgreSql;
+using Ham4Db.Topologies.Routing;
+
+namespace Ham4Db.Managers.Tests;
+
+/// <summary>Runs the recipes of the routing page with real routers, servers and a manager process.</summary>
+public sealed class RoutingTests
+{
+    private const string Long = "Set HAM4DB_ALL_TESTS=1 to run it.";
+    private const int Budget = 20_000;
+
+    public static bool RunsAll => Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1";
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_switchover_through_PgBouncer_fails_no_request()
+    {
+        await using var cluster = Create("pgbouncer");
+        await cluster.StartAsync("postgresql");
+        await using var application = cluster.StartApplication();
+        await cluster.UntilItCommitsAsync(application);
+        await cluster.SwitchAsync(cluster.Servers[1], Budget);
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[1]);
+        await cluster.UntilItCommitsAsync(application);
+        Assert.Empty(application.Errors);
+        Assert.Equal(0, await application.CountLostAsync(cluster.Servers[1], Cancellation));
+
+        var hosts = cluster
+            .Servers.Index()
+            .ToDictionary(server => $"db{server.Index + 1}:5432", server => $"{server.Item.Host}:{server.Item.Port}");
+        var reached = await Psql.RunAsync(
+            Recipe.Read("libpq.txt", hosts).Trim(),
+            PostgreSqlAccounts.AppPassword,
+            "SHOW port",
+            Cancellation
+        );
+        Assert.Equal($"port|{cluster.Servers[1].Port}", reached);
+
+        await cluster.Router.RestartAsync(Cancellation);
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[1]);
+    }
+
+    [Fact]
+    public Task HAProxy_follows_a_switchover_and_needs_no_manager() => FollowAsync("haproxy");
+
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public Task The_agent_check_follows_a_switchover_and_needs_no_manager() => FollowAsync("haproxy-agent");
+
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task PgBouncer_is_released_after_a_manager_was_killed_in_the_hold()
+    {
+        await using var cluster = Create("pgbouncer");
+        await cluster.StartAsync("postgresql");
+        await using var application = cluster.StartApplication();
+        await TakeManagerAwayAsync(cluster, application);
+        await using (await BeginReadingAsync(cluster))
+        {
+            var switching = cluster.SwitchAsync(cluster.Servers[1], 3 * Budget);
+            await cluster.UntilAsync("PgBouncer is paused", () => IsPausedAsync(cluster));
+            await cluster.StopManagerAsync(ServerLauncher.SignalKill);
+            await Assert.ThrowsAsync<HttpRequestException>(() => switching);
+        }
+
+        await cluster.StartManagerAsync();
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[1]);
+        await cluster.UntilItCommitsAsync(application);
+        Assert.Empty(application.Errors);
+    }
+
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task PgBouncer_is_released_after_an_undo_and_an_operators_pause_stays()
+    {
+        await using var cluster = Create("pgbouncer");
+        await cluster.StartAsync("postgresql");
+        await cluster.Router.AskAsync("PAUSE shop", Cancellation);
+        await Task.Delay(2500, Cancellation);
+        Assert.True(await IsPausedAsync(cluster));
+        await cluster.Router.AskAsync("RESUME shop", Cancellation);
+
+        await using var application = cluster.StartApplication();
+        Task<string> switching;
+        await using (await BeginReadingAsync(cluster))
+        {
+            switching = cluster.SwitchAsync(cluster.Servers[1], 6 * Budget);
+            await cluster.UntilAsync("PgBouncer is paused", () => IsPausedAsync(cluster));
+            cluster.Servers[1].Kill();
+        }
+
+        Assert.Contains("was undone", await switching, StringComparison.Ordinal);
+        await cluster.UntilItCommitsAsync(application);
+        Assert.Empty(application.Errors);
+    }
+
+    [
+        Theory(Skip = Long, SkipUnless = nameof(RunsAll)),
+        InlineData("pgbouncer", "postgresql"),
+        InlineData("haproxy", "mariadb")
+    ]
+    public async Task A_failover_closes_connections_to_a_hung_primary(string recipe, string engine)
+    {
+        await using var cluster = Create(recipe);
+        await cluster.StartAsync(engine, settings =>
+        {
+            if (settings["PgBouncerAdmins"]?[0] is { } admin)
+            {
+                admin["ConfigFile"] = "";
+                admin["DatabasesFile"] = Path.Combine(cluster.Router.Folder, "pgbouncer.ini");
+            }
+        });
+        await using var application = cluster.StartApplication();
+        await cluster.UntilItCommitsAsync(application);
+        var began = RunClock.Now;
+        cluster.Servers[0].Hang();
+        await cluster.UntilItCommitsAsync(application);
+        Assert.InRange(application.GapSince(began).TotalSeconds, 1, 50);
+    }
+
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task A_frozen_router_is_a_finding_and_catches_up_when_it_wakes()
+    {
+        await using var cluster = Create("haproxy");
+        await cluster.StartAsync("mariadb");
+        cluster.Router.Signal(ServerLauncher.SignalStop);
+        Assert.Contains(
+            "\"succeeded\"",
+            await cluster.SwitchAsync(cluster.Servers[1], Budget),
+            StringComparison.Ordinal
+        );
+        await cluster.UntilAsync("the router is reported", IsReportedAsync);
+        cluster.Router.Signal(ServerLauncher.SignalContinue);
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[1]);
+        await cluster.UntilAsync("the report ends", async () => !await IsReportedAsync());
+
+        // With its state file, HAProxy restarts without a manager.
+        await cluster.StopManagerAsync(ServerLauncher.SignalKill);
+        var state = await cluster.Router.AskAsync("show servers state", Cancellation);
+        await File.WriteAllTextAsync(Path.Combine(cluster.Router.Folder, "state"), state, Cancellation);
+        await cluster.Router.RestartAsync(Cancellation);
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[1]);
+
+        async Task<bool> IsReportedAsync() =>
+            (await cluster.GetAsync(cluster.ClusterPath)).Contains("router-problem", StringComparison.Ordinal);
+    }
+
+    private static async Task FollowAsync(string recipe)
+    {
+        await using var cluster = Create(recipe);
+        await cluster.StartAsync("mariadb");
+        var servers = cluster.Servers;
+        await cluster.UntilRoutedAsync(cluster.Router.ReadPort, servers[1], servers[2]);
+        await using var application = cluster.StartApplication();
+        await TakeManagerAwayAsync(cluster, application);
+        await cluster.SwitchAsync(servers[1], Budget);
+        await cluster.UntilRoutedAsync(cluster.Router.Port, servers[1]);
+        await cluster.UntilItCommitsAsync(application);
+        await cluster.UntilRoutedAsync(cluster.Router.ReadPort, servers[0], servers[2]);
+        Assert.Equal(0, await application.CountLostAsync(servers[1], Cancellation));
+    }
+
+    private static async Task TakeManagerAwayAsync(RoutedCluster cluster, Application application)
+    {
+        cluster.SignalManager(ServerLauncher.SignalStop);
+        await Task.Delay(3000, Cancellation);
+        await cluster.UntilItCommitsAsync(application);
+        cluster.SignalManager(ServerLauncher.SignalContinue);
+        await cluster.StopManagerAsync(ServerLauncher.SignalTerminate);
+        await cluster.UntilItCommitsAsync(application);
+        await cluster.StartManagerAsync();
+        await Task.Delay(2000, Cancellation);
+        await cluster.UntilItCommitsAsync(application);
+        Assert.Empty(application.Errors);
+    }
+
+    // An open transaction keeps the switchover in its hold.
+    private static async Task<DbConnection> BeginReadingAsync(RoutedCluster cluster)
+    {
+        var connection = cluster.Connect(cluster.Router.Port);
+        await connection.OpenAsync(Cancellation);
+        await using var command = connection.CreateCommand();
+        command.CommandText = "BEGIN READ ONLY";
+        await command.ExecuteNonQueryAsync(Cancellation);
+        return connection;
+    }
+
+    private static async Task<bool> IsPausedAsync(RoutedCluster cluster) =>
+        (await cluster.Router.AskAsync("SHOW DATABASES", Cancellation)).Contains("paused|1", StringComparison.Ordinal);
+
+    private static RoutedCluster Create(string recipe)
+    {
+        var service = typeof(RoutingTests)
+            .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .Single(attribute => attribute.Key == "Service");
+        return new RoutedCluster(["dotnet", service.Value!], recipe, Cancellation);
+    }
+}
