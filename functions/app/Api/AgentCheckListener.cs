@@ -34,7 +34,8 @@ internal sealed class AgentCheckListener(RoleChecks checks, Ham4DbOptions option
         catch (SocketException exception)
         {
             throw new IOException(
-                $"Cannot listen on HAProxyAgentCheckAddress {options.HAProxyAgentCheckAddress}: {exception.Message}."
+                $"Cannot listen on HAProxyAgentCheckAddress {options.HAProxyAgentCheckAddress}: {exception.Message}.",
+                exception
             );
         }
 

@@ -170,6 +170,7 @@ public sealed class RouterUpdater(
             {
                 Revision = route.Revision,
                 Problem = FindGap(router, session, view),
+                Missing = string.Join(' ', target.Readers.Keys.Where(session.Lacks).Order()),
                 HasFailed = false,
             };
         }

@@ -54,10 +54,8 @@ internal static class TrafficRoles
         var check = member.IsDemoted || isReadOnly ? RoleCheck.No("No primary takes writes.") : RoleCheck.Yes(key);
 
         // Without the shared store, a manager that has lost the primary may also have missed its replacement.
-        return check with
-        {
-            IsGuess = view.IsStale || (view.DetachedSince is not null && !member.IsLastCheckValid),
-        };
+        var isCutOff = view.DetachedSince is not null && (view.IsStale || !member.IsLastCheckValid);
+        return check with { IsGuess = view.IsStale || isCutOff, IsCutOff = isCutOff };
     }
 
     /// <summary>Whether a member is a replica that may be read from.</summary>

@@ -99,10 +99,23 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
             return null;
         }
         var state = await store.States.GetAsync(clusterId, cancellationToken);
+        var route = await store.Routes.FindAsync(clusterId, cancellationToken);
         if (state.ActiveRecovery is { } active)
         {
-            var route = await store.Routes.FindAsync(clusterId, cancellationToken);
             return route?.RecoveryUid == active.Uid ? route.Primary : null;
+        }
+
+        // Of two writable primaries, the keys stay with the one that the routers use.
+        var routed =
+            route is null || route.Primary == primary
+                ? null
+                : await store.Members.FindAsync(clusterId, route.Primary, cancellationToken);
+        if (
+            routed is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, IsReplica: false } }
+            && !state.Demoted.Any(d => d.Matches(routed.Snapshot))
+        )
+        {
+            return null;
         }
 
         var member = await store.Members.FindAsync(clusterId, primary, cancellationToken);

@@ -32,6 +32,11 @@ internal static class StartupErrors
             ),
             RuntimeStartupException => new CliException(ExitCodes.Configuration, exception.Message, exception),
             StoreUnavailableException => new CliException(ExitCodes.DataFolder, exception.Message, exception),
+            IOException { InnerException: SocketException } => new CliException(
+                ExitCodes.Listen,
+                exception.Message,
+                exception
+            ),
             _ => null,
         };
 

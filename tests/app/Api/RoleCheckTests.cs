@@ -1,12 +1,15 @@
 using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Tests.Api.Access;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Webhooks;
+using Ham4Db.Topologies;
 
 namespace Ham4Db.Functions.Tests.Api;
 
-/// <summary>What load balancers are told: where it is not known for sure, nothing.</summary>
+/// <summary>What load balancers are told: the last decision.</summary>
 public sealed class RoleCheckTests
 {
     [Fact]
@@ -27,10 +30,8 @@ public sealed class RoleCheckTests
         Assert.Equal("503 200 200", await StatusesAsync(host, "replica"));
 
         await host.KillAsync(keys[0]);
-        Assert.Equal(
-            "No primary takes writes.",
-            (await host.GetAsync("/api/v2/clusters/shop/primary")).Problem(HttpStatusCode.ServiceUnavailable)
-        );
+        Assert.Equal("200 503 503", await StatusesAsync(host, "primary"));
+        Assert.Equal("503 200 200", await StatusesAsync(host, "replica"));
         _ = (await host.GetAsync("/api/recover/db1/3306")).Ok;
         await host.ProbeAsync();
         Assert.Equal(
@@ -45,7 +46,7 @@ public sealed class RoleCheckTests
     }
 
     [Fact]
-    public async Task Two_that_take_writes_one_that_is_read_only_and_what_is_old_are_no_primary()
+    public async Task A_second_writer_and_an_old_probe_change_nothing_and_a_read_only_primary_is_none()
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db", alias: "shop");
@@ -55,11 +56,7 @@ public sealed class RoleCheckTests
         Assert.Equal("200 503 503", await StatusesAsync(host, "primary"));
         host.Fleet[keys[1]].Source = null;
         await host.ProbeAsync();
-        Assert.Contains(
-            "2 primaries take writes: db1:3306, db2:3306",
-            await ProblemAsync(host, "clusters/shop/primary"),
-            StringComparison.Ordinal
-        );
+        Assert.Equal("200 503 503", await StatusesAsync(host, "primary"));
         host.Fleet[keys[1]].Source = keys[0];
         host.Fleet[keys[0]].IsReadOnly = true;
         await host.ProbeAsync();
@@ -76,11 +73,7 @@ public sealed class RoleCheckTests
             ApiHost.Cancellation
         );
         await host.Store.Clusters.SaveHeartbeatAsync(cluster, new Heartbeat(old, "test"), ApiHost.Cancellation);
-        Assert.Contains(
-            "db1:3306 was last probed 60 s ago, and 15 s are allowed",
-            await ProblemAsync(host, "clusters/shop/primary"),
-            StringComparison.Ordinal
-        );
+        Assert.Equal("200 503 503", await StatusesAsync(host, "primary"));
         Assert.Equal("503 503 503", await StatusesAsync(host, "replica"));
 
         // A prober that says so each hour is believed for that long, and no longer.
@@ -89,17 +82,48 @@ public sealed class RoleCheckTests
             new Heartbeat(old, "test", IntervalSeconds: 3600),
             ApiHost.Cancellation
         );
-        Assert.Equal("200 503 503", await StatusesAsync(host, "primary"));
+        Assert.Equal("503 200 200", await StatusesAsync(host, "replica"));
         await host.Store.Clusters.SaveHeartbeatAsync(
             cluster,
             new Heartbeat(old, "test", IntervalSeconds: 30),
             ApiHost.Cancellation
         );
-        Assert.Contains(
-            ", and 45 s are allowed",
-            await ProblemAsync(host, "clusters/shop/primary"),
-            StringComparison.Ordinal
+        Assert.Equal("503 503 503", await StatusesAsync(host, "replica"));
+    }
+
+    [Fact]
+    public async Task The_agent_check_is_silent_about_what_it_does_not_know()
+    {
+        var port = FreePorts.Choose();
+        await using var host = await ApiHost.StartAsync(options =>
+            options with
+            {
+                HAProxyAgentCheckAddress = $"127.0.0.1:{port}",
+                InstancePollSeconds = 60,
+            }
         );
+        await host.AddClusterAsync("db", alias: "shop");
+        _ = (await host.GetAsync("/api/v2/instances/b1:3306/primary")).Problem(HttpStatusCode.NotFound);
+        _ = (await host.GetAsync("/api/v2/clusters/b1:3306/primary")).Problem(HttpStatusCode.NotFound);
+        (string Request, string Answer)[] exchanges =
+        [
+            ("primary db1:3306", "up\n"),
+            ("primary db2:3306", "down\n"),
+            ("replica db2:3306 5\r", "up\n"),
+            ("replica db1:3306", "down\n"),
+            ("primary b1:3306", ""),
+            ("replica db2:3306 -1", ""),
+            ("primary :::", ""),
+            ("", ""),
+        ];
+        foreach (var (request, answer) in exchanges)
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync(IPAddress.Loopback, port, ApiHost.Cancellation);
+            await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(request + "\n"), ApiHost.Cancellation);
+            using var reader = new StreamReader(client.GetStream());
+            Assert.Equal(answer, await reader.ReadToEndAsync(ApiHost.Cancellation));
+        }
     }
 
     [Fact]
@@ -107,13 +131,13 @@ public sealed class RoleCheckTests
     {
         await using var host = await ApiHost.StartAsync();
         var keys = await host.AddClusterAsync("db", alias: "shop");
-        host.Fleet[keys[1]].LagSeconds = 7;
+        host.Fleet[keys[1]].LagSeconds = 4;
         await host.ProbeAsync();
         Assert.Equal("503 200 200", await StatusesAsync(host, "replica"));
-        Assert.Contains(
-            "db2:3306 lags by 7 s, and 5 s are allowed",
-            await ProblemAsync(host, "instances/db2:3306/replica?max-lag=5"),
-            StringComparison.Ordinal
+        await Task.Delay(1100, ApiHost.Cancellation);
+        Assert.Matches(
+            "db2:3306 lags by [5-9] s, and 4 s are allowed",
+            await ProblemAsync(host, "instances/db2:3306/replica?max-lag=4")
         );
         host.Fleet[keys[2]].IsApplying = false;
         await host.ProbeAsync();

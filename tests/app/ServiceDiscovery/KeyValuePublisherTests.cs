@@ -8,12 +8,32 @@ using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.ServiceDiscovery.Targets;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Topologies;
+using Ham4Db.Topologies.Routing;
 
 namespace Ham4Db.Functions.Tests.ServiceDiscovery;
 
 /// <summary>Keys of primaries in real stores.</summary>
 public sealed class KeyValuePublisherTests
 {
+    [Fact]
+    public async Task A_key_that_Consul_lost_is_written_again()
+    {
+        await using var service = await StartAsync("consul");
+        using var outside = new Outside("consul", service.Port);
+        Dictionary<string, string> values = new() { ["10.0.0.8:8500"] = $"127.0.0.1:{service.Port}" };
+        var address = JsonSerializer.Deserialize<Dictionary<string, string>>(Recipe.Read("consul.json", values))![
+            "ConsulAddress"
+        ];
+        await using var host = await ApiHost.StartAsync(options => options with { ConsulAddress = address });
+        await AddAsync(host);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        await UntilAsync(outside, "mysql/master/shop", "127.0.0.1:3306");
+        await outside.DeleteAsync("mysql/master/shop");
+        await UntilAsync(outside, "mysql/master/shop", "127.0.0.1:3306");
+        var printed = await Shell.RunAsync("sh", ["-c", Recipe.Read("consul.sh", values)], ApiHost.Cancellation);
+        Assert.Equal("127.0.0.1:3306", printed.Trim());
+    }
+
     [Theory, InlineData("etcd"), InlineData("consul")]
     public async Task Keys_are_written_and_follow_a_failover(string kind)
     {

@@ -34,6 +34,9 @@ internal sealed class ProxySqlAdminServer : IAsyncDisposable
             );
         }
 
+        Run(
+            "CREATE TABLE stats_mysql_connection_pool (hostgroup INT, srv_host VARCHAR, srv_port INT, status VARCHAR, ConnUsed INT)"
+        );
         _server = new FakeServer(ServeAsync);
     }
 
@@ -65,7 +68,7 @@ internal sealed class ProxySqlAdminServer : IAsyncDisposable
     private string Show(string table)
     {
         var answer = Answer(
-            $"SELECT hostgroup_id || ':' || hostname || CASE weight WHEN 1 THEN '' ELSE '*' || weight END || CASE use_ssl WHEN 1 THEN '+ssl' ELSE '' END FROM {table} ORDER BY 1"
+            $"SELECT hostgroup_id || ':' || hostname || CASE weight WHEN 1 THEN '' ELSE '*' || weight END || CASE use_ssl WHEN 1 THEN '+ssl' ELSE '' END || CASE status WHEN 'ONLINE' THEN '' ELSE '-off' END FROM {table} ORDER BY 1"
         );
         return string.Join(' ', answer.Rows.Select(row => row[0]));
     }
@@ -92,7 +95,7 @@ internal sealed class ProxySqlAdminServer : IAsyncDisposable
         }
     }
 
-    private FakeAnswer Answer(string statement)
+    public FakeAnswer Answer(string statement)
     {
         lock (_lock)
         {

@@ -1,9 +1,13 @@
+using System.Text.Json;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Routing.ProxySql;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Configuration;
+using Ham4Db.Functions.Tests.Webhooks.Fixtures;
+using Ham4Db.Topologies.Routing;
 
 namespace Ham4Db.Functions.Tests.ServiceDiscovery;
 
@@ -36,6 +40,72 @@ public sealed class ProxySqlPublisherTests
         var changes = proxy.Changes.Count;
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
         Assert.Equal(changes, proxy.Changes.Count);
+    }
+
+    [Fact]
+    public async Task A_switchover_holds_until_transactions_end_and_announces_the_primary()
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        await using var receiver = await Receiver.StartAsync();
+        await using var host = await HostAsync(
+            proxy.Key,
+            new WebhookEndpoint
+            {
+                Name = "router",
+                Url = receiver.Url,
+                Events = ["primary-changed"],
+            }
+        );
+        var keys = await AddAsync(host);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        proxy.Answer("INSERT INTO stats_mysql_connection_pool VALUES (10, '127.0.0.1', 3306, 'ONLINE', 1)");
+        var switching = host.PostAsync(
+            "/api/v2/clusters/shop/takeover?wait=60",
+            """{"auto":true,"to":"127.0.0.2:3306","budgetMilliseconds":120000}"""
+        );
+        await UntilAsync(() => proxy.Runtime.StartsWith("10:127.0.0.1-off ", StringComparison.Ordinal));
+        Assert.Equal(
+            "127.0.0.1:3306",
+            (await host.GetAsync("/api/v2/clusters/shop/primary")).Raw.GetProperty("address").GetString()
+        );
+        Assert.False(host.Fleet[keys[0]].IsReadOnly);
+        Assert.DoesNotContain("-off", proxy.Disk, StringComparison.Ordinal);
+
+        proxy.Answer("DELETE FROM stats_mysql_connection_pool");
+        await switching;
+        await UntilAsync(() => proxy.Runtime.StartsWith("10:127.0.0.2 20:", StringComparison.Ordinal));
+        var told = await receiver.UntilAsync(2);
+        Assert.Equal(
+            [">127.0.0.1", "127.0.0.1>127.0.0.2"],
+            told.Select(one => $"{one.Data.GetProperty("failedHost")}>{one.Data.GetProperty("successorHost")}")
+        );
+    }
+
+    [Fact]
+    public async Task An_abandoned_hold_is_released_and_a_lagging_reader_returns_with_its_settings()
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        proxy.Add(20, "127.0.0.3", weight: 7);
+        await using var host = await HostAsync(proxy.Key);
+        var keys = await AddAsync(host);
+        host.Fleet[keys[2]].LagSeconds = 100;
+        await host.ProbeAsync();
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        Assert.Equal("10:127.0.0.1 20:127.0.0.2 20:127.0.0.3*7-off", proxy.Runtime);
+
+        await using var session = await Router
+            .All(host.Service<Ham4DbOptions>())[0]
+            .OpenAsync([], ApiHost.Cancellation);
+        await session.HoldAsync(ApiHost.Cancellation);
+        var id = (await host.Store.Routes.ListAsync(ApiHost.Cancellation))[0].ClusterId;
+        await host.Store.Routes.UpdateAsync(
+            id,
+            route => route with { Hold = TimeSpan.FromHours(1), Revision = route.Revision + 1 },
+            ApiHost.Cancellation
+        );
+        host.Fleet[keys[2]].LagSeconds = 0;
+        await host.ProbeAsync();
+        await UntilAsync(() => proxy.Runtime == "10:127.0.0.1 20:127.0.0.2 20:127.0.0.3*7");
     }
 
     [Fact]
@@ -125,24 +195,12 @@ public sealed class ProxySqlPublisherTests
 
     private static InstanceKey Key(string host) => new(DatabaseEngine.MySql, host, 3306);
 
-    private static Task<ApiHost> HostAsync(InstanceKey proxy) =>
-        ApiHost.StartAsync(options =>
-            options with
-            {
-                ProxySQLAdmins =
-                [
-                    new ProxySqlAdmin
-                    {
-                        Address = proxy.ToString(),
-                        User = "ham4db",
-                        Password = "secret",
-                        Clusters = ["alias=shop"],
-                        WriterHostgroup = 10,
-                        ReaderHostgroup = 20,
-                    },
-                ],
-            }
-        );
+    private static Task<ApiHost> HostAsync(InstanceKey proxy, params WebhookEndpoint[] webhooks)
+    {
+        var settings = Recipe.Read("proxysql.json", new Dictionary<string, string> { ["10.0.0.8:6032"] = $"{proxy}" });
+        var admins = JsonSerializer.Deserialize<Ham4DbOptions>(settings)!.ProxySQLAdmins;
+        return ApiHost.StartAsync(options => options with { ProxySQLAdmins = admins, Webhooks = webhooks });
+    }
 
     private static async Task UntilAsync(Func<bool> condition)
     {

@@ -17,6 +17,7 @@ internal static class ObjectListParser<T>
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         ReadCommentHandling = JsonCommentHandling.Skip,
         AllowTrailingCommas = true,
+        RespectNullableAnnotations = typeof(T).IsAssignableTo(typeof(RouterAdmin)),
     };
 
     private static readonly string Fields = string.Join(

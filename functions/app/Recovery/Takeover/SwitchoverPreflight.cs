@@ -5,6 +5,8 @@ using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Takeover;
 
@@ -14,6 +16,7 @@ public sealed class SwitchoverPreflight(
     AccessChecks access,
     ReplicationCredentialSource credentials,
     AgentDirectory agents,
+    FleetStore store,
     Ham4DbOptions options
 )
 {
@@ -48,6 +51,7 @@ public sealed class SwitchoverPreflight(
         };
         var logins = CheckAccountsAsync(topology, plan, cancellationToken);
         var (lines, findings) = await InspectAsync(plan, terms, cancellationToken);
+        lines.AddRange(await RouterFindings.BeforeSwitchoverAsync(store, options, plan, cancellationToken));
         terms = terms with { Preflight = [.. lines, .. await logins] };
         return SwitchoverRules.Complete(plan, topology, policy, terms, findings);
     }

@@ -81,6 +81,15 @@ internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Role
     private static Task AnswerAsync(HttpContext context, RoleCheck check, CancellationToken cancellationToken)
     {
         context.Response.Headers.CacheControl = "no-store";
+        if (check.IsCutOff)
+        {
+            return V2Problem.WriteAsync(
+                context,
+                ProblemKinds.Unavailable,
+                "This manager reaches neither the shared store nor the primary. Ask another one."
+            );
+        }
+
         return check.Instance is { } key
             ? context.Response.WriteAsJsonAsync(new RoleView(key, key.ToString()), V2Json.Options, cancellationToken)
             : V2Problem.WriteAsync(context, ProblemKinds.NotInRole, check.Problem);
