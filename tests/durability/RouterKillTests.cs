@@ -35,7 +35,7 @@ public sealed class RouterKillTests
             )
             .Distinct()
             .ToList();
-        Assert.Contains("write step hold-router ended", steps);
+        Assert.Contains("write step hold-router ended", changes);
         foreach (var label in steps.Prepend("write hold").Append("write end of hold"))
         {
             await UntilReleasedAsync();

@@ -158,8 +158,14 @@ public sealed class RouterHolds(
             error = RouterUpdater.Describe(router, exception);
         }
 
-        // If this process or the router stood still, the hold may have arrived after its release.
-        await ReleaseAsync(ticket, route => route.Hold is null);
-        await timeline.RecordAsync(ticket, Step, held.Primary, $"Hold {router.Name}.", error, started);
+        // Clients are waiting, so the switchover does not wait for the store.
+        _ = Task.Run(RecordAsync, CancellationToken.None);
+
+        async Task RecordAsync()
+        {
+            // If this process or the router stood still, the hold may have arrived after its release.
+            await ReleaseAsync(ticket, route => route.Hold is null);
+            await timeline.RecordAsync(ticket, Step, held.Primary, $"Hold {router.Name}.", error, started);
+        }
     }
 }

@@ -24,6 +24,9 @@ internal sealed class PgBouncerConsole(Stream stream) : IAsyncDisposable
         SaslFinal = 12,
     }
 
+    /// <summary>The last command was answered in full, so the connection can be used again.</summary>
+    public bool IsIdle { get; private set; }
+
     public static async Task<PgBouncerConsole> ConnectAsync(
         PgBouncerAdmin admin,
         CancellationToken cancellationToken
@@ -63,6 +66,7 @@ internal sealed class PgBouncerConsole(Stream stream) : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
+        IsIdle = false;
         await stream.WriteAsync(
             commands.SelectMany(command => Message('Q', Bytes(command + "\0"))).ToArray(),
             cancellationToken
@@ -91,6 +95,7 @@ internal sealed class PgBouncerConsole(Stream stream) : IAsyncDisposable
             }
         }
 
+        IsIdle = true;
         return error is null ? rows : throw new RouterException(error);
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Routing.PgBouncer;
@@ -5,14 +6,43 @@ namespace Ham4Db.Functions.Routing.PgBouncer;
 /// <summary>Pauses, repoints and resumes databases of a PgBouncer.</summary>
 internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole console) : IRouterSession
 {
+    // A SCRAM login blocks PgBouncer's only thread, so each configuration entry keeps one connection open.
+    private static readonly ConditionalWeakTable<PgBouncerAdmin, PgBouncerConsole> Idle = [];
+
     private List<Dictionary<string, string>> _databases = [];
 
     public static async Task<IRouterSession> OpenAsync(PgBouncerAdmin admin, CancellationToken cancellationToken)
     {
+        var isKept = Idle.Remove(admin, out var kept);
+        if (isKept)
+        {
+            try
+            {
+                return await OpenAsync(admin, kept!, cancellationToken);
+            }
+            catch (IOException)
+            {
+                // PgBouncer has restarted, or has closed the connection.
+            }
+        }
+
         var console = await PgBouncerConsole.ConnectAsync(admin, cancellationToken);
+        return await OpenAsync(admin, console, cancellationToken);
+    }
+
+    private static async Task<IRouterSession> OpenAsync(
+        PgBouncerAdmin admin,
+        PgBouncerConsole console,
+        CancellationToken cancellationToken
+    )
+    {
         try
         {
-            await console.LogInAsync(admin.User, admin.Password, cancellationToken);
+            if (!console.IsIdle)
+            {
+                await console.LogInAsync(admin.User, admin.Password, cancellationToken);
+            }
+
             var session = new PgBouncerSession(admin, console);
             await session.ReadAsync(cancellationToken);
             return session;
@@ -82,7 +112,11 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
         }
     }
 
-    public ValueTask DisposeAsync() => console.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        var isKept = console.IsIdle && Idle.TryAdd(admin, console);
+        return isKept ? ValueTask.CompletedTask : console.DisposeAsync();
+    }
 
     private static bool IsAt(Dictionary<string, string> database, InstanceKey server) =>
         string.Equals(database["host"], server.Host, StringComparison.OrdinalIgnoreCase)
