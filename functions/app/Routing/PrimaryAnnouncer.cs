@@ -25,11 +25,17 @@ public sealed class PrimaryAnnouncer(
     /// <summary>Records a promotion and starts announcing it. The recovery waits for nothing but the store.</summary>
     public async Task PromotedAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken)
     {
-        var deciding = decisions.PromoteAsync(ticket, plan, cancellationToken);
+        var deciding = DecideAsync();
         await Task.WhenAll(deciding, PromotionSequence.PublishAsync(store, plan, cancellationToken));
-        var route = (await deciding)!;
-        _ = routers.UpdateAllAsync(route, proven: plan.Candidate);
+        var route = await deciding;
         _ = Task.Run(() => TryAsync(ticket.ClusterId, () => AnnounceAsync(route)), CancellationToken.None);
+
+        async Task<ClusterRoute> DecideAsync()
+        {
+            var decided = (await decisions.PromoteAsync(ticket, plan, cancellationToken))!;
+            _ = routers.UpdateAllAsync(decided, proven: plan.Candidate);
+            return decided;
+        }
     }
 
     /// <summary>Records and announces a primary that probes found.</summary>

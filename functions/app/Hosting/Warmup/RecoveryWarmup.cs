@@ -35,6 +35,7 @@ public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider t
     private static readonly string[] Folders =
     [
         "Recovery",
+        "Routing",
         "Monitoring",
         "Clusters",
         "Planning",
@@ -67,6 +68,7 @@ public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider t
     [
         typeof(ClusterState),
         typeof(ClusterRecord),
+        typeof(ClusterRoute),
         typeof(ClusterMember),
         typeof(RecoveryStepRecord),
     ];
