@@ -12,6 +12,9 @@ public sealed record PostgreSqlEngineOptions
     /// <summary>Password of <see cref="User"/>.</summary>
     public string Password { get; init; } = "";
 
+    /// <summary>The configured replication role, which a reload can change; its name is empty if there is none.</summary>
+    public Func<Core.Ports.ReplicationCredentials> ReplicationAccount { get; init; } = () => new("", "");
+
     /// <summary>Database that the manager connects to; it touches nothing in it.</summary>
     public string Database { get; init; } = "postgres";
 

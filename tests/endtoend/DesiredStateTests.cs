@@ -21,6 +21,10 @@ public sealed class DesiredStateTests
         await using var fleet = await Fleet.StartAsync(ThreeServers, Quickly, Cancelled);
         await fleet.WaitForDesiredAsync("both replicas are in it", desired => desired.Members.Count == 2);
         var replica = fleet.Server(1);
+        // The uptime has whole seconds, which cannot tell two starts in quick succession apart.
+        await fleet.WaitForAsync("the servers have run for a while", async () =>
+            (await fleet.MembersAsync()).TrueForAll(member => member.Snapshot.UptimeSeconds >= 3)
+        );
         await replica.AddSettingsAsync(["rpl-semi-sync-slave-enabled=OFF"], Cancelled);
 
         await replica.RestartAsync(readOnly: false, Cancelled);

@@ -1,3 +1,4 @@
+using Ham4Db.Cli;
 using Ham4Db.Core.Health;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Topologies;
@@ -119,6 +120,51 @@ public sealed class SwitchoverTests
 
         await copying;
         Assert.Equal(4, await fleet.Server(0).QueryAsync<int>("SELECT COUNT(*) FROM ham4db_demo.plain", Cancelled));
+    }
+
+    [Fact]
+    public async Task The_command_tells_refused_degraded_and_succeeded_apart()
+    {
+        var servers = new TopologyOptions { Layout = TopologyLayout.ThreeNodes, SemiSync = false };
+        await using var fleet = await Fleet.StartAsync(
+            servers,
+            options => options with { InstancePollSeconds = 1 },
+            Cancelled
+        );
+        await fleet.Server(2).ExecuteAsync("STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 3600; START SLAVE", Cancelled);
+        await fleet.Server(0).ExecuteAsync(CreateTable, Cancelled);
+        await SwitchAsync(1, ExitCodes.Ok);
+        await fleet.WaitForAsync("the old primary has purged what the delayed replica needs", async () =>
+        {
+            await fleet
+                .Server(0)
+                .ExecuteAsync(
+                    "FLUSH LOCAL BINARY LOGS; DO SLEEP(1); PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY",
+                    Cancelled
+                );
+            return (await fleet.Server(0).QueryRowsAsync("SHOW BINARY LOGS", Cancelled)).Count == 1;
+        });
+
+        Assert.Contains("purged", await SwitchAsync(0, ExitCodes.Refused, "--dry-run"), StringComparison.Ordinal);
+        await SwitchAsync(0, ExitCodes.Refused);
+
+        await fleet.PostAsync($"instances/{fleet.Key(2)}/downtime", """{"reason":"rebuild"}""");
+        fleet.Server(2).Kill();
+        await SwitchAsync(0, ExitCodes.Degraded);
+
+        Task<string> SwitchAsync(int to, int expected, params string[] more) =>
+            Commands.RunAsync(
+                [
+                    "switchover",
+                    fleet.ClusterId,
+                    "--to",
+                    $"{fleet.Key(to)}",
+                    "--api",
+                    $"http://{fleet.Options.ListenAddress}",
+                    .. more,
+                ],
+                expected
+            );
     }
 
     private static async Task<Fleet> StartAsync(ServerFlavor flavor)

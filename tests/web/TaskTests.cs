@@ -22,7 +22,7 @@ public sealed class TaskTests(Chromium chromium)
         var page = visit.Page;
         await page.APIRequest.GetAsync($"/api/set-cluster-alias/{fleet.ClusterId}?alias=shop");
 
-        await InThreeClicksAsync("Planned takeover", "Hand the role over");
+        await InThreeClicksAsync("Planned takeover", "Hand the role over", hasPreflight: true);
         await fleet.WaitForAsync("all follow the new primary", async () =>
             (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled)).Count(m =>
                 m.Snapshot.Replication is { IsRunning: true }
@@ -60,12 +60,15 @@ public sealed class TaskTests(Chromium chromium)
         await Assertions.Expect(failover).ToHaveCountAsync(0);
         Assert.Equal([], visit.Problems);
 
-        async Task InThreeClicksAsync(string link, string button)
+        async Task InThreeClicksAsync(string link, string button, bool hasPreflight = false)
         {
             await visit.OpenAsync("");
             await ClickAsync(visit.Link("shop"));
             await ClickAsync(visit.Link(link));
             await Assertions.Expect(page.GetByLabel("Type shop")).ToBeFocusedAsync();
+            await Assertions
+                .Expect(page.Locator("[data-check=replication-login][data-status=pass]"))
+                .ToHaveCountAsync(hasPreflight ? 1 : 0);
             await page.Keyboard.TypeAsync("shop");
             await visit.PictureAsync("task-" + link.Split(' ')[0].ToLowerInvariant());
             await ClickAsync(visit.Button(button));

@@ -98,7 +98,7 @@ public static class FailoverReadiness
                 CheckTopic.Candidate,
                 CheckStatus.Fail,
                 barrier,
-                $"SET GLOBAL {candidate.WriteBarrier} = OFF;",
+                candidate.Key.Engine == DatabaseEngine.MySql ? $"SET GLOBAL {candidate.WriteBarrier} = OFF;" : "",
                 candidate.Key
             );
         }

@@ -161,6 +161,7 @@ public static class HealthVerdict
                         or DifferenceKind.NotAcknowledging
                         or DifferenceKind.WaitsForReplicas
                         or DifferenceKind.FormerSource
+                        or DifferenceKind.Credentials
             )
             .Where(difference => !MemberHealth.IsExcused(facts.Topology.Members[difference.Instance]))
             .DistinctBy(difference => difference.Kind)
@@ -256,6 +257,11 @@ public static class HealthVerdict
             );
         }
 
+        if (FindWeakness(facts) is { } weakness)
+        {
+            yield return new(HealthCode.WeakCandidate, HealthState.AtRisk, weakness, check);
+        }
+
         if (
             facts.FailedChecks.FirstOrDefault(line =>
                 line.Topic != CheckTopic.Router && !RefusesClients(line, primary)
@@ -265,5 +271,22 @@ public static class HealthVerdict
         {
             yield return new(HealthCode.CheckFailed, HealthState.AtRisk, failed.Description, check);
         }
+    }
+
+    // A failover has not worked if the successor lacks tables, or can never have the cluster's durability.
+    private static string? FindWeakness(HealthFacts facts)
+    {
+        var topology = facts.Topology;
+        if (facts.Candidate is not { } key || topology.Members.GetValueOrDefault(key) is not { } candidate)
+        {
+            return null;
+        }
+
+        if (candidate.Snapshot.Replication is { HasFilters: true })
+        {
+            return $"A failover would promote {key}, which lacks the rows that its replication filters leave out.";
+        }
+
+        return topology.Desired.Durability.Acknowledgers > 0 ? CommitForecast.WhyNeverWaits(candidate.Snapshot) : null;
     }
 }

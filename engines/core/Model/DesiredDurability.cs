@@ -27,6 +27,9 @@ public sealed record DesiredDurability : StoredRecord
     /// <summary>An operator has set <see cref="Acknowledgers"/>, and the primary does not have that setting yet.</summary>
     public bool IsRequested { get; init; }
 
+    /// <summary>An operator chose <see cref="Acknowledgers"/>, so a higher number from an old configuration file is drift.</summary>
+    public bool IsChosen { get; init; }
+
     /// <summary>Whether the durability has been in force on a primary since its last start.</summary>
     public bool IsConfirmedOn(ClusterMember primary) =>
         ConfirmedOn == primary.Key && ConfirmedAtRestart == primary.Restarts;

@@ -15,6 +15,9 @@ public sealed record DesiredMember : StoredRecord
     /// <summary>It is read-only.</summary>
     public bool IsReadOnly { get; init; }
 
+    /// <summary>It is read-only for privileged accounts too.</summary>
+    public bool IsSuperReadOnly { get; init; }
+
     /// <summary>The replica side of semi-synchronous replication is enabled.</summary>
     public bool Acknowledges { get; init; }
 

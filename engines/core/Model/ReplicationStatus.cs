@@ -69,6 +69,15 @@ public sealed record ReplicationStatus
     /// <summary>Whether any replication filter is set.</summary>
     public bool HasFilters { get; init; }
 
+    /// <summary>SQL cannot change the source of this standby, so it can be neither repointed nor promoted.</summary>
+    public bool IsSourceFixed { get; init; }
+
+    /// <summary>recovery_target_timeline keeps this standby from following a new primary.</summary>
+    public bool IsTimelineFixed { get; init; }
+
+    /// <summary>This standby uses the configured replication role with a different password.</summary>
+    public bool HasOtherPassword { get; init; }
+
     /// <summary>Whether TLS towards the source is on.</summary>
     public bool UsesTls { get; init; }
 

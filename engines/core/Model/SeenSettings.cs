@@ -5,4 +5,8 @@ namespace Ham4Db.Core.Model;
 /// <param name="IsReadOnly">It was read-only.</param>
 /// <param name="Acknowledges">The replica side of semi-synchronous replication was enabled.</param>
 /// <param name="WaitsForReplicas">The source side of semi-synchronous replication was enabled.</param>
-public sealed record SeenSettings(int Restarts, bool IsReadOnly, bool Acknowledges, bool WaitsForReplicas);
+public sealed record SeenSettings(int Restarts, bool IsReadOnly, bool Acknowledges, bool WaitsForReplicas)
+{
+    /// <summary>It was read-only for privileged accounts too.</summary>
+    public bool IsSuperReadOnly { get; init; }
+}

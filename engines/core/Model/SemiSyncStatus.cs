@@ -57,6 +57,9 @@ public sealed record SemiSyncStatus
     /// <summary>synchronous_standby_names of a PostgreSQL primary; empty elsewhere.</summary>
     public string SynchronousStandbyNames { get; init; } = "";
 
+    /// <summary>synchronous_standby_names if SQL cannot change it, as on the command line; otherwise null.</summary>
+    public string? FixedStandbyNames { get; init; }
+
     /// <summary>The number of acknowledgements that the settings ask for; 0 if the source side is off.</summary>
     public int CountRequired() => SourceEnabled ? Math.Max(1, WaitForReplicaCount) : 0;
 }

@@ -17,6 +17,11 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
     internal static CommitForecast? Of(CandidateAssessment candidate)
     {
         var (context, key, settings) = (candidate.Context, candidate.Key, candidate.Member.Snapshot.SemiSync);
+        if (FixedNamesOf(candidate.Member.Snapshot) is { Count: > 0 } list && !settings.SkipsStandbys)
+        {
+            return OfFixedList(candidate, list.Count);
+        }
+
         if (!context.UsesSemiSync)
         {
             return OfLeftoverSetting(candidate);
@@ -24,24 +29,17 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
 
         var needed = Math.Max(1, context.SemiSyncWaitCountFor(candidate.Member) ?? settings.WaitForReplicaCount);
         var available = CountAvailable(candidate);
-        if (settings.SkipsStandbys)
+        if (WhyNeverWaits(candidate.Member.Snapshot) is { } reason)
         {
-            return new(
-                needed,
-                available,
-                CommitOutcome.TimesOut,
-                $"synchronous_commit on {key} does not wait for standbys."
-            );
+            return new(needed, available, CommitOutcome.TimesOut, reason);
         }
 
         if (available >= needed)
         {
-            var enough = $"Enough replicas would acknowledge the commits of {key}.";
-            return new(needed, available, CommitOutcome.Acknowledged, enough);
+            return Enough(key, needed, available);
         }
 
-        var shortfall =
-            $"Commits on {key} would wait for {needed} of its replicas, and {available} could acknowledge them.";
+        var shortfall = DescribeShortfall(key, needed, available);
         if (DurabilityDifference.MayDegrade(context.Topology, context.Policy))
         {
             var degraded = "The policy is to degrade: they do not wait until enough replicas are back.";
@@ -62,6 +60,39 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
         return new(needed, available, CommitOutcome.Blocked, $"{shortfall} {blocked}");
     }
 
+    /// <summary>Why a server's commits cannot be made to wait for replicas, as a sentence; null if they can.</summary>
+    internal static string? WhyNeverWaits(InstanceSnapshot server) =>
+        server.SemiSync switch
+        {
+            { SkipsStandbys: true } => $"synchronous_commit on {server.Key} does not wait for standbys.",
+            { FixedStandbyNames: "" } => DescribeFixedList(server.Key),
+            { IsAvailable: false, WaitForReplicaCount: 0 } =>
+                $"{server.Key} has no semi-synchronous source plugin loaded.",
+            _ => null,
+        };
+
+    /// <summary>Says that a server's list of synchronous standbys is beyond the manager's control.</summary>
+    internal static string DescribeFixedList(InstanceKey key) =>
+        $"ALTER SYSTEM cannot change synchronous_standby_names on {key}.";
+
+    private static StandbyNames? FixedNamesOf(InstanceSnapshot server) =>
+        server.SemiSync.FixedStandbyNames is { } names ? StandbyNames.Parse(names) : null;
+
+    private static CommitForecast OfFixedList(CandidateAssessment candidate, int needed)
+    {
+        var (key, available) = (candidate.Key, CountAvailable(candidate));
+        var blocked = $"{DescribeShortfall(key, needed, available)} {DescribeFixedList(key)}";
+        return available >= needed
+            ? Enough(key, needed, available)
+            : new(needed, available, CommitOutcome.Blocked, blocked);
+    }
+
+    private static CommitForecast Enough(InstanceKey key, int needed, int available) =>
+        new(needed, available, CommitOutcome.Acknowledged, $"Enough replicas would acknowledge the commits of {key}.");
+
+    private static string DescribeShortfall(InstanceKey key, int needed, int available) =>
+        $"Commits on {key} would wait for {needed} of its replicas, and {available} could acknowledge them.";
+
     // A setting that has no effect on a replica would block the commits of an asynchronous cluster after its promotion.
     private static CommitForecast? OfLeftoverSetting(CandidateAssessment candidate)
     {
@@ -73,7 +104,7 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
             DatabaseEngine.MySql => settings.SourceEnabled && CountAvailable(candidate) < settings.CountRequired(),
             _ => false,
         };
-        if (!isLeftover || old.IsUnseen || old.RanUnseen)
+        if (!isLeftover || settings.FixedStandbyNames is not null || old.IsUnseen || old.RanUnseen)
         {
             return null;
         }
@@ -91,10 +122,14 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
             context.Kind == RecoveryKind.PlannedTakeover
             && !context.Policy.OldPrimaryStaysPrimary
             && ReplicationCompatibility.CanReplicateFrom(context.Old, candidate.Member, context.Policy).Can;
+        var list = FixedNamesOf(candidate.Member.Snapshot);
         var replicas = candidate
             .Followers.Concat(context.Topology.ReplicasOf(candidate.Key))
             .Where(member => member.Key != context.Old.Key && member.IsLastCheckValid)
-            .Where(member => member.Snapshot.Replication?.ReceiverErrorNumber != AccessDenied)
+            .Where(member =>
+                member.Snapshot.Replication is not ({ ReceiverErrorNumber: AccessDenied } or { IsTimelineFixed: true })
+            )
+            .Where(member => list is null || list.Includes(member.Snapshot.SemiSync.StandbyName))
             .Where(member => AcknowledgingReplicas.IsWilling(member) && !AcknowledgingReplicas.HoldsBackReplay(member))
             .DistinctBy(IdentityOf);
         return replicas.Count() + (oldFollows ? 1 : 0);

@@ -47,6 +47,9 @@ public sealed record RecoveryPolicy
     /// <summary>An account of replication is configured, so that it need not be read from an instance.</summary>
     public bool HasReplicationCredentials { get; init; }
 
+    /// <summary>Making a MySQL server read-only also sets super_read_only.</summary>
+    public bool UsesSuperReadOnly { get; init; } = true;
+
     /// <summary>Check that replication filters of source and replica agree.</summary>
     public bool VerifyReplicationFilters { get; init; }
 

@@ -30,4 +30,14 @@ public partial interface IInstanceSession
     /// <remarks>With <paramref name="isStrict"/>, it prefers certainty to a short write stop.</remarks>
     Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken) =>
         Task.CompletedTask;
+
+    /// <summary>How the server archives its log; null if the engine has no archive.</summary>
+    Task<ArchiveUse?> ReadArchiveUseAsync(CancellationToken cancellationToken) => Task.FromResult<ArchiveUse?>(null);
+
+    /// <summary>
+    /// Keeps the server from reading its archive until it is on the new primary's timeline, for at most
+    /// <paramref name="duration"/>. It does nothing if the manager lacks the privilege.
+    /// </summary>
+    Task BypassArchiveAsync(TimeSpan duration, bool isCandidate, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 }

@@ -55,7 +55,7 @@ public static class DesiredStateLearner
         var enlisted = needsMore ? direct.Select(entry => entry.Key).ToHashSet() : [];
         return desired with
         {
-            Durability = durability with { Acknowledgers = count, IsRequested = true },
+            Durability = durability with { Acknowledgers = count, IsRequested = true, IsChosen = true },
             Members =
             [
                 .. desired.Members.Select(entry =>
@@ -92,7 +92,8 @@ public static class DesiredStateLearner
             desired = desired with { ConfirmedAtRestart = null };
         }
 
-        var isAdopted = !desired.IsRequested && (observed > desired.Acknowledgers || desired.IsConfirmedOn(primary));
+        var isRaised = observed > desired.Acknowledgers && !desired.IsChosen;
+        var isAdopted = !desired.IsRequested && (isRaised || desired.IsConfirmedOn(primary));
         if (observed != desired.Acknowledgers && !isAdopted)
         {
             return desired;
@@ -105,7 +106,13 @@ public static class DesiredStateLearner
         }
 
         var safety = observed > 0 ? SemiSyncSafety.Of(primary.Snapshot) : null;
-        desired = desired with { Acknowledgers = observed, Safety = safety, IsRequested = false };
+        desired = desired with
+        {
+            Acknowledgers = observed,
+            Safety = safety,
+            IsRequested = false,
+            IsChosen = desired.IsChosen && observed == desired.Acknowledgers,
+        };
         var isInForce = Math.Min(available, settings.ConnectedReplicas) >= observed;
         if (!isInForce)
         {
@@ -154,12 +161,16 @@ public static class DesiredStateLearner
             member.Snapshot.IsReadOnly,
             semiSync.ReplicaEnabled,
             semiSync.SourceEnabled
-        );
+        )
+        {
+            IsSuperReadOnly = member.Snapshot.IsSuperReadOnly,
+        };
         var isNew = entry.Source is null || member.Key.Engine != DatabaseEngine.MySql;
         var before = entry.Seen?.Restarts == now.Restarts ? entry.Seen : now;
         return entry with
         {
             IsReadOnly = Choose(entry.IsReadOnly, before.IsReadOnly, now.IsReadOnly, safe: true),
+            IsSuperReadOnly = Choose(entry.IsSuperReadOnly, before.IsSuperReadOnly, now.IsSuperReadOnly, safe: true),
             Acknowledges = Choose(entry.Acknowledges, before.Acknowledges, now.Acknowledges, safe: true),
             WaitsForReplicas = Choose(
                 entry.WaitsForReplicas,

@@ -22,7 +22,7 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
         var mayDegrade = MayDegrade(topology, policy);
         var description = $"Commits on {key} wait for {observed} of its replicas, and the desired state is {wanted}.";
 
-        if (observed > wanted && desired.IsRequested)
+        if (observed > wanted && (desired.IsRequested || desired.IsChosen))
         {
             return Repair(DifferenceKind.Durability, wanted, "");
         }
@@ -69,8 +69,15 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
         };
         return Repair(DifferenceKind.Durability, count, obstacle);
 
-        DurabilityDifference Repair(DifferenceKind kind, int target, string reason) =>
-            new(new Difference(key, kind, description, reason), target, NamesFor(primary, desired, replicas, target));
+        DurabilityDifference Repair(DifferenceKind kind, int target, string reason)
+        {
+            var cause = settings.FixedStandbyNames is null ? reason : CommitForecast.DescribeFixedList(key);
+            return new(
+                new Difference(key, kind, description, cause),
+                target,
+                NamesFor(primary, desired, replicas, target)
+            );
+        }
     }
 
     /// <summary>Whether commits may stop waiting while too few replicas can acknowledge them.</summary>

@@ -41,7 +41,7 @@ internal static partial class MemberDifferences
             yield break;
         }
 
-        foreach (var difference in OfSettings(entry, member.Snapshot))
+        foreach (var difference in OfSettings(entry, member.Snapshot, policy))
         {
             yield return difference;
         }
@@ -67,15 +67,39 @@ internal static partial class MemberDifferences
         {
             yield return new(key, DifferenceKind.Credentials, $"{channel.Source} refuses the login of {key}.");
         }
+
+        if (channel.HasOtherPassword)
+        {
+            yield return new(
+                key,
+                DifferenceKind.Credentials,
+                $"The password in primary_conninfo of {key} differs from PostgreSQLReplicationPassword."
+            );
+        }
     }
 
-    private static IEnumerable<Difference> OfSettings(DesiredMember entry, InstanceSnapshot snapshot)
+    private static IEnumerable<Difference> OfSettings(
+        DesiredMember entry,
+        InstanceSnapshot snapshot,
+        RecoveryPolicy policy
+    )
     {
         var key = snapshot.Key;
 
         if (entry.IsReadOnly && !snapshot.IsReadOnly)
         {
             yield return new(key, DifferenceKind.Writable, $"The replica {key} is writable.");
+        }
+        else if (entry is { IsReadOnly: true, IsSuperReadOnly: true } && !snapshot.IsSuperReadOnly)
+        {
+            var isManaged = policy.UsesSuperReadOnly && snapshot.Flavor != ServerFlavor.MariaDb;
+            var obstacle = isManaged ? "" : $"Ham4Db sets only read_only on {key}.";
+            yield return new(
+                key,
+                DifferenceKind.Writable,
+                $"Privileged accounts can write on the replica {key}.",
+                obstacle
+            );
         }
 
         if (!entry.WaitsForReplicas && snapshot.SemiSync.SourceEnabled)

@@ -16,6 +16,9 @@ internal sealed class InstanceMemory
     private (long Own, long Borrowed) _number;
     private int _isFinishing;
 
+    /// <summary>Rises when this process changes whether the server's commits wait. A probe that did not know would queue behind them.</summary>
+    public int FactsVersion { get; set; }
+
     /// <summary>The server has still to forget its source.</summary>
     public bool MustForgetSource { get; set; }
 

@@ -47,8 +47,10 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
                 cancellationToken
             );
         }
+        var version = memory.FactsVersion;
         var isLearning =
             connection.Facts is null
+            || connection.Facts.Version != version
             || (timeProvider.GetUtcNow() - connection.Facts.LearnedAt).Duration() >= ServerFacts.Lifetime;
         var first = await AskFirstAsync(connection, key, isLearning, Left, cancellationToken)
             ?? await AskFirstAsync(connection, key, isLearning = true, Left, cancellationToken)
@@ -57,7 +59,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
             );
         if (isLearning)
         {
-            connection.Facts = Learn(first.Values);
+            connection.Facts = Learn(first.Values) with { Version = version };
         }
 
         var second = new SecondRound(options, key, memory, logger);

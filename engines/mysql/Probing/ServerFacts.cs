@@ -14,6 +14,9 @@ internal sealed record ServerFacts
     /// <summary>When they were learned.</summary>
     public required DateTimeOffset LearnedAt { get; init; }
 
+    /// <summary>The <see cref="InstanceMemory.FactsVersion"/> at that time.</summary>
+    public int Version { get; init; }
+
     /// <summary>Which of <see cref="ProbeStatements.OptionalVariables"/> the server has.</summary>
     public IReadOnlyList<string> Variables { get; init; } = [];
 

@@ -9,8 +9,11 @@ namespace Ham4Db.Engines.MySql.Sessions;
 internal sealed partial class MySqlSession
 {
     /// <inheritdoc/>
-    public Task SetSemiSyncSourceAsync(bool enabled, CancellationToken cancellationToken) =>
-        SwitchAsync(SemiSyncSwitch.Source, enabled, cancellationToken);
+    public async Task SetSemiSyncSourceAsync(bool enabled, CancellationToken cancellationToken)
+    {
+        await SwitchAsync(SemiSyncSwitch.Source, enabled, cancellationToken);
+        memory.FactsVersion++;
+    }
 
     /// <inheritdoc/>
     public async Task SetSemiSyncWaitCountAsync(int count, CancellationToken cancellationToken)

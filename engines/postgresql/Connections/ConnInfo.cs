@@ -1,5 +1,6 @@
 using System.Globalization;
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Ports;
 using Ham4Db.Engines.PostgreSql.Slots;
 using Ham4Db.OpenGaussAgent.Parsing;
 
@@ -66,6 +67,10 @@ internal sealed class ConnInfo
 
     /// <summary>Reads a text; one that is malformed gives what could be read of it.</summary>
     public static ConnInfo Parse(string text) => new(ConnInfoParser.Parse(text));
+
+    /// <summary>Whether these settings name the account's role with a different password.</summary>
+    public bool HasOtherPassword(ReplicationCredentials account) =>
+        User == account.User && Password.Length > 0 && account.Password.Length > 0 && Password != account.Password;
 
     /// <summary>Whether the source is a server that pg_stat_wal_receiver shows, by its address or its name.</summary>
     public bool Names(InstanceKey sender) =>

@@ -14,6 +14,7 @@ internal sealed class InstanceMemory
     > _histories = new();
 
     private Beginning? _beginning;
+    private CommandLine? _commandLine;
 
     /// <summary>The name under which the server shows itself at a source; empty where it was not seen yet.</summary>
     public string StandbyName { get; private set; } = "";
@@ -81,4 +82,23 @@ internal sealed class InstanceMemory
     /// <summary>Remembers the history of a timeline.</summary>
     public void Remember(string system, uint timeline, IReadOnlyList<(uint Timeline, ulong End)> history) =>
         _histories[(system, timeline)] = history;
+
+    /// <summary>The names of the settings on the command line. They are read once per start, because pg_settings is slow.</summary>
+    public async ValueTask<IReadOnlyList<string>> ReadCommandLineAsync(
+        ServerFacts facts,
+        Func<string, Task<IReadOnlyList<string?[]>>> ask
+    )
+    {
+        var known = _commandLine;
+        if (known is null || known.StartedAt != facts.StartedAt)
+        {
+            var rows = await ask(ProbeStatements.CommandLine);
+            known = new CommandLine(facts.StartedAt, [.. rows.Select(row => row[0]!)]);
+            _commandLine = known;
+        }
+
+        return known.Settings;
+    }
+
+    private sealed record CommandLine(DateTimeOffset? StartedAt, IReadOnlyList<string> Settings);
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.PostgreSql.Connections;
+using Ham4Db.Engines.PostgreSql.Sessions;
 using Npgsql;
 
 namespace Ham4Db.Engines.PostgreSql.Probing;
@@ -44,18 +45,26 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
             memory.See(facts, isStreaming: receiver is ["streaming", ..], slots);
             var timeline = await FindTimelineAsync(facts, receiver, connection, timeout, cancellationToken);
             var history = await ReadHistoryAsync(facts, timeline, connection, memory, timeout, cancellationToken);
+            var commandLine = await memory.ReadCommandLineAsync(facts, sql =>
+                connection.AskAsync(sql, timeout, cancellationToken)
+            );
+            await RemoveSpentBypassAsync(facts, history, connection, timeout, cancellationToken);
             var risks = new SettingRisks(
                 answers[4].ToDictionary(s => s[0]!, s => s[1]),
                 senders,
                 slots,
-                [.. answers[5].Select(w => w[0]!)]
+                [.. answers[5].Select(w => w[0]!)],
+                commandLine
             );
-            return new SnapshotBuilder(options, key, facts, memory.BeginningOf(facts), receiver, senders).Build(
-                timeline,
-                history,
-                seenAt,
-                Stopwatch.GetElapsedTime(started)
-            ) with
+            return new SnapshotBuilder(
+                options,
+                key,
+                facts,
+                memory.BeginningOf(facts),
+                receiver,
+                senders,
+                commandLine
+            ).Build(timeline, history, seenAt, Stopwatch.GetElapsedTime(started)) with
             {
                 Risks = risks.Find(),
                 OtherManager = answers[6][0][0] ?? "",
@@ -65,6 +74,37 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
         catch (PostgresException exception)
         {
             throw FailureClassifier.Unreachable(key, exception, timeout);
+        }
+    }
+
+    // Whichever manager probes next does this, so that it also happens after the one that set the bypass has died.
+    private static async Task RemoveSpentBypassAsync(
+        ServerFacts facts,
+        IReadOnlyList<(uint Timeline, ulong End)>? history,
+        ServerConnection connection,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        if (ArchiveBypass.Parse(facts.RestoreCommand) is not { } bypass)
+        {
+            return;
+        }
+
+        var position = facts.IsInRecovery ? facts.Replayed : facts.Flushed;
+        var hasPassedFork = history?.Any(left => left.Timeline == bypass.Timeline && position > left.End) == true;
+        if (!hasPassedFork && facts.UnixTime < bypass.Expires)
+        {
+            return;
+        }
+
+        try
+        {
+            await bypass.RemoveAsync(connection, timeout, cancellationToken);
+        }
+        catch (PostgresException)
+        {
+            // The bypass expires anyway, and a refusal must not make the server look unreachable.
         }
     }
 

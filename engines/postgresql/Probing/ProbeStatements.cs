@@ -35,7 +35,8 @@ internal static class ProbeStatements
             FROM pg_control_recovery(), {StandbyLimits} name
             WHERE min_recovery_end_lsn > pg_last_wal_replay_lsn()) END,
           (SELECT min(backend_xid::text::bigint)::text FROM pg_stat_activity WHERE wait_event = 'SyncRep'),
-          (SELECT string_agg(name || '=' || current_setting(name), ',') FROM {StandbyLimits} name)
+          (SELECT string_agg(name || '=' || current_setting(name), ',') FROM {StandbyLimits} name),
+          current_setting('recovery_target_timeline'), current_setting('allow_alter_system', true)
         FROM pg_control_checkpoint()
         """;
 
@@ -53,14 +54,14 @@ internal static class ProbeStatements
     /// pg_receivewal, pg_basebackup and their like do not. Who does not tell what is on disk acknowledges nothing.
     /// </summary>
     public const string Senders = """
-        SELECT application_name, host(client_addr), state, CASE WHEN flush_lsn IS NOT NULL THEN sync_state END, (replay_lsn IS NOT NULL AND state <> 'backup' AND slot_type IS DISTINCT FROM 'logical')::text, slot_name, slot_type
+        SELECT application_name, host(client_addr), state, CASE WHEN flush_lsn IS NOT NULL THEN sync_state END, (replay_lsn IS NOT NULL AND state <> 'backup' AND slot_type IS DISTINCT FROM 'logical')::text, slot_name, slot_type, sent_lsn::text
         FROM pg_stat_replication LEFT JOIN pg_replication_slots ON active_pid = pid
         """;
 
     /// <summary>Settings that <see cref="SettingRisks"/> looks at, by name; null for one that the version does not have.</summary>
     public const string Settings = """
         SELECT name, current_setting(name, true) FROM unnest('{fsync,full_page_writes,synchronous_commit,synchronous_standby_names,wal_log_hints,data_checksums,wal_keep_size,
-          archive_mode,max_wal_senders,max_replication_slots,max_slot_wal_keep_size,allow_alter_system,default_transaction_read_only}'::text[]) name
+          archive_mode,max_wal_senders,max_replication_slots,max_slot_wal_keep_size,allow_alter_system,default_transaction_read_only,recovery_target_timeline}'::text[]) name
         """;
 
     /// <summary>Accounts and databases whose own setting outdoes the server's, so that they write on one that was made read-only.</summary>
@@ -96,6 +97,9 @@ internal static class ProbeStatements
           WHEN (SELECT bool_or(name = 'cluster_name' AND source = 'command line') AND bool_or(sourcefile LIKE '%/postgresql.base.conf') FROM pg_settings) THEN 'Patroni'
         END
         """;
+
+    /// <summary>The settings on the server's command line, which overrides ALTER SYSTEM.</summary>
+    public const string CommandLine = "SELECT name FROM pg_settings WHERE source = 'command line'";
 
     /// <summary>The newest segment of each timeline that the server holds.</summary>
     public const string Segments =

@@ -1,3 +1,5 @@
+using Ham4Db.Core.Gtid;
+
 namespace Ham4Db.Engines.PostgreSql.Probing;
 
 /// <summary>Somebody who receives from a server: a row of <see cref="ProbeStatements.Senders"/>.</summary>
@@ -15,6 +17,9 @@ internal sealed record Sender(string Name, string Host, bool IsStreaming, bool I
     /// <summary>It receives the physical log, and not decoded changes or a base backup.</summary>
     public bool IsPhysical { get; private init; }
 
+    /// <summary>The WAL position up to which it has been served.</summary>
+    public ulong Sent { get; private init; }
+
     /// <summary>Reads a row.</summary>
     public static Sender Of(string?[] row) =>
         new(
@@ -26,6 +31,7 @@ internal sealed record Sender(string Name, string Host, bool IsStreaming, bool I
             row[5] ?? ""
         )
         {
+            Sent = WalSet.PositionOf(row[7]),
             IsHidden = row[2] is null,
             IsPhysical = row[2] != "backup" && row[6] != "logical",
         };

@@ -87,6 +87,10 @@ internal sealed class ServerFacts(string?[] row, InstanceKey? lastSender = null)
             .Select(setting => setting.Split('='))
             .ToDictionary(pair => pair[0], pair => int.Parse(pair[1], CultureInfo.InvariantCulture));
 
+    public bool FollowsLatestTimeline => Text(34) == "latest";
+
+    public bool AllowsAlterSystem => Text(35) != "off";
+
     public string ClusterName => Text(18);
 
     /// <summary>The name under which it shows itself at a source.</summary>
@@ -98,7 +102,12 @@ internal sealed class ServerFacts(string?[] row, InstanceKey? lastSender = null)
     public long SegmentSize => Number(19) ?? (16 << 20);
 
     /// <summary>Whether a standby also takes its log from an archive, which goes on when its receiver is stopped.</summary>
-    public bool HasArchive => Text(20).Length > 0;
+    public bool HasArchive => RestoreCommand.Length > 0;
+
+    public string RestoreCommand => Text(20);
+
+    /// <summary>The server's clock.</summary>
+    public long UnixTime => (StartedAt?.ToUnixTimeSeconds() ?? 0) + UptimeSeconds;
 
     /// <summary>The number after the newest transaction whose end a standby has replayed.</summary>
     public long? ReplayedXid => Number(21);

@@ -8,13 +8,22 @@ namespace Ham4Db.Engines.PostgreSql.Probing;
 /// <param name="senders">Who receives from the server.</param>
 /// <param name="slots">Its replication slots.</param>
 /// <param name="writers">Accounts and databases that a read-only server does not keep from writing.</param>
+/// <param name="commandLine">The names of the settings on its command line.</param>
 internal sealed class SettingRisks(
     IReadOnlyDictionary<string, string?> settings,
     IReadOnlyList<Sender> senders,
     IReadOnlyList<SlotFacts> slots,
-    IReadOnlyList<string> writers
+    IReadOnlyList<string> writers,
+    IReadOnlyList<string> commandLine
 )
 {
+    private static readonly string[] Managed =
+    [
+        "primary_conninfo",
+        "synchronous_standby_names",
+        "default_transaction_read_only",
+    ];
+
     /// <summary>Those that the server has.</summary>
     public IReadOnlyList<SettingRisk> Find()
     {
@@ -94,6 +103,20 @@ internal sealed class SettingRisks(
                 writers.Count > 0,
                 $"It is off for {string.Join(", ", writers)} whatever the server's is: these write on a primary that has lost its role, and the rows are lost.",
                 "ALTER ROLE … RESET default_transaction_read_only"
+            ),
+            (
+                "recovery_target_timeline",
+                !Is("recovery_target_timeline", "latest"),
+                "As a standby, this server cannot follow a new primary.",
+                "recovery_target_timeline=latest"
+            ),
+            .. Managed.Select(name =>
+                (
+                    name,
+                    commandLine.Contains(name),
+                    "The command line sets it, so Ham4Db cannot change it.",
+                    "the same value in postgresql.conf"
+                )
             ),
         ];
         return

@@ -12,7 +12,8 @@ internal sealed class SnapshotBuilder(
     ServerFacts facts,
     Beginning? beginning,
     string?[]? receiver,
-    IReadOnlyList<Sender> senders
+    IReadOnlyList<Sender> senders,
+    IReadOnlyList<string> commandLine
 )
 {
     private static readonly TimeSpan PatternTimeout = TimeSpan.FromMilliseconds(100);
@@ -45,9 +46,7 @@ internal sealed class SnapshotBuilder(
             StartedAt = facts.StartedAt,
             UptimeSeconds = facts.UptimeSeconds,
             IsReadOnly = facts.IsInRecovery || facts.IsDefaultReadOnly,
-            WriteBarrier = facts is { AreCommitsBlocked: true, IsInRecovery: false, IsDefaultReadOnly: false }
-                ? "The fence in synchronous_standby_names"
-                : "",
+            WriteBarrier = WriteBarrier(),
             IsSuperReadOnly = facts.IsInRecovery,
             LogBin = true,
             LogReplicaUpdates = true,
@@ -59,7 +58,7 @@ internal sealed class SnapshotBuilder(
             Replication = replication,
             Replicas = Replicas(),
             ReplicationClients = Clients(),
-            SemiSync = SemiSync(),
+            SemiSync = SemiSync(timelineStart: history is [.., var last] ? last.End : 0),
             XidMark = Mark(),
             StandbyLimits = facts.StandbyLimits,
             StartPosition = beginning is null
@@ -74,6 +73,18 @@ internal sealed class SnapshotBuilder(
             ProbeDuration = duration,
         };
     }
+
+    private bool IsFixed(string setting) => !facts.AllowsAlterSystem || commandLine.Contains(setting);
+
+    private string WriteBarrier() =>
+        facts switch
+        {
+            { AreCommitsBlocked: true, IsInRecovery: false, IsDefaultReadOnly: false } =>
+                "The fence in synchronous_standby_names",
+            { IsDefaultReadOnly: true } when IsFixed("default_transaction_read_only") =>
+                "default_transaction_read_only",
+            _ => "",
+        };
 
     private XidMark? Mark() =>
         facts switch
@@ -108,6 +119,9 @@ internal sealed class SnapshotBuilder(
                     ? ""
                     : $"error connecting to {source.Source}: the WAL receiver is not streaming; {cause}",
             ApplierError = facts.ReplayError,
+            IsSourceFixed = IsFixed("primary_conninfo"),
+            IsTimelineFixed = !facts.FollowsLatestTimeline,
+            HasOtherPassword = source.HasOtherPassword(options.ReplicationAccount()),
             UsesArchive = facts.HasArchive,
             RetrievedGtidSet = received,
             UsesWal = true,
@@ -160,7 +174,7 @@ internal sealed class SnapshotBuilder(
             ? address
             : null;
 
-    private SemiSyncStatus SemiSync()
+    private SemiSyncStatus SemiSync(ulong timelineStart)
     {
         var waits = _waited.Count > 0 && facts.SynchronousCommit is not ("off" or "local");
         return new SemiSyncStatus
@@ -172,7 +186,11 @@ internal sealed class SnapshotBuilder(
             ReplicaEnabled = facts.IsInRecovery,
             ReplicaActive = facts.IsInRecovery && receiver is ["streaming", ..],
             WaitForReplicaCount = _waited.Count,
-            ConnectedReplicas = senders.Count(s => s is { IsStandby: true, IsStreaming: true, IsWaitedFor: true }),
+            // A standby that stays on an older timeline streams for a moment, again and again, and acknowledges nothing.
+            ConnectedReplicas = senders.Count(s =>
+                s is { IsStandby: true, IsStreaming: true, IsWaitedFor: true } && s.Sent > timelineStart
+            ),
+            FixedStandbyNames = IsFixed("synchronous_standby_names") ? facts.SynchronousStandbyNames : null,
             GoesOnAlone = waits && facts.HasAsynchronousWriters,
             WaitingCommit = facts.WaitingCommit,
             SkipsStandbys = facts.SynchronousCommit is "off" or "local",

@@ -43,8 +43,7 @@ internal sealed partial class PostgreSqlSession
         {
             names.Add("no-standby-is-known");
         }
-        await SetAsync(
-            "synchronous_standby_names",
+        await ExtendStandbyNamesAsync(
             new StandbyNames(set.Count == 0 ? "ANY" : set.Method, Math.Max(set.Count, _leastCount), names).ToString(),
             cancellationToken
         );
@@ -75,11 +74,18 @@ internal sealed partial class PostgreSqlSession
             .Count(sender => sender is { IsStandby: true, IsWaitedFor: true });
         if (acknowledging <= set.Count)
         {
-            await SetAsync(
-                "synchronous_standby_names",
-                (set with { Names = [.. set.Names, standby] }).ToString(),
-                cancellationToken
-            );
+            await ExtendStandbyNamesAsync((set with { Names = [.. set.Names, standby] }).ToString(), cancellationToken);
+        }
+    }
+
+    // A list on the command line must not fail a promotion or a rejoin. The plan and the verdict say what it means.
+    private async Task ExtendStandbyNamesAsync(string names, CancellationToken cancellationToken)
+    {
+        var facts = await ReadFactsAsync(cancellationToken);
+        var commandLine = await memory.ReadCommandLineAsync(facts, sql => AskAsync(sql, cancellationToken));
+        if (!commandLine.Contains("synchronous_standby_names"))
+        {
+            await SetStandbyNamesAsync(names, cancellationToken);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
+using Ham4Db.Engines.PostgreSql.Access;
 using Ham4Db.Engines.PostgreSql.Connections;
 using Ham4Db.Engines.PostgreSql.Probing;
 using Npgsql;
@@ -38,6 +39,11 @@ internal sealed partial class PostgreSqlSession
     /// <remarks>The position is final only at the end of the archive. A standby whose replay is held back is not waited for.</remarks>
     public async Task StopReceiverAsync(CancellationToken cancellationToken)
     {
+        if (ArchiveBypass.Parse(await ScalarAsync("SHOW restore_command", cancellationToken)) is { } bypass)
+        {
+            await EndArchiveBypassAsync(bypass, cancellationToken);
+        }
+
         await StopStreamingAsync(cancellationToken);
         var facts = await ReadFactsAsync(cancellationToken);
         if (
@@ -77,7 +83,11 @@ internal sealed partial class PostgreSqlSession
             throw new InstanceOperationException($"{key} is detached; reattach it first.");
         }
 
-        await SetSourceAsync(facts.PrimaryConnInfo.Started(), cancellationToken);
+        var settings = await new ReplicationPassword(opener, options).RenewAsync(
+            facts.PrimaryConnInfo.Started(),
+            cancellationToken
+        );
+        await SetSourceAsync(settings, cancellationToken);
         if (facts.IsReplayPaused)
         {
             await ResumeReplayAsync(cancellationToken);

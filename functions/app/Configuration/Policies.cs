@@ -36,6 +36,7 @@ public static class Policies
             FailPromotionIfApplierBehind = options.FailMasterPromotionIfSQLThreadNotUpToDate,
             MaintenanceLagSeconds = options.ReasonableMaintenanceReplicationLagSeconds,
             HasReplicationCredentials = options.MySQLReplicationUser.Length > 0,
+            UsesSuperReadOnly = options.UseSuperReadOnly,
             VerifyReplicationFilters = options.VerifyReplicationFilters,
             CoPrimaryMustPromoteOther = options.CoMasterRecoveryMustPromoteOtherCoMaster,
             DetachLostReplicas = options.DetachLostReplicasAfterMasterFailover,

@@ -13,6 +13,7 @@ public static class PostgreSqlEngineSettings
         {
             User = options.PostgreSQLTopologyUser,
             Password = options.PostgreSQLTopologyPassword,
+            ReplicationAccount = () => new(options.PostgreSQLReplicationUser, options.PostgreSQLReplicationPassword),
             Database = options.PostgreSQLTopologyDatabase,
             SslMode = options.PostgreSQLTopologySSLMode,
             RootCertificateFile = options.PostgreSQLTopologySSLCAFile,

@@ -245,6 +245,16 @@ public sealed class HealthVerdictTests
             };
     }
 
+    [Theory, InlineData(2, true), InlineData(3, false)]
+    public void Replication_filters_are_a_risk_on_the_candidate(int filtered, bool isAtRisk)
+    {
+        var fleet = TestFleet.Oracle(2).Replication([filtered], channel => channel with { HasFilters = true });
+
+        var health = HealthVerdict.Judge(Facts(fleet));
+
+        Assert.Equal(isAtRisk, health.Reasons.Any(reason => reason.Code == "weak-candidate"));
+    }
+
     private static TestFleet WithFormerPrimary(TestFleet fleet) =>
         fleet
             .Snapshot([4], s => s with { Replication = null, IsReadOnly = true })

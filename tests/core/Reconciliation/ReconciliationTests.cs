@@ -228,6 +228,41 @@ public sealed class ReconciliationTests
         Assert.Equal(isOutside, fleet.Desired.OutsideSources.Contains(TestFleet.Key(9)));
     }
 
+    [Fact]
+    public void A_chosen_number_outlasts_a_restart_and_gives_way_to_a_change_by_hand()
+    {
+        var fleet = SemiSynchronous(replicas: 1);
+        fleet.Desired = DesiredStateLearner.Change(fleet.Topology, acknowledgers: 0, whenTooFew: null);
+        Set(fleet, 1, Acknowledging).Learn();
+
+        Set(fleet, 1, Waiting).Restarted(1).Learn();
+        Assert.Equal(["semi-sync-source off"], Repair(fleet, 1));
+
+        Set(fleet, 1, Acknowledging).Learn();
+        Assert.Empty(DifferencesOf(Set(fleet, 1, Waiting).Learn()));
+    }
+
+    [Fact]
+    public void A_replica_that_restarts_without_super_read_only_gets_it_back()
+    {
+        var fleet = TestFleet.Oracle(1).Snapshot([2], s => s with { IsSuperReadOnly = true }).Learn();
+
+        fleet.Snapshot([2], s => s with { IsSuperReadOnly = false }).Restarted(2).Learn();
+
+        Assert.Equal(["set-read-only"], Repair(fleet, 2));
+    }
+
+    [Fact]
+    public void A_replica_without_the_source_plugin_is_passed_over_and_promises_no_durability()
+    {
+        var fleet = Set(SemiSynchronous(replicas: 2), 2, new SemiSyncStatus { ReplicaEnabled = true });
+
+        var plan = RecoveryPlanner.PlanDeadPrimary(fleet.Topology, TestFleet.Key(1), new RecoveryPolicy());
+
+        Assert.Equal(TestFleet.Key(3), plan.Candidate);
+        Assert.Equal(CommitOutcome.TimesOut, PlanFailover(fleet).Commits!.Outcome);
+    }
+
     private static TestFleet SemiSynchronous(int replicas, ShortfallPolicy shortfall = ShortfallPolicy.Block)
     {
         var fleet = TestFleet.Oracle(replicas);

@@ -80,6 +80,12 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
 
     public Task BlockCommitsAsync(CancellationToken cancellationToken) => session.BlockCommitsAsync(cancellationToken);
 
+    public Task<ArchiveUse?> ReadArchiveUseAsync(CancellationToken cancellationToken) =>
+        session.ReadArchiveUseAsync(cancellationToken);
+
+    public Task BypassArchiveAsync(TimeSpan duration, bool isCandidate, CancellationToken cancellationToken) =>
+        session.BypassArchiveAsync(duration, isCandidate, cancellationToken);
+
     public Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken) =>
         session.VerifyWriteStopAsync(budget, isStrict, cancellationToken);
 

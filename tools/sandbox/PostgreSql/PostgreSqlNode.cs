@@ -36,6 +36,9 @@ public class PostgreSqlNode : IDatabaseServer
     /// <summary>Holds the data folder and everything else of this node.</summary>
     public string Folder { get; }
 
+    /// <summary>Further arguments for its next start.</summary>
+    public IReadOnlyList<string> Arguments { get; set; } = [];
+
     public string DataFolder => Path.Combine(Folder, "data");
 
     /// <summary>Where its Unix socket is; not inside the data folder, which pg_rewind would copy.</summary>
@@ -229,6 +232,7 @@ public class PostgreSqlNode : IDatabaseServer
                 Path.Combine(_installation.BinFolder, "postgres"),
                 "-D",
                 DataFolder,
+                .. Arguments,
             ],
             LogPath
         );

@@ -43,6 +43,10 @@ static class CandidateEligibility
                 $"It has written the log of {context.Old.Key}, which came back with an older state, over its own: it would not survive its promotion."
             );
         }
+        if (replication.IsSourceFixed)
+        {
+            return (ExclusionCause.ServerState, "ALTER SYSTEM cannot change its primary_conninfo.");
+        }
         if (snapshot.IsBinlogServer)
         {
             return (ExclusionCause.BinlogServer, "It is a binary log server.");

@@ -39,6 +39,10 @@ static class CandidateOrder
             c => c.Incompatible.Count,
             (_, worse) => $"more replicas can follow it ({worse.Incompatible[0]} could not follow this one)"
         ),
+        new(
+            c => c.Context.UsesSemiSync && CommitForecast.WhyNeverWaits(c.Member.Snapshot) is not null ? 1 : 0,
+            (_, _) => "its commits can wait for replicas"
+        ),
         new(c => c.Member.Downtime is null ? 0 : 1, (_, _) => "it is not downtimed"),
         new(
             c => c.Transactions.ErrantCount,

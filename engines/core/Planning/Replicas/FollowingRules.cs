@@ -31,6 +31,10 @@ static class FollowingRules
         {
             return reason;
         }
+        if (replica.Snapshot.Replication is { IsTimelineFixed: true })
+        {
+            return "its recovery_target_timeline is not latest";
+        }
         if (candidate.UsesPositions)
         {
             return LogPositions.WayOf(context, replica, candidate.Reaching) is (null, var unplaced) ? unplaced : null;

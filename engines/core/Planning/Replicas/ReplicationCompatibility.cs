@@ -159,6 +159,10 @@ public static class ReplicationCompatibility
         {
             return $"its version is {replica.MajorVersion} and that of {source.Key} is {source.MajorVersion}";
         }
+        if (replica.Replication is { IsSourceFixed: true })
+        {
+            return "ALTER SYSTEM cannot change its primary_conninfo";
+        }
         // A delayed PostgreSQL standby forwards WAL as soon as it has received it.
         return source.Key.Engine == DatabaseEngine.PostgreSql ? null : WhyNotByDelay(replica, source, policy);
     }

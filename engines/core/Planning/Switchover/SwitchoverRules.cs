@@ -1,3 +1,4 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Model;
 
@@ -34,6 +35,11 @@ public static class SwitchoverRules
         if (terms.ShutsDown)
         {
             lines.Add(CheckStart(old, findings.Start));
+        }
+        else if (topology.Members[old].Snapshot.SemiSync.FixedStandbyNames is not null)
+        {
+            var unfenced = $"{CommitForecast.DescribeFixedList(old)} Without an agent, its commits cannot be blocked.";
+            lines.Add(new(CheckTopic.Settings, CheckStatus.Fail, unfenced, "", old));
         }
 
         if (policy.OldPrimaryStaysPrimary)
@@ -77,6 +83,34 @@ public static class SwitchoverRules
             Blockers = [.. plan.Blockers, .. blockers],
             Steps = terms.ShutsDown ? [.. plan.Steps.Select(WithShutdown)] : plan.Steps,
         };
+    }
+
+    /// <summary>Finds replicas that need binary logs which the candidate has purged. Regular probes read MariaDB's only once a minute.</summary>
+    public static IEnumerable<CheckLine> CheckPurged(
+        RecoveryPlan plan,
+        ClusterTopology topology,
+        InstanceSnapshot candidate
+    )
+    {
+        if (plan.UsesPositions || ReplicationCompatibility.PurgedBy(candidate) is not MariaDbGtidSet purged)
+        {
+            return [];
+        }
+
+        return plan
+            .Steps.Where(step => step.Kind == PlanStepKind.Repoint)
+            .Select(step => topology.Members[step.Target])
+            .Where(replica => replica.Downtime is null && NeedsPurged(replica.Snapshot))
+            .Select(replica => new CheckLine(
+                CheckTopic.Position,
+                CheckStatus.Fail,
+                $"{candidate.Key} has purged binary logs that {replica.Key} has not applied."
+            ));
+
+        bool NeedsPurged(InstanceSnapshot replica) =>
+            GtidSet.TryParse(replica.GtidKind, replica.ExecutedGtidSet, out var executed)
+            && executed is MariaDbGtidSet position
+            && !position.HasAtLeast(purged);
     }
 
     /// <summary>Whether the new primary's commits wait until the old primary replicates.</summary>

@@ -15,4 +15,7 @@ public sealed record SwitchoverTerms(int BudgetMilliseconds) : StoredRecord
 
     /// <summary>The results of the preflight. Each failure is also a blocker of the plan.</summary>
     public IReadOnlyList<CheckLine> Preflight { get; init; } = [];
+
+    /// <summary>Standbys restore WAL from an archive.</summary>
+    public bool UsesArchive { get; init; }
 }

@@ -16,6 +16,12 @@ internal sealed class RenewCredentialsStep(TopologyReader reader, ReplicationCre
     public async Task RunAsync(StepRun run, CancellationToken cancellationToken)
     {
         var key = run.Step.Target;
+        if (key.Engine == DatabaseEngine.PostgreSql)
+        {
+            await RenewStandbyAsync(run, cancellationToken);
+            return;
+        }
+
         var topology = await reader.ReadAsync(run.Ticket.ClusterId, cancellationToken);
         var connected = topology.Members.Values.Where(m => m.Snapshot.Replication is not { IsConnected: false });
         var account = await credentials.FindAsync(
@@ -42,6 +48,19 @@ internal sealed class RenewCredentialsStep(TopologyReader reader, ReplicationCre
         finally
         {
             await run.Session.StartReplicationAsync(cancellationToken);
+        }
+    }
+
+    // Every start of a standby's replication replaces a password that its source refuses.
+    private static async Task RenewStandbyAsync(StepRun run, CancellationToken cancellationToken)
+    {
+        await run.Session.StartReplicationAsync(cancellationToken);
+        var standby = await run.ProbeTargetAsync(cancellationToken);
+        if (standby.Replication is { HasOtherPassword: true })
+        {
+            throw new InstanceOperationException(
+                $"{standby.Key} keeps its password, because logins from the manager's host do not prove it outdated. Correct primary_conninfo or PostgreSQLReplicationPassword."
+            );
         }
     }
 }

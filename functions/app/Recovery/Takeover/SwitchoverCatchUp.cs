@@ -33,10 +33,11 @@ public sealed class SwitchoverCatchUp(EngineRegistry engines, Ham4DbOptions opti
             await engines.For(old.Key).CleanShutdown!.PrepareAsync(old.Key, switchover.Order, cancellationToken);
         }
 
+        await new SwitchoverArchive(engines, time).PrepareAsync(switchover, old, cancellationToken);
         await DrainAsync(old, switchover.Budget, cancellationToken);
 
         // Where commits are stuck, the probes of the catch-up would be too.
-        var probed = await engines.For(old.Key).ProbeAsync(old.Key, FailoverTimeouts.Probe, cancellationToken);
+        var probed = await engines.For(old.Key).ProbeAsync(old.Key, Evidence.Patient, cancellationToken);
         if (probed.Succeeded)
         {
             await CatchUpAsync(switchover, old, cancellationToken);

@@ -4,6 +4,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Store;
@@ -48,9 +49,10 @@ public sealed class SwitchoverPreflight(
         var terms = new SwitchoverTerms(budgetMilliseconds ?? Policies.SwitchoverBudgetOf(options, topology))
         {
             ShutsDown = shutsDown,
+            UsesArchive = topology.Members.Values.Any(member => member.Snapshot.Replication is { UsesArchive: true }),
         };
         var logins = CheckAccountsAsync(topology, plan, cancellationToken);
-        var (lines, findings) = await InspectAsync(plan, terms, cancellationToken);
+        var (lines, findings) = await InspectAsync(topology, plan, terms, cancellationToken);
         lines.AddRange(await RouterFindings.BeforeSwitchoverAsync(store, options, plan, cancellationToken));
         terms = terms with { Preflight = [.. lines, .. await logins] };
         return SwitchoverRules.Complete(plan, topology, policy, terms, findings);
@@ -74,13 +76,15 @@ public sealed class SwitchoverPreflight(
     }
 
     private async Task<(List<CheckLine> Lines, OldPrimaryFindings Findings)> InspectAsync(
+        ClusterTopology topology,
         RecoveryPlan plan,
         SwitchoverTerms terms,
         CancellationToken cancellationToken
     )
     {
         List<CheckLine> lines = [];
-        List<string> unstoppable = [];
+        var feeds = topology.Members[plan.OldPrimary].Snapshot.OtherChannels.Where(channel => channel.IsRunning);
+        List<string> unstoppable = [.. feeds.Select(channel => $"the channel from {channel.Source}")];
         UnreplicatedWork? work = null;
         StartCheck? start = null;
         var budget = TimeSpan.FromMilliseconds(terms.BudgetMilliseconds);
@@ -104,6 +108,12 @@ public sealed class SwitchoverPreflight(
                 lines.AddRange(ActivityRules.OfCandidate(candidate.Key, readers, budget));
             }
 
+            var archive = terms.UsesArchive ? await old.ReadArchiveUseAsync(cancellationToken) : null;
+            if (ArchiveRules.Check(old.Key, archive, terms.ShutsDown) is { } risk)
+            {
+                lines.Add(risk);
+            }
+
             work = await old.FindUnreplicatedWorkAsync(cancellationToken);
             if (terms.ShutsDown)
             {
@@ -111,13 +121,14 @@ public sealed class SwitchoverPreflight(
             }
 
             // Where commits are stuck, a probe is too. The write stop then frees them.
-            var probed = await engine.ProbeAsync(old.Key, FailoverTimeouts.Probe, cancellationToken);
-            if (probed.Snapshot is { } snapshot)
-            {
-                var feeds = snapshot.OtherChannels.Where(channel => channel.IsRunning);
-                unstoppable.AddRange(feeds.Select(channel => $"the channel from {channel.Source}"));
-                lines.Add(await CheckPositionAsync(candidate, snapshot, plan, cancellationToken));
-            }
+            var probed = await engine.ProbeAsync(old.Key, Evidence.Patient, cancellationToken);
+            var silent = $"{old.Key} did not report its position, so the candidate's was not checked.";
+            lines.Add(
+                probed.Snapshot is { } snapshot
+                    ? await CheckPositionAsync(candidate, snapshot, plan, cancellationToken)
+                    : new(CheckTopic.Position, CheckStatus.Warn, silent)
+            );
+            lines.AddRange(SwitchoverRules.CheckPurged(plan, topology, await candidate.ProbeAsync(cancellationToken)));
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {

@@ -1,0 +1,23 @@
+using Ham4Db.Cli.Tests.Support;
+
+namespace Ham4Db.Cli.Tests;
+
+public sealed class SwitchoverTests
+{
+    [Theory, InlineData("openGauss", true), InlineData("mariaDb", false)]
+    public async Task The_address_of_a_standby_names_an_operation_only_on_openGauss(string flavor, bool isOperation)
+    {
+        var member =
+            $$"""{"key":{"host":"db3","port":5432},"snapshot":{"flavor":"{{flavor}}"},"freshness":{"isLastCheckValid":true,"isRecentlyChecked":true},"clusterId":"c1"}""";
+        await using var api = await FakeApi.StartAsync(
+            "/api/v2/clusters/db3%3A5432",
+            $$"""{"cluster":{"clusterId":"c1"},"state":{},"members":[{{member}}]}"""
+        );
+
+        var run = await CliRun.AskAsync(api.Address, "switchover", "db3:5432");
+
+        Assert.Equal(!isOperation, run.Error.Contains("is not the primary", StringComparison.Ordinal));
+        Assert.Equal(isOperation, api.Bodies.Any(body => body.Contains("\"switchover\"", StringComparison.Ordinal)));
+        Assert.DoesNotContain(api.Asked, path => path.Contains("takeover", StringComparison.Ordinal));
+    }
+}
