@@ -15,8 +15,12 @@ public static class ReplicationPath
         }
 
         var intermediates = topology.AncestorsOf(member.Key).TakeWhile(above => above.Key != primary);
-        return member.IsReceiverStalled || intermediates.Any(PassesNothingOn);
+        return member.IsReceiverStalled
+            || intermediates.Any(above => PassesNothingOn(above) || IsDeadEnd(above, primary));
     }
+
+    private static bool IsDeadEnd(ClusterMember source, InstanceKey? primary) =>
+        primary is not null && source is { IsDemoted: true, Snapshot.IsReplica: false };
 
     // A standby forwards the WAL that it receives, whether or not it replays it.
     private static bool PassesNothingOn(ClusterMember source) =>

@@ -66,7 +66,7 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>A failover took its role away; it must not be writable until it has rejoined.</summary>
     public bool IsDemoted { get; init; }
 
-    /// <summary>It was demoted while it could not be reached, and nobody has seen it read-only since.</summary>
+    /// <summary>It is demoted, nobody has seen it read-only since, and it is not known to be down.</summary>
     public bool IsUnfenced { get; init; }
 
     /// <summary>It was demoted, and has transactions that its successor lacks.</summary>
@@ -89,6 +89,9 @@ public sealed record ClusterMember : StoredRecord
 
     /// <summary>Its host refused the connection of the latest probe.</summary>
     public bool RefusesConnections { get; init; }
+
+    /// <summary>The latest probe got no answer from the server or its host.</summary>
+    public bool IsSilent { get; init; }
 
     /// <summary>
     /// The epoch of the latest promotion that the manager knew of when it began the probe of <see cref="Snapshot"/>; null

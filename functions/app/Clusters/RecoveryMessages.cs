@@ -78,6 +78,9 @@ public sealed record RejoinReport(InstanceKey Key, string Problem, string? Erran
 
     /// <summary>What it committed and its successor lacks, such as "3 transactions"; empty unless that is proven.</summary>
     public string Lost { get; init; } = "";
+
+    /// <summary>It committed after a restart without waiting for a replica, so clients saw those commits succeed.</summary>
+    public bool WroteAlone { get; init; }
 }
 
 /// <summary>Ends the demotion of a server, because it is the primary again.</summary>

@@ -145,6 +145,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham
                 LastCheckError = "",
                 IsKnownDown = false,
                 RefusesConnections = false,
+                IsSilent = false,
                 RanUnseen = false,
                 DiscardedGtidSet = DiscardedRelayLog.Find(member, snapshot),
                 IsUnseen = false,
@@ -169,6 +170,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham
                 LastCheckError = outcome.Failure.Message,
                 IsKnownDown = outcome.Failure.IsDown,
                 RefusesConnections = outcome.Failure.Kind == ProbeFailureKind.Refused,
+                IsSilent = outcome.Failure.Kind == ProbeFailureKind.Timeout,
             };
 
     // The process that gave it another for a while may have died, or be another than this.
@@ -250,10 +252,16 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham
             PromotionRule = registered ?? member.Snapshot.DetectedPromotionRule ?? PromotionRule.Neutral,
             VirtualHost = state.VirtualNames.GetValueOrDefault(row, ""),
             IsDemoted = state.Demoted.Any(d => d.Matches(member.Snapshot)),
-            IsUnfenced = state.Demoted.Any(d => d.IsUnfenced && d.Matches(member.Snapshot)),
+            IsUnfenced = state.Demoted.Any(d =>
+                (d.IsUnfenced || (!d.IsBegun && MayHaveRestarted(member))) && d.Matches(member.Snapshot)
+            ),
             IsDiverged = state.Demoted.Any(d => (d.IsInvalidated || d.AwaitsDecision) && d.Matches(member.Snapshot)),
         };
     }
+
+    // A refused connection proves that a server is down only for as long as its host keeps refusing.
+    private static bool MayHaveRestarted(ClusterMember member) =>
+        member is { IsLastCheckValid: false, IsSilent: true, IsKnownDown: false, Snapshot.IsReadOnly: false };
 
     // A new primary that dies before it was probed as one is a dead primary all the same, and not a dead replica of the old one.
     private static InstanceSnapshot Promoted(ClusterMember member, ClusterState state)

@@ -10,6 +10,7 @@ public sealed class ClusterMonitor(
     FullProbes probes,
     RoundLimit rounds,
     LivenessChecks liveness,
+    UnfencedPrimaryWatch unfenced,
     ClusterEvaluation evaluation,
     PseudoGtidInjector pseudoGtid,
     PeriodicAccessCheck access,
@@ -50,6 +51,7 @@ public sealed class ClusterMonitor(
         var end = time.GetSteadyNow() + asking;
         // A tick's work ends a second after its moment, and so after the next tick has begun: whether it has is asked at the moment.
         await Task.Delay(moment, time, cancellationToken);
+        _ = LogFailureAsync(() => unfenced.RunAsync(client, end + moment, cancellationToken));
         if (await TryRunAloneAsync(() => RunAsync(directory, client, end + moment, cancellationToken)))
         {
             _ = WatchUntilNextTickAsync(client, cancellationToken);

@@ -30,6 +30,7 @@ public static class ClusterScope
             .AddScoped<PrimaryWatch>()
             .AddScoped<DetectionTrigger>()
             .AddScoped<DemotedPrimaryFencer>()
+            .AddScoped<UnfencedPrimaryWatch>()
             .AddScoped<ReturnedReplicas>()
             .AddScoped<ClusterStateWriter>()
             .AddScoped<FailoverForecast>()

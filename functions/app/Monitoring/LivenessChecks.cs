@@ -1,6 +1,5 @@
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Monitoring.Outages;
-using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Telemetry;
 
 namespace Ham4Db.Functions.Monitoring;
@@ -11,7 +10,7 @@ public sealed class LivenessChecks(
     FullProbes probes,
     FailureConfirmation confirmation,
     ClusterEvaluation evaluation,
-    DemotedPrimaryFencer fencer,
+    UnfencedPrimaryWatch unfenced,
     OutageEvidence outages,
     EngineRegistry engines,
     ServiceMetrics metrics,
@@ -83,16 +82,7 @@ public sealed class LivenessChecks(
             }
             instance.NotePing(answer, asked);
             outages.Publish(instance);
-            var wasFenced = await fencer.FenceIfDemotedAsync(
-                instance.Member.Snapshot,
-                answer,
-                client,
-                cancellationToken
-            );
-            if (wasFenced)
-            {
-                instance.ProbeSoon();
-            }
+            await unfenced.FenceIfDemotedAsync(instance.Member.Snapshot, answer, client, cancellationToken);
             if (answer.IsAlive && answer.Failure is null)
             {
                 var isBack = instance.MissedAnswers > 0;

@@ -140,6 +140,9 @@ public sealed class PromotionGateTests
         Assert.Equal(passes ? null : BlockerCode.MayBeWritable, Check(fleet, LongSilent, require)?.Code);
         Assert.Equal(timeout is null ? BlockerCode.DataLoss : null, Check(fleet, Killed, require)?.Code);
         Assert.NotNull(Check(fleet, LongSilent with { RanUnseen = true }, require));
+
+        var diedAfterSilence = Killed with { Silence = TimeSpan.FromSeconds(11) };
+        Assert.Equal(passes ? null : BlockerCode.DataLoss, Check(fleet, diedAfterSilence, require)?.Code);
     }
 
     [Fact]

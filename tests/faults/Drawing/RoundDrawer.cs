@@ -33,6 +33,11 @@ internal static class RoundDrawer
             BacklogSeconds = draws.Of((3, 6), (1, 25)),
             Faults = [],
         };
+        // A delayed replica never equals a primary whose scheduler keeps writing, so the two cannot be compared.
+        if (round.Strangers.Any(one => one.Kind == StrangerKind.Delayed))
+        {
+            round = round with { Settings = settings with { HasJob = false } };
+        }
         return round with { Faults = FaultDrawer.Draw(draws, round) };
     }
 

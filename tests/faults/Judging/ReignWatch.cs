@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Net.Sockets;
 using Ham4Db.Faults.Tests.Servers;
 using Ham4Db.Topologies;
 
@@ -73,7 +74,7 @@ internal sealed class ReignWatch : IAsyncDisposable
         {
             await connection.DisposeAsync();
         }
-        catch (DbException) { }
+        catch (Exception exception) when (exception is DbException or SocketException or IOException) { }
     }
 
     private async Task LookAsync(LabServer server, DbConnection connection)

@@ -37,4 +37,7 @@ public sealed record PrimaryOutage : StoredRecord
 
     /// <summary>The process died without notice, so there is nothing to wait for.</summary>
     public bool IsKilled => IsProcessDown && !IsRestarting && !BeganUnseen;
+
+    /// <summary>How long it was silent before its process was seen to be down, or until now.</summary>
+    public TimeSpan Silence { get; init; }
 }

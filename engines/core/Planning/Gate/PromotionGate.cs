@@ -250,8 +250,18 @@ public static class PromotionGate
         );
     }
 
-    private static bool AlwaysWaited(ClusterMember primary, PrimaryOutage outage) =>
-        ClusterTopology.CommitsWait(primary.Snapshot) && !primary.Snapshot.SemiSync.GoesOnAlone && !outage.RanUnseen;
+    private static bool AlwaysWaited(ClusterMember primary, PrimaryOutage outage)
+    {
+        var semiSync = primary.Snapshot.SemiSync;
+
+        // Commits stop waiting during a silence that outlasts their timeout, even if the process ends afterward.
+        var mayHaveTimedOut =
+            semiSync.TimeoutMilliseconds > 0 && outage.Silence.TotalMilliseconds >= semiSync.TimeoutMilliseconds;
+        return ClusterTopology.CommitsWait(primary.Snapshot)
+            && !semiSync.GoesOnAlone
+            && !outage.RanUnseen
+            && !mayHaveTimedOut;
+    }
 
     private static string Override(ClusterMember primary) => $"To proceed anyway, run 'ham4db recover {primary.Key}'.";
 }

@@ -60,7 +60,8 @@ internal static class DemotionTransitions
         }
 
         // A primary that waited for its replicas usually dies with commits that no client has been told of.
-        var wasWaiting = plan.Loss.Verdict == LossVerdict.None && recovery.Kind == RecoveryKind.DeadPrimary;
+        var wasWaiting =
+            plan.Loss.Verdict == LossVerdict.None && recovery.Kind == RecoveryKind.DeadPrimary && !report.WroteAlone;
         var caveat = wasWaiting ? " Its commits waited for replicas, so clients may never have seen them succeed." : "";
         var loss = plan.Loss with
         {

@@ -83,6 +83,7 @@ public sealed class OutageEvidence(
         {
             Duration = time.GetSteadyNow() - outage.QuietSince,
             IsProcessDown = outage.IsProcessDown,
+            Silence = outage.MeasureSilence(time.GetSteadyNow()),
             IsRestarting = outage.IsRestarting,
             BeganUnseen = beganUnseen,
             RanUnseen = outage.RanUnseen || beganUnseen || !WasProbedUntil(instance, outage.Since),

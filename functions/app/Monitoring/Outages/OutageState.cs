@@ -46,6 +46,9 @@ public sealed class OutageState(DateTimeOffset since)
     /// <summary>The other managers that reached it when the shared store was last read.</summary>
     public IReadOnlyList<string> ReachedBy { get; set; } = [];
 
+    /// <summary>How long it was silent before its host began to close our connections.</summary>
+    public TimeSpan MeasureSilence(DateTimeOffset now) => (_closedSince ?? now) - since;
+
     /// <summary>Records why a ping failed.</summary>
     public void Note(ProbeFailure failure, DateTimeOffset now)
     {

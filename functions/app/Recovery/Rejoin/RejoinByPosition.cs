@@ -31,7 +31,7 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
             known is not null
             && known.Second == primary
             && (!hasRestarted || await BeganAnotherLogAsync(old, known.FirstPosition, cancellationToken))
-            && await CountOwnAsync(old, known.FirstPosition, cancellationToken) is { } own
+            && await CountOwnAsync(old, known.FirstPosition, int.MaxValue, cancellationToken) is { } own
         )
         {
             if (own == 0)
@@ -49,7 +49,7 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
         }
         catch (InstanceOperationException exception)
         {
-            var written = hasRestarted ? await CountSinceStartAsync(old, cancellationToken) : null;
+            var written = hasRestarted ? await CountSinceStartAsync(old, int.MaxValue, cancellationToken) : null;
             if (written is > 0)
             {
                 return (
@@ -71,12 +71,15 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
 
     private static string Amount(int count) => count == 1 ? "1 transaction" : $"{count} transactions";
 
-    // The newest log began at the restart or later, when the successor no longer replicated from this server.
-    private async Task<int?> CountSinceStartAsync(IInstanceSession old, CancellationToken cancellationToken)
+    /// <summary>
+    /// Counts the transactions in the newest log of a restarted server, up to a limit. That log began at the restart or
+    /// later, when the successor no longer replicated from this server.
+    /// </summary>
+    public async Task<int?> CountSinceStartAsync(IInstanceSession old, int limit, CancellationToken cancellationToken)
     {
         var snapshot = await old.ProbeAsync(cancellationToken);
         return snapshot is { IsReplica: false, BinlogPosition: { IsEmpty: false } end }
-            ? await CountOwnAsync(old, new BinlogCoordinates(end.File, 0), cancellationToken)
+            ? await CountOwnAsync(old, new BinlogCoordinates(end.File, 0), limit, cancellationToken)
             : null;
     }
 
@@ -93,6 +96,7 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
     private async Task<int?> CountOwnAsync(
         IInstanceSession old,
         BinlogCoordinates from,
+        int limit,
         CancellationToken cancellationToken
     )
     {
@@ -113,6 +117,11 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
                 )
                 {
                     count++;
+                }
+
+                if (count == limit)
+                {
+                    break;
                 }
             }
             return count;

@@ -108,6 +108,7 @@ public sealed class RejoinByRebuild(EngineRegistry engines, FleetStore store, Re
                             $"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never got them. Inspect them, or discard them with 'ham4db rejoin --discard'."
                         ) with
                         {
+                            WroteAlone = !own.AreBeforeRestart && !ClusterTopology.CommitsWait(old),
                             Lost = own.Commits is { } commits
                                 ? $"{commits} transaction{(commits == 1 ? "" : "s")}"
                                 : "",

@@ -159,6 +159,7 @@ public sealed class RejoinOldPrimary(
                 )
                 {
                     Lost = CountLost(mine, again, demotion),
+                    WroteAlone = await WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
                     OwnLog = $"other transactions under the same GTIDs ({again})",
                 };
             }
@@ -177,6 +178,7 @@ public sealed class RejoinOldPrimary(
                 )
                 {
                     Lost = await ProveLossAsync(old, mine, primary, demotion, cancellationToken),
+                    WroteAlone = await WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
                 };
             }
 
@@ -189,6 +191,7 @@ public sealed class RejoinOldPrimary(
                 )
                 {
                     Lost = CountLost(mine, errant, demotion),
+                    WroteAlone = await WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
                 };
             }
 
@@ -280,6 +283,27 @@ public sealed class RejoinOldPrimary(
         long?[] forks = [demotion.PromotedAtXid, hasRestarted ? mine.XidMark?.Next : null];
         var isProven = forks.Min() is { } fork && await old.HasOwnCommitsAsync(primary, fork, cancellationToken);
         return isProven ? Uncounted : "";
+    }
+
+    // A restart resets settings that were changed at run time, so earlier durability says nothing about later commits.
+    private async Task<bool> WroteAloneAsync(
+        IInstanceSession old,
+        InstanceSnapshot mine,
+        InstanceKey primary,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
+    {
+        var hasRestarted = await HasRestartedAsync(mine, demotion, cancellationToken);
+        var waits = ClusterTopology.CommitsWait(mine) && !mine.SemiSync.GoesOnAlone;
+        if (!hasRestarted || waits)
+        {
+            return false;
+        }
+
+        return mine.Key.Engine == DatabaseEngine.MySql
+            ? await byPosition.CountSinceStartAsync(old, limit: 1, cancellationToken) > 0
+            : mine.XidMark?.Next is { } first && await old.HasOwnCommitsAsync(primary, first, cancellationToken);
     }
 
     // MariaDB names only the newest transaction of each domain, so the count starts where the successor was promoted.
@@ -461,6 +485,7 @@ public sealed class RejoinOldPrimary(
             {
                 OwnLog = own,
                 Lost = lost,
+                WroteAlone = await WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
             };
         }
 
