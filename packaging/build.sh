@@ -30,12 +30,16 @@ main() {
 }
 
 lay_out_ham4db() {
-  compile publish functions/cli folder -r "$runtime" -o "$usr/lib/ham4db"
-  add_demo folder "$usr/lib/ham4db"
-  find "$usr/lib/ham4db" -type f -exec chmod 0644 {} +
-  chmod 0755 "$usr"/lib/ham4db/{ham4db,createdump}
+  # SELinux labels files below /usr/lib as programs only in a directory named bin.
+  local programs=$usr/lib/ham4db/bin
+  compile publish functions/cli folder -r "$runtime" -o "$programs"
+  add_demo folder "$programs"
+  find "$programs" -type f -exec chmod 0644 {} +
+  chmod 0755 "$programs"/{ham4db,createdump}
   put bin/ham4db-backup 0755 <packaging/backup.sh
-  ln -s ../lib/ham4db/ham4db "$usr/bin/ham4db"
+  ln -s ../lib/ham4db/bin/ham4db "$usr/bin/ham4db"
+  # Units and scripts may still use the earlier path.
+  ln -s bin/ham4db "$usr/lib/ham4db/ham4db"
   put lib/systemd/system/ham4db.service <packaging/ham4db.service
   put share/ham4db/ham4db.conf.json < <(sed '/Copy this file/d' ham4db.conf.sample.json)
   put share/ham4db/ham4db.env <packaging/ham4db/ham4db.env
@@ -49,7 +53,7 @@ lay_out_ham4db() {
   ask --help | sed 's/\\/\\e/g; s/-/\\-/g; s/^/\\\&/' >"$work/help"
   sed -e "/^@HELP@/{r $work/help" -e 'd}' packaging/ham4db/ham4db.1 | gzip -9n | put share/man/man1/ham4db.1.gz
   ln -s ham4db.1.gz "$usr/share/man/man1/ham4db-backup.1.gz"
-  sbom "$usr/lib/ham4db/ham4db.deps.json" functions/web/package-lock.json
+  sbom "$programs/ham4db.deps.json" functions/web/package-lock.json
 }
 
 lay_out_ham4db-agent() {

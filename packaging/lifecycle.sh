@@ -1,6 +1,15 @@
 # What a package does on a machine, the same for .deb and .rpm. Each may run twice, and none touches a database.
 systemd() { [ ! -d /run/systemd/system ] || systemctl "$@" || true; }
 
+# invoke ACTION: on Debian, policy-rc.d can forbid a package to restart or stop a service.
+invoke() {
+  if [ -d /run/systemd/system ] && command -v deb-systemd-invoke >/dev/null; then
+    deb-systemd-invoke "$1" "$name.service" || true
+  else
+    systemd "$1" "$name.service"
+  fi
+}
+
 # give FILE MODE GROUP: a sample becomes the configuration where there is none. One that is there is its owner's: no upgrade changes it, or asks about it.
 give() {
   [ -d /etc/ham4db ] || install -d -m 0755 /etc/ham4db
@@ -12,10 +21,13 @@ installed() {
   getent group "$name" >/dev/null || groupadd --system "$name"
   configure
   systemd daemon-reload
-  systemd try-restart "$name.service"
+  invoke try-restart
 }
 
-removing() { systemd disable --now "$name.service"; }
+removing() {
+  systemd disable "$name.service"
+  invoke stop
+}
 
 removed() { systemd daemon-reload; }
 

@@ -12,6 +12,9 @@ case $runtime in
   linux-arm64) deb_arch=arm64 rpm_arch=aarch64 ;;
 esac
 level=${HAM4DB_GZIP_LEVEL:-6}
+glibc=2.27
+# SQLite needs a newer version than .NET does.
+[ "$name" != ham4db ] || glibc=2.28
 recommends=ca-certificates
 [ "$name" != ham4db ] || recommends+=', sqlite3'
 
@@ -28,7 +31,7 @@ Version: $version
 Architecture: $deb_arch
 Maintainer: ${HAM4DB_MAINTAINER:-The Ham4Db authors}
 Installed-Size: $(find "$tree" -type f -printf '%s\n' | awk '{ n += $1 } END { printf "%d", n / 1024 }')
-Depends: libc6 (>= 2.27), libgcc-s1 | libgcc1, libstdc++6, libssl3 | libssl1.1, passwd
+Depends: libc6 (>= $glibc), libgcc-s1 | libgcc1, libstdc++6, libssl3 | libssl1.1, passwd
 Recommends: $recommends
 Section: database
 Priority: optional
@@ -50,7 +53,7 @@ Release: 1
 Summary: $(head -n 1 "$name/description")
 License: Apache-2.0
 AutoReqProv: no
-Requires: glibc >= 2.27, libgcc_s.so.1()(64bit), libstdc++.so.6()(64bit), (libssl.so.3()(64bit) or libssl.so.1.1()(64bit))
+Requires: glibc >= $glibc, libgcc_s.so.1()(64bit), libstdc++.so.6()(64bit), (libssl.so.3()(64bit) or libssl.so.1.1()(64bit))
 Requires(post): /usr/sbin/useradd, coreutils
 Recommends: ${recommends/sqlite3//usr/bin/sqlite3}
 %description

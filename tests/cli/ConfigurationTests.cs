@@ -26,6 +26,25 @@ public sealed class ConfigurationTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData("POLL=x\n POLL = '3' \r\n#POLL=y", true)]
+    [InlineData("POLL=\"1\\\n0\"\nOTHER='\nPOLL=x\n'", true)]
+    [InlineData("not an assignment\nPOLL=\\3", true)]
+    [InlineData("POLL='\\3'", false)]
+    [InlineData("#POLL=3", false)]
+    [InlineData("POLL=3\nHam4Db__ProbeShards=x", false)]
+    public async Task The_check_reads_the_environment_file(string variables, bool isValid)
+    {
+        var file = Save("""{ "InstancePollSeconds": "${POLL}" }""");
+        await File.WriteAllTextAsync(
+            Path.Join(Path.GetDirectoryName(file), "ham4db.env"),
+            variables,
+            TestContext.Current.CancellationToken
+        );
+        var run = await CliRun.OfAsync(["configuration", "--check", file]);
+        Assert.Equal(isValid ? ExitCodes.Ok : ExitCodes.Configuration, run.ExitCode);
+    }
+
     [Fact]
     public async Task All_is_said_of_a_file_that_would_start()
     {

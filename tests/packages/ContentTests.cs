@@ -7,7 +7,39 @@ namespace Ham4Db.Packages.Tests;
 /// <summary>What is in the packages, and what is not.</summary>
 public sealed class ContentTests(BuiltPackages packages)
 {
-    private string Programs => Path.Combine(packages.Trees, "ham4db/usr/lib/ham4db");
+    private string Programs => Path.Combine(packages.Trees, "ham4db/usr/lib/ham4db/bin");
+
+    [Theory]
+    [InlineData("ham4db")]
+    [InlineData("ham4db-agent")]
+    public async Task No_ELF_file_needs_a_newer_glibc_than_declared(string name)
+    {
+        var declared = await Bash.RunAsync(
+            $"""dpkg-deb --field "$(ls {packages.Folder}/{name}_*.deb | head -n 1)" Depends | grep -oP 'libc6 \(>= \K[0-9.]+'"""
+        );
+        var floor = Version.Parse(declared);
+        Assert.True(floor <= new Version(2, 28), declared);
+        var files = Directory
+            .GetFiles(Path.Combine(packages.Trees, name), "*", SearchOption.AllDirectories)
+            .Where(file => File.ReadAllBytes(file).AsSpan().StartsWith("\u007fELF"u8))
+            .ToList();
+        Assert.NotEmpty(files);
+        foreach (var file in files)
+        {
+            var needed = await Bash.RunAsync($"grep -aoP 'GLIBC_\\K[0-9.]+' {file} | sort -V | tail -n 1");
+            Assert.True(Version.Parse(needed) <= floor, $"{file} needs glibc {needed}.");
+        }
+    }
+
+    [Theory]
+    [InlineData("bin/ham4db")]
+    [InlineData("lib/ham4db/ham4db")]
+    public async Task Both_paths_lead_to_a_directory_that_SELinux_labels_for_programs(string path) =>
+        Assert.EndsWith(
+            "/usr/lib/ham4db/bin/ham4db",
+            await Bash.RunAsync($"realpath -e {packages.Trees}/ham4db/usr/{path}"),
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public async Task Every_file_has_its_checksum()

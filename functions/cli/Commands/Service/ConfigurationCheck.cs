@@ -11,12 +11,21 @@ internal static class ConfigurationCheck
     /// <summary>All that would be said of it, errors included.</summary>
     public static IReadOnlyList<ConfigurationNote> Run(string file, CliEnvironment environment)
     {
-        IReadOnlyList<ConfigurationNote> notes = [];
+        List<ConfigurationNote> notes = [];
+        var variables = ReadVariables(file, notes);
         try
         {
-            var settings = new ConfigurationBuilder().AddEnvironmentVariables().Build();
-            var loaded = new OptionsLoader(environment.Variable, Directory.GetCurrentDirectory()).Load(file, settings);
-            notes = loaded.Notes;
+            var keys = variables
+                .Select(pair =>
+                    KeyValuePair.Create(pair.Key.Replace("__", ":", StringComparison.Ordinal), (string?)pair.Value)
+                )
+                .DistinctBy(pair => pair.Key, StringComparer.OrdinalIgnoreCase);
+            var settings = new ConfigurationBuilder().AddInMemoryCollection(keys).AddEnvironmentVariables().Build();
+            var loaded = new OptionsLoader(
+                name => environment.Variable(name) ?? variables.GetValueOrDefault(name),
+                Directory.GetCurrentDirectory()
+            ).Load(file, settings);
+            notes.AddRange(loaded.Notes);
             if (loaded.Options.UseSSL)
             {
                 ServerTls.From(loaded.Options);
@@ -26,6 +35,28 @@ internal static class ConfigurationCheck
         catch (ConfigurationException exception)
         {
             return [.. notes, .. exception.Notes];
+        }
+    }
+
+    // systemd passes this file to the service, so the check must see the same variables.
+    private static Dictionary<string, string> ReadVariables(string file, List<ConfigurationNote> notes)
+    {
+        var path = Path.Join(Path.GetDirectoryName(file), "ham4db.env");
+        try
+        {
+            return File.Exists(path) ? EnvironmentFile.Parse(File.ReadAllText(path)) : [];
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            notes.Add(
+                new(
+                    ConfigurationNoteLevel.Warning,
+                    path,
+                    "",
+                    $"The check runs without this file's variables: {exception.Message}"
+                )
+            );
+            return [];
         }
     }
 }
