@@ -49,6 +49,9 @@ parameters=$size
 [ -f "$parameters" ] && [ "$size" != common ] ||
   fail 2 "--size '$size' is neither small, standard or highlyavailable, nor a .bicepparam file that exists"
 
+requested=${HAM4DB_DURABLE_PROVIDER:-}
+[[ $requested =~ ^(storage|scheduler)?$ ]] || fail 2 "HAM4DB_DURABLE_PROVIDER must be storage or scheduler"
+
 missing=()
 for variable in HAM4DB_ENTRA_CLIENT_ID HAM4DB_SEEDS HAM4DB_ALLOWED_HOSTS; do
   [ -n "${!variable:-}" ] || missing+=("$variable")
@@ -57,7 +60,7 @@ done
   fail 2 "not set in the environment: ${missing[*]}; infra/register.sh makes the client id, docs/azure.md says the rest"
 
 if [ $dry = no ]; then
-  for tool in az curl; do
+  for tool in az curl ${package:+unzip}; do
     command -v "$tool" >/dev/null || fail 3 "'$tool' is not in PATH"
   done
   az account show >/dev/null 2>&1 || fail 3 "az is not signed in: run 'az login'"
@@ -94,10 +97,46 @@ check_passwords() {
     fail 2 "not set in the environment: ${missing[*]}; the first deployment puts both passwords into the vault, and later ones keep them"
 }
 
+# Prints the group's durable provider, or nothing before the first deployment. Unlike outputs, parameters survive a failed deployment.
+deployed_provider() {
+  [ $dry = no ] || return 0
+  local recorded schedulers
+  recorded=$(az deployment group list --resource-group "$group" --query "[?name=='$deployment'].properties.parameters.durableProvider.value" --output tsv) || return 1
+  [ -z "$recorded" ] || { echo "$recorded"; return; }
+  # Earlier templates had no such parameter, and always deployed a scheduler.
+  schedulers=$(az resource list --resource-group "$group" --resource-type Microsoft.DurableTask/schedulers --query '[].id' --output tsv) || return 1
+  [ -z "$schedulers" ] || echo scheduler
+}
+
+# Running orchestrations do not move between providers, so only an explicit request changes the provider.
+choose_provider() {
+  local deployed
+  deployed=$(deployed_provider) || fail 1 "could not determine the durable provider of '$group'"
+  export HAM4DB_DURABLE_PROVIDER=${requested:-${deployed:-storage}}
+}
+
+# The package follows the infrastructure, because a parameter file can set the provider itself.
+follow_deployed_provider() {
+  local deployed
+  deployed=$(deployed_provider) || fail 1 "could not determine the durable provider of '$group'"
+  export HAM4DB_DURABLE_PROVIDER=${deployed:-${requested:-storage}}
+}
+
+check_package() {
+  [ -n "$package" ] && [ $dry = no ] || return 0
+  local host built=storage
+  host=$(unzip -p "$package" host.json) || fail 2 "--package '$package' has no readable host.json"
+  [[ $host != *azureManaged* ]] || built=scheduler
+  [ "$built" = "$HAM4DB_DURABLE_PROVIDER" ] ||
+    fail 2 "the package is built for the durable provider $built, but the deployment uses $HAM4DB_DURABLE_PROVIDER; see HAM4DB_DURABLE_PROVIDER in docs/azure.md"
+}
+
 if [ $infrastructure = yes ]; then
   [ $preview = yes ] || check_passwords
   register_providers
   [ -z "$location" ] || run az group create --name "$group" --location "$location" --output none
+  choose_provider
+  check_package
   if [ $preview = yes ]; then
     run az deployment group what-if --resource-group "$group" --name "$deployment" --parameters "$parameters"
     exit 0
@@ -107,6 +146,8 @@ fi
 [ $preview = no ] || exit 0
 [ $code = yes ] || exit 0
 
+follow_deployed_provider
+check_package
 if [ -z "$package" ]; then
   package=$PWD/artifacts/ham4db.zip
   run infra/package.sh "$package"

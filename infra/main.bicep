@@ -47,7 +47,11 @@ param storageSku string
 
 @description('Plan of Durable Task Scheduler. Dedicated with 3 units is highly available, Consumption is not.')
 @allowed(['Consumption', 'Dedicated'])
-param schedulerSku string
+param schedulerSku string?
+
+@description('Where orchestrations are stored: Azure Storage, or Durable Task Scheduler (untested). The package must be built for the same provider.')
+@allowed(['storage', 'scheduler'])
+param durableProvider string = schedulerSku == null ? 'storage' : 'scheduler'
 
 @description('Units of the plan Dedicated.')
 @minValue(1)
@@ -110,6 +114,7 @@ param alertEmails string[] = []
 @description('Addresses that alerts are posted to.')
 param alertWebhooks string[] = []
 
+var usesScheduler = durableProvider == 'scheduler'
 var unique = uniqueString(resourceGroup().id, name)
 var appName = '${name}-${unique}'
 var authentication = {
@@ -189,12 +194,12 @@ module vault 'modules/vault.bicep' = {
   }
 }
 
-module scheduler 'modules/scheduler.bicep' = {
+module scheduler 'modules/scheduler.bicep' = if (usesScheduler) {
   params: {
     name: appName
     location: location
     tags: tags
-    sku: schedulerSku
+    sku: schedulerSku ?? 'Consumption'
     capacity: schedulerCapacity
     identityId: identity.id
     principalId: identity.properties.principalId
@@ -217,13 +222,13 @@ module endpoints 'modules/endpoint.bicep' = [
   }
 ]
 
-module schedulerEndpoint 'modules/endpoint.bicep' = if (privateScheduler) {
+module schedulerEndpoint 'modules/endpoint.bicep' = if (usesScheduler && privateScheduler) {
   params: {
     name: '${appName}-scheduler'
     location: location
     tags: tags
     subnetId: network.outputs.endpointSubnetId
-    targetId: scheduler.outputs.id
+    targetId: usesScheduler ? scheduler!.outputs.id : ''
     group: 'scheduler'
     zoneId: network.outputs.zoneIds.scheduler
   }
@@ -250,8 +255,8 @@ module app 'modules/app.bicep' = {
     blobUri: storage.outputs.blobUri
     queueUri: storage.outputs.queueUri
     tableUri: storage.outputs.tableUri
-    schedulerEndpoint: scheduler.outputs.endpoint
-    hub: scheduler.outputs.hub
+    schedulerEndpoint: usesScheduler ? scheduler!.outputs.endpoint : ''
+    hub: usesScheduler ? scheduler!.outputs.hub : ''
     insightsConnectionString: monitoring.outputs.connectionString
     public: public
     allowedCallers: allowedCallers

@@ -24,21 +24,24 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.event.inputs.environment || github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
+env:
+  HAM4DB_DURABLE_PROVIDER: ${{ vars.HAM4DB_DURABLE_PROVIDER }}
+
 jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
+    # The suites need Debian 12, and root with the right to create namespaces and mounts.
+    container:
+      image: node:22-bookworm
+      options: --privileged --init --shm-size=2g
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 22
-      - name: Every suite
-        # Root: servers run as accounts of their own, in network namespaces.
-        run: sudo env "PATH=$PATH" ./test.sh
+      - run: .github/prepare.sh
+      - run: ./test.sh
       - uses: actions/upload-artifact@v5
         if: always()
         with:
@@ -46,7 +49,6 @@ jobs:
           path: artifacts/tests
 
   package:
-    needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
@@ -68,7 +70,7 @@ jobs:
 
   deploy:
     if: github.event_name == 'workflow_dispatch'
-    needs: package
+    needs: [test, package]
     runs-on: ${{ vars.DEPLOY_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 60
     environment: ${{ inputs.environment }}

@@ -1,12 +1,14 @@
 using Azure.Identity;
 using Azure.Monitor.OpenTelemetry.Exporter;
+using Microsoft.Azure.Functions.Worker;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 
 namespace Ham4Db.Functions.Telemetry;
 
-/// <summary>Exports metrics and spans to Application Insights, where alert rules ask for them.</summary>
+/// <summary>Exports logs, metrics and spans to Application Insights, where alert rules ask for them.</summary>
 public static class AzureMonitorExport
 {
     private const string ConnectionString = "APPLICATIONINSIGHTS_CONNECTION_STRING";
@@ -24,7 +26,18 @@ public static class AzureMonitorExport
         {
             return services;
         }
-        // Not the logs: the host sends those itself.
+        // The host drops lines that are logged after their invocation has returned, as the prober's often are.
+        // The worker therefore exports the logs, and this capability keeps the host from exporting a second copy.
+        services.Configure<WorkerOptions>(worker =>
+            worker.Capabilities["WorkerApplicationInsightsLoggingEnabled"] = bool.TrueString
+        );
+        services.AddLogging(logging =>
+            logging.AddOpenTelemetry(logs =>
+            {
+                logs.IncludeFormattedMessage = true;
+                logs.AddAzureMonitorLogExporter(Configure);
+            })
+        );
         services
             .AddInstruments(configuration)
             .WithMetrics(metrics => metrics.AddAzureMonitorMetricExporter(Configure))

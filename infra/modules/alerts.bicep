@@ -17,6 +17,8 @@ param webhooks string[]
 var metric = 'AppMetrics | where Name =='
 // Gauges are told by every process; the newest is what holds.
 var latest = 'summarize arg_max(TimeGenerated, Sum)'
+// A query runs once for all periods, so a rule with several periods needs a row in each window.
+var windows = 'extend Reported = TimeGenerated | summarize arg_max(Reported, Sum) by bin(TimeGenerated, 5m)'
 
 type rule = {
   @description('End of its name.')
@@ -38,6 +40,9 @@ type rule = {
 
   @description('Windows of five minutes in a row that it must hold for; one unless it says so.')
   periods: int?
+
+  @description('How far back the query reads, if that is more than its windows.')
+  range: string?
 }
 
 var rules rule[] = [
@@ -45,14 +50,16 @@ var rules rule[] = [
     key: 'recovery-failed'
     severity: 0
     text: 'A recovery ended without having done what it was for. Its errors and steps say why; the cluster may have no primary.'
-    query: 'AppDependencies | where Name == "recovery" and tostring(Properties["ham4db.recovery.status"]) == "Failed"'
+    query: 'AppDependencies | where Name == "recovery" and tostring(Properties["ham4db.recovery.status"]) == "Failed" and ingestion_time() > ago(10m) | summarize Failed = count() | where Failed > 0'
+    // A span arrives when the recovery ends, but carries its start time.
+    range: 'P2D'
     above: 0
   }
   {
     key: 'primary-dead'
     severity: 0
     text: 'A primary is dead and has not been replaced: automatic recovery is off for it, blocked, refused or still running.'
-    query: '${metric} "ham4db_findings" and tostring(Properties.code) in ("DeadPrimary", "DeadPrimaryAndReplicas", "DeadPrimaryAndSomeReplicas") | ${latest} by Code = tostring(Properties.code) | where Sum > 0'
+    query: '${metric} "ham4db_findings" and tostring(Properties.code) in ("DeadPrimary", "DeadPrimaryAndReplicas", "DeadPrimaryAndSomeReplicas") | ${windows}, Code = tostring(Properties.code) | where Sum > 0'
     above: 0
     periods: 2
   }
@@ -67,7 +74,7 @@ var rules rule[] = [
     key: 'probes-late'
     severity: 1
     text: 'A cluster has not been probed for a minute or more. What is shown of it is old, and its failures are not seen.'
-    query: '${metric} "ham4db_oldest_probe_age_seconds" | ${latest} | where Sum > 60'
+    query: '${metric} "ham4db_oldest_probe_age_seconds" | ${windows} | where Sum > 60'
     above: 0
     periods: 2
   }
@@ -75,7 +82,7 @@ var rules rule[] = [
     key: 'instance-unreachable'
     severity: 2
     text: 'At least one instance does not answer probes.'
-    query: '${metric} "ham4db_instances" and tostring(Properties.answered) == "no" | ${latest} | where Sum > 0'
+    query: '${metric} "ham4db_instances" and tostring(Properties.answered) == "no" | ${windows} | where Sum > 0'
     above: 0
     periods: 2
   }
@@ -90,7 +97,7 @@ var rules rule[] = [
     key: 'clusters-blocked'
     severity: 2
     text: 'The next automatic recovery of at least one cluster would be refused.'
-    query: '${metric} "ham4db_clusters_blocked" | ${latest} | where Sum > 0'
+    query: '${metric} "ham4db_clusters_blocked" | ${windows} | where Sum > 0'
     above: 0
     periods: 2
   }
@@ -98,7 +105,7 @@ var rules rule[] = [
     key: 'recoveries-disabled'
     severity: 2
     text: 'Automatic recoveries are switched off for all clusters.'
-    query: '${metric} "ham4db_recoveries_disabled" | ${latest} | where Sum > 0'
+    query: '${metric} "ham4db_recoveries_disabled" | ${windows} | where Sum > 0'
     above: 0
     periods: 6
   }
@@ -156,6 +163,7 @@ resource alerts 'Microsoft.Insights/scheduledQueryRules@2023-12-01' = [
       scopes: [workspaceId]
       evaluationFrequency: 'PT5M'
       windowSize: 'PT5M'
+      overrideQueryTimeRange: rule.?range
       autoMitigate: true
       // The tables are made with the first row: before the app has run once the queries would be refused.
       skipQueryValidation: true

@@ -38,7 +38,10 @@ param vaultUri string
 param blobUri string
 param queueUri string
 param tableUri string
+
+@description('Empty selects the Azure Storage provider.')
 param schedulerEndpoint string
+
 param hub string
 param insightsConnectionString string
 
@@ -63,10 +66,16 @@ var platform = {
   AzureWebJobsStorage__credential: 'managedidentity'
   AzureWebJobsStorage__queueServiceUri: queueUri
   AzureWebJobsStorage__tableServiceUri: tableUri
-  DURABLE_TASK_SCHEDULER_CONNECTION_STRING: 'Endpoint=${schedulerEndpoint};Authentication=ManagedIdentity;ClientID=${identityClientId}'
-  TASKHUB_NAME: hub
   // Started out of the platform's placeholder, apps on .NET 10 can end with exit code 139.
   WEBSITE_USE_PLACEHOLDER_DOTNETISOLATED: '0'
+}
+var schedulerProvider = {
+  DURABLE_TASK_SCHEDULER_CONNECTION_STRING: 'Endpoint=${schedulerEndpoint};Authentication=ManagedIdentity;ClientID=${identityClientId}'
+  TASKHUB_NAME: hub
+}
+var storageProvider = {
+  // The prober and the orchestrations run on different instances, so every recovery waits for a poll.
+  AzureFunctionsJobHost__extensions__durableTask__storageProvider__maxQueuePollingInterval: '00:00:00.2'
 }
 var own = {
   Ham4Db__DataFolder: '/tmp/ham4db'
@@ -143,7 +152,7 @@ resource app 'Microsoft.Web/sites@2024-11-01' = {
   // A deployment sets them all: what is not here is gone afterwards.
   resource settings 'config' = {
     name: 'appsettings'
-    properties: union(plain, secret, platform, own)
+    properties: union(plain, secret, platform, empty(schedulerEndpoint) ? storageProvider : schedulerProvider, own)
   }
 
   // Packages are deployed with an identity, never with a password.

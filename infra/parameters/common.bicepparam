@@ -3,6 +3,7 @@ using none
 // What is the same in all sizes. What belongs to one installation comes from the environment; docs/azure.md lists the variables.
 param name = readEnvironmentVariable('HAM4DB_NAME', 'ham4db')
 
+param durableProvider = readEnvironmentVariable('HAM4DB_DURABLE_PROVIDER', 'storage')
 param entraClientId = readEnvironmentVariable('HAM4DB_ENTRA_CLIENT_ID')
 param alertEmails = filter(split(readEnvironmentVariable('HAM4DB_ALERT_EMAILS', ''), ','), address => !empty(address))
 

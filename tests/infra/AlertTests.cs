@@ -97,6 +97,14 @@ public sealed partial class AlertTests(Compiled compiled)
     }
 
     [Fact]
+    public void A_rule_with_several_periods_returns_a_row_for_each_window()
+    {
+        var rules = Rules().Zip(Queries()).Where(rule => rule.First["periods"] is not null).ToList();
+        Assert.NotEmpty(rules);
+        Assert.All(rules, rule => Assert.Contains("by bin(TimeGenerated, 5m)", rule.Second, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Each_rule_tells_somebody()
     {
         var alerts = Assert.Single(compiled.OfType("Microsoft.Insights/scheduledQueryRules"));

@@ -99,6 +99,38 @@ public sealed class AzureCliTests(Compiled compiled) : IDisposable
         Assert.Single(Asked(), call => call is ["deployment", "group", "create", ..]);
     }
 
+    [Theory]
+    [InlineData("", 0, "storage")]
+    [InlineData("'resource list'*) echo id ;;", 0, "scheduler")]
+    [InlineData("'resource list'*) echo id ;; *durableProvider*) echo storage ;;", 0, "storage")]
+    [InlineData("'resource list'*) exit 1 ;;", 1, "")]
+    [InlineData("*durableProvider*) exit 1 ;;", 1, "")]
+    public async Task A_deployment_keeps_its_durable_provider(string answers, int code, string provider)
+    {
+        var run = await RunAsync(
+            "deploy.sh",
+            ["--group", "g", "--size", "small", "--infrastructure-only"],
+            $"{Deployed} {answers} 'deployment group create'*) echo $HAM4DB_DURABLE_PROVIDER ;;"
+        );
+        Assert.Equal((code, provider), (run.Code, run.Output.Trim()));
+    }
+
+    [Fact]
+    public async Task A_package_for_another_provider_is_refused_before_the_deployment()
+    {
+        Put("app.zip", "");
+        Put("unzip", "cat functions/azure/host.json");
+        Put("curl", "printf 200");
+        var run = await RunAsync(
+            "deploy.sh",
+            ["--group", "g", "--size", "small", "--package", Path.Combine(_folder.Path, "app.zip")],
+            $"{Deployed} 'resource list'*) echo id ;;"
+        );
+        Assert.Equal(2, run.Code);
+        Assert.Contains("the deployment uses scheduler", run.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain(Asked(), call => call.Contains("create") || call.Contains("config-zip"));
+    }
+
     [Fact]
     public async Task Every_provider_of_the_template_is_looked_after()
     {
@@ -128,6 +160,7 @@ public sealed class AzureCliTests(Compiled compiled) : IDisposable
     {
         var package = Path.Combine(_folder.Path, "app.zip");
         await File.WriteAllTextAsync(package, "", TestContext.Current.CancellationToken);
+        Put("unzip", "echo {}");
         Put("curl", "printf 200");
         var run = await RunAsync(
             "deploy.sh",

@@ -99,11 +99,11 @@ public sealed class CompileTests(Compiled compiled)
         var run = await Bicep.RunAsync("build-params", file, "--stdout");
 
         Assert.NotEqual(0, run.Code);
-        // One remark at least for each line that is wrong, and one for what is missing: schedulerSku and public.
+        // One remark at least for each line that is wrong, and one for what is missing: public.
         for (var line = 3; line <= lines.Length; line++)
         {
             Assert.Contains($"own.bicepparam({line},", run.Errors, StringComparison.Ordinal);
         }
-        Assert.Contains("\"public\", \"schedulerSku\"", run.Errors, StringComparison.Ordinal);
+        Assert.Contains("\"public\"", run.Errors, StringComparison.Ordinal);
     }
 }

@@ -32,6 +32,12 @@ public sealed partial class SizeTests(Compiled compiled)
     }
 
     [Fact]
+    public void Every_size_defaults_to_Azure_Storage() =>
+        Assert.All(Compiled.Sizes, size =>
+            Assert.Equal("storage", compiled.Parameter(size, "durableProvider").GetValue<string>())
+        );
+
+    [Fact]
     public void Highly_available_is_every_part()
     {
         Assert.Equal("Dedicated", compiled.Parameter("highlyavailable", "schedulerSku").GetValue<string>());

@@ -8,23 +8,36 @@ public sealed partial class WorkflowTests
 {
     private static readonly string Text = Repository.Read(".github", "workflows", "deploy.yml");
 
-    private static readonly YamlMappingNode Workflow = Parse();
+    private static readonly YamlMappingNode Workflow = Parse(Text);
 
     private static YamlMappingNode Jobs => (YamlMappingNode)Workflow["jobs"];
 
     [Fact]
     public void Nothing_is_deployed_that_was_not_tested()
     {
-        var needs = Jobs.Children.ToDictionary(
-            job => $"{job.Key}",
-            job =>
-                job.Value is YamlMappingNode body && body.Children.TryGetValue("needs", out var needed)
-                    ? $"{needed}"
-                    : ""
+        var needs = (YamlSequenceNode)Jobs["deploy"]["needs"];
+        Assert.Equal(["test", "package"], needs.Select(job => $"{job}"));
+    }
+
+    [Theory]
+    [InlineData("deploy.yml", "test")]
+    [InlineData("nightly.yml", "test")]
+    [InlineData("nightly.yml", "lab")]
+    [InlineData("release.yml", "build")]
+    [SupportedOSPlatform("linux")]
+    public void Test_jobs_run_existing_scripts_on_Debian(string file, string name)
+    {
+        var job = Parse(Repository.Read(".github", "workflows", file))["jobs"][name];
+        Assert.EndsWith("bookworm", $"{job["container"]["image"]}", StringComparison.Ordinal);
+        var scripts = job
+            .AllNodes.OfType<YamlScalarNode>()
+            .SelectMany(node => $"{node}".Split(' '))
+            .Where(word => word.EndsWith(".sh", StringComparison.Ordinal))
+            .ToList();
+        Assert.NotEmpty(scripts);
+        Assert.All(scripts, script =>
+            Assert.True(File.GetUnixFileMode(Repository.Path(script)).HasFlag(UnixFileMode.UserExecute), script)
         );
-        Assert.Equal("package", needs["deploy"]);
-        Assert.Equal("test", needs["package"]);
-        Assert.Equal("", needs["test"]);
     }
 
     [Fact]
@@ -74,7 +87,8 @@ public sealed partial class WorkflowTests
             .Distinct()
             .ToList();
         var deploy = Steps().Single(step => step.Children.ContainsKey("env"));
-        Assert.Equal([], wanted.Except(((YamlMappingNode)deploy["env"]).Children.Keys.Select(key => $"{key}")));
+        var passed = new[] { Workflow, deploy }.SelectMany(node => ((YamlMappingNode)node["env"]).Children.Keys);
+        Assert.Equal([], wanted.Except(passed.Select(key => $"{key}")));
         foreach (var password in wanted.Where(name => name.EndsWith("PASSWORD", StringComparison.Ordinal)))
         {
             Assert.Contains($"${{{{ secrets.{password} }}}}", Text, StringComparison.Ordinal);
@@ -99,10 +113,10 @@ public sealed partial class WorkflowTests
     private static IEnumerable<YamlMappingNode> Steps() =>
         Jobs.Children.Values.SelectMany(job => ((YamlSequenceNode)job["steps"]).Cast<YamlMappingNode>());
 
-    private static YamlMappingNode Parse()
+    private static YamlMappingNode Parse(string text)
     {
         var stream = new YamlStream();
-        stream.Load(new StringReader(Text));
+        stream.Load(new StringReader(text));
         return (YamlMappingNode)Assert.Single(stream.Documents).RootNode;
     }
 

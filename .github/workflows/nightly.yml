@@ -1,0 +1,51 @@
+# Runs the long test matrices, and the fault lab with new seeds.
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    # The suites need Debian 12, and root with the right to create namespaces and mounts.
+    container:
+      image: node:22-bookworm
+      options: --privileged --init --shm-size=2g
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: .github/prepare.sh
+      - run: ./test.sh --all
+      - uses: actions/upload-artifact@v5
+        if: always()
+        with:
+          name: tests
+          path: artifacts/tests
+
+  lab:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    # The suites need Debian 12, and root with the right to create namespaces and mounts.
+    container:
+      image: node:22-bookworm
+      options: --privileged --init --shm-size=2g
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: .github/prepare.sh
+      - run: ./bench.sh faults --seed "$((GITHUB_RUN_NUMBER * 100))" --rounds 100 --parallel 3
+      - uses: actions/upload-artifact@v5
+        if: always()
+        with:
+          name: faults
+          path: artifacts/faults

@@ -1,0 +1,48 @@
+# Builds and tests the packages of a tag, and attaches them to a draft release.
+name: Release
+
+on:
+  push:
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    # The suites need Debian 12, and root with the right to create namespaces and mounts.
+    container:
+      image: node:22-bookworm
+      options: --privileged --init --shm-size=2g
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: .github/prepare.sh
+      - name: Check that the tag matches the version
+        run: grep -F "<Version>${GITHUB_REF_NAME#v}</Version>" Directory.Build.props
+      - run: packaging/build.sh artifacts/packages linux-x64
+      - run: HAM4DB_PACKAGES="$PWD/artifacts/packages" ./test.sh
+      - run: packaging/build.sh artifacts/packages linux-arm64
+      - uses: actions/upload-artifact@v5
+        with:
+          name: packages
+          path: artifacts/packages
+
+  release:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
+          path: packages
+      - env:
+          GH_TOKEN: ${{ github.token }}
+        run: gh release create "$GITHUB_REF_NAME" packages/* --repo "$GITHUB_REPOSITORY" --draft --verify-tag --generate-notes
