@@ -23,6 +23,11 @@ internal sealed class CommandRunner
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        foreach (var (name, value) in command.Variables)
+        {
+            start.Environment[name] = value;
+        }
+
         // Words are read in one language.
         start.Environment["LC_ALL"] = "C";
         start.Environment["LANG"] = "C";

@@ -8,6 +8,12 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
 {
     public string DataFolder => options.DataFolder;
 
+    private IEnumerable<KeyValuePair<string, string>> Variables { get; init; } = [];
+
+    /// <summary>The same programs with a server's variables. Root takes none, because LD_PRELOAD or PATH would run the server owner's code.</summary>
+    public DatabasePrograms With(IEnumerable<KeyValuePair<string, string>> variables) =>
+        Environment.IsPrivilegedProcess ? this : new(options, runner) { Variables = variables };
+
     public bool Has(string program) =>
         options.BinFolder.Length > 0
             ? File.Exists(Path.Combine(options.BinFolder, program))
@@ -83,6 +89,7 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
             new(PathOf(program), arguments, timeout)
             {
                 EndsChildren = endsChildren,
+                Variables = Variables,
                 OnProcess = progress is null ? null : progress.Works,
                 OnLine = progress is null ? null : line => progress.Say(line.Trim(), PercentIn(line)),
             },

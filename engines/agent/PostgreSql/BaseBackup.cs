@@ -16,7 +16,13 @@ internal sealed class BaseBackup(DatabasePrograms programs)
     /// <summary>An earlier backup may have replaced part of the data, so only another backup can repair it.</summary>
     public bool WasInterrupted => Directory.Exists(Data + New);
 
-    private string Data => programs.DataFolder.TrimEnd('/');
+    private string Configured => programs.DataFolder.TrimEnd('/');
+
+    // A symbolic link stays, and the directory that it points to is replaced.
+    private string Data =>
+        new DirectoryInfo(Configured) is { LinkTarget: not null } link
+            ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName.TrimEnd('/')
+            : Configured;
 
     private string WholeMark => Data + New + ".whole";
 
@@ -53,7 +59,7 @@ internal sealed class BaseBackup(DatabasePrograms programs)
             throw new ActionFailedException("pg_basebackup", result);
         }
 
-        await File.WriteAllTextAsync(StandbyFence.PathIn(Data + New), "", cancellationToken);
+        new SettingFiles(Data + New, mainFile: null).MarkStandby();
         foreach (var (name, target) in links)
         {
             ReplaceContent(name, target);
@@ -157,7 +163,10 @@ internal sealed class BaseBackup(DatabasePrograms programs)
             }
 
             var target = Path.GetFullPath(path, link.Parent!.FullName);
-            if (!target.StartsWith(Data + "/", StringComparison.Ordinal))
+            if (
+                !target.StartsWith(Data + "/", StringComparison.Ordinal)
+                && !target.StartsWith(Configured + "/", StringComparison.Ordinal)
+            )
             {
                 yield return (name, target);
             }

@@ -6,13 +6,31 @@ namespace Ham4Db.OpenGaussAgent.PostgreSql;
 /// <summary>Replaces a file atomically and so that the change survives a power failure.</summary>
 internal static partial class DurableFile
 {
+    public const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
     private const int ReadOnlyCloseOnExec = 0x80000;
 
-    public static void Write(string path, byte[] content)
+    public static void Write(string path, byte[] content, UnixFileMode? mode = null)
     {
         var work = path + ".ham4db-work";
-        using (var file = new FileStream(work, FileMode.Create, FileAccess.Write))
+        File.Delete(work);
+        var creation = new FileStreamOptions
         {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            UnixCreateMode = mode,
+        };
+        using (var file = new FileStream(work, creation))
+        {
+            if (mode is { } exact)
+            {
+                File.SetUnixFileMode(file.SafeFileHandle, exact);
+            }
+            if (Environment.IsPrivilegedProcess)
+            {
+                GiveToOwnerOf(Path.GetDirectoryName(Path.GetFullPath(path))!, file.SafeFileHandle);
+            }
+
             file.Write(content);
             file.Flush(flushToDisk: true);
         }
@@ -30,6 +48,28 @@ internal static partial class DurableFile
         }
         RandomAccess.FlushToDisk(directory);
     }
+
+    // The server could not read a private file of root. Unlike stat, statx has one layout on all architectures.
+    private static void GiveToOwnerOf(string folder, SafeFileHandle file)
+    {
+        const uint UserAndGroup = 0x18;
+        var status = new uint[64];
+        var result = ReadStatus(directory: 0, folder, flags: 0, UserAndGroup, status);
+        if (result == 0)
+        {
+            result = ChangeOwner(file, user: status[5], group: status[6]);
+        }
+        if (result != 0)
+        {
+            throw new IOException($"A new file cannot be given to the owner of {folder}.");
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int ReadStatus(int directory, string path, int flags, uint mask, [Out] uint[] status);
+
+    [LibraryImport("libc", EntryPoint = "fchown")]
+    private static partial int ChangeOwner(SafeFileHandle file, uint user, uint group);
 
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);

@@ -8,9 +8,12 @@ namespace Ham4Db.OpenGaussAgent.PostgreSql;
 /// </summary>
 internal sealed class KeptFiles(DatabaseOptions options, string stateFolder)
 {
-    private const string Automatic = "postgresql.auto.conf";
+    private static readonly string[] Required = ["postgresql.conf", "pg_hba.conf", "pg_ident.conf"];
     private static readonly string[] OwnExtensions = [".conf", ".crt", ".cer", ".crl", ".key", ".pem", ".keytab"];
     private readonly string _folder = FolderIn(stateFolder);
+
+    /// <summary>A build has saved the files and has not ended.</summary>
+    public bool AreSaved => Directory.Exists(_folder);
 
     /// <summary>Where the copies are.</summary>
     public static string FolderIn(string stateFolder) => Path.Combine(stateFolder, "kept");
@@ -45,7 +48,19 @@ internal sealed class KeptFiles(DatabaseOptions options, string stateFolder)
 
         var names = Directory
             .EnumerateFiles(_folder, "*", SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(_folder, file));
+            .Select(file => Path.GetRelativePath(_folder, file))
+            .ToList();
+
+        // An include directive would pick up the source's files. A server that had no configuration needs them.
+        if (names.Contains("postgresql.conf") || names.Contains(SettingFiles.Automatic))
+        {
+            var foreign = FindOwn().Except(names).Except(Required).Where(name => Path.GetExtension(name) == ".conf");
+            foreach (var name in foreign.ToList())
+            {
+                File.Delete(Path.Combine(options.DataFolder, name));
+            }
+        }
+
         foreach (var name in names.Where(name => name != ServerConfiguration.LastStart))
         {
             Copy(Path.Combine(_folder, name), Path.Combine(options.DataFolder, name));
@@ -60,25 +75,18 @@ internal sealed class KeptFiles(DatabaseOptions options, string stateFolder)
         }
     }
 
-    /// <summary>What ALTER SYSTEM would write, for a database that is down.</summary>
-    public async Task SetAutomaticAsync(
-        IReadOnlyDictionary<string, string> settings,
-        CancellationToken cancellationToken
-    )
+    /// <summary>pg_rewind fails at a file that it cannot overwrite. <see cref="Restore"/> restores the permissions.</summary>
+    public void MakeWritable()
     {
-        var path = Path.Combine(options.DataFolder, Automatic);
-        var lines = File.Exists(path) ? await File.ReadAllLinesAsync(path, cancellationToken) : [];
-        var others = lines.Where(line => !settings.ContainsKey(line.Split('=')[0].Trim()));
-        await File.WriteAllLinesAsync(
-            path,
-            [
-                .. others,
-                .. settings.Select(setting =>
-                    $"{setting.Key} = {PostgreSqlServer.Quote(setting.Value.Replace(@"\", @"\\", StringComparison.Ordinal))}"
-                ),
-            ],
-            cancellationToken
-        );
+        var files = FindOwn().Select(name => new FileInfo(Path.Combine(options.DataFolder, name))).ToList();
+        foreach (
+            var file in files.Where(file =>
+                file.LinkTarget is null && !file.UnixFileMode.HasFlag(UnixFileMode.UserWrite)
+            )
+        )
+        {
+            DurableFile.Write(file.FullName, File.ReadAllBytes(file.FullName), DurableFile.Private);
+        }
     }
 
     private static void Copy(string from, string to)
@@ -92,15 +100,14 @@ internal sealed class KeptFiles(DatabaseOptions options, string stateFolder)
         }
 
         var content = File.ReadAllBytes(from);
-        if (!File.Exists(to))
+        var mode = File.GetUnixFileMode(from);
+        var isSame =
+            File.Exists(to)
+            && File.GetUnixFileMode(to) == mode
+            && File.ReadAllBytes(to).AsSpan().SequenceEqual(content);
+        if (!isSame)
         {
-            File.Copy(from, to);
-        }
-        else if (!File.ReadAllBytes(to).AsSpan().SequenceEqual(content))
-        {
-            // The existing file has the right owner. PostgreSQL refuses a key with wider permissions than it had.
-            File.WriteAllBytes(to, content);
-            File.SetUnixFileMode(to, File.GetUnixFileMode(from));
+            DurableFile.Write(to, content, mode);
         }
     }
 

@@ -22,6 +22,7 @@ internal sealed class PostgreSqlDatabase(
     private readonly PostgreSqlServer _server = new(options, programs);
     private readonly PostgreSqlDemotion _demotion = new(options.Database, new(options, programs), session, time);
     private readonly PostgreSqlLog _log = new(options.Database, programs);
+    private readonly ServerEnvironment _environment = new(options.StateFolder);
     private string _systemIdentifier = "";
 
     public bool CanDemote => true;
@@ -30,6 +31,7 @@ internal sealed class PostgreSqlDatabase(
     {
         var watch = Stopwatch.StartNew();
         var postmaster = Postmaster.Read(programs.DataFolder);
+        _environment.Remember(postmaster);
         var instance = InstanceDescription.Begin(options, postmaster, Engine.Postgresql, time);
         instance.Manager =
             options.Database.Manager is ClusterManager.ManagerUnknown
@@ -109,6 +111,7 @@ internal sealed class PostgreSqlDatabase(
 
     public async Task ActAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
+        _environment.Remember(Postmaster.Read(programs.DataFolder));
         switch (request.Action)
         {
             case Action.Start:
@@ -177,9 +180,9 @@ internal sealed class PostgreSqlDatabase(
         {
             return;
         }
-        if (role is Role.Standby or Role.CascadeStandby && StandbyFence.Read(programs.DataFolder) is null)
+        if (role is Role.Standby or Role.CascadeStandby && !File.Exists(StandbyFence.PathIn(programs.DataFolder)))
         {
-            await _server.MarkStandbyAsync(cancellationToken);
+            _server.Settings.MarkStandby();
         }
         await _server.StartAsync(progress, cancellationToken);
     }

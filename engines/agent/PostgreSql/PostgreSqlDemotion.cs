@@ -136,7 +136,7 @@ internal sealed class PostgreSqlDemotion(
     private void WriteFence(string order, bool stopsPrimary)
     {
         var wasStopped = StandbyFence.Read(Folder) is { StoppedPrimary: true };
-        new StandbyFence(order, stopsPrimary || wasStopped).Write(Folder);
+        server.Settings.MarkStandby(new(order, stopsPrimary || wasStopped));
     }
 
     private async Task<WalEnd> WaitForCheckpointAsync(

@@ -39,36 +39,42 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
 
     public async Task BuildAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
-        var source = new RejoinSource(options.Database, programs, request);
+        var configured = _server.Settings.Read().GetValueOrDefault("primary_conninfo", "");
+        var source = new RejoinSource(options.Database, programs, request, configured);
         await StopAsync(source, progress, cancellationToken);
         _backup.FinishSwap();
-        // An interrupted build may have left the source's configuration in place.
-        _kept.Restore();
+        if (_kept.AreSaved && Directory.Exists(programs.DataFolder))
+        {
+            // An interrupted build may have left the source's configuration in place, and no standby.signal.
+            _server.Settings.MarkStandby();
+            _kept.Restore();
+        }
 
         var ownConnection = _server.ReadSettingAsync("primary_conninfo", cancellationToken);
         var ownSlot = _server.ReadSettingAsync("primary_slot_name", cancellationToken);
         var facts = await source.ReadAsync(progress, cancellationToken);
         var connection = StandbySettings.Connection(options, request, await ownConnection, facts?.ConnInfo ?? "");
+        source = new(options.Database, programs, request, connection);
         var wantedSlot = request.Slot.Length > 0 ? request.Slot : StandbySettings.Slot(options, await ownSlot, facts);
         var (slot, isNewSlot) = await KeepSlotAsync(source, wantedSlot, progress, cancellationToken);
         try
         {
             // The start command depends on files that a rewind or a backup removes.
-            var (program, arguments) = _server.HowToStart();
+            var start = _server.HowToStart();
             await PrepareDataAsync(request.BuildMode, source, facts, connection, progress, cancellationToken);
-            await _kept.SetAutomaticAsync(
+            DropOwnSlots(kept: facts?.AwaitedSlots?.Where(name => name != wantedSlot) ?? []);
+            _server.Settings.Set(
                 new Dictionary<string, string>(StringComparer.Ordinal)
                 {
                     ["primary_conninfo"] = connection,
                     ["primary_slot_name"] = slot ?? request.Slot,
-                },
-                cancellationToken
+                }
             );
-            await _server.MarkStandbyAsync(cancellationToken);
+            _server.Settings.MarkStandby();
             progress.FolderIsWhole();
             _kept.Forget();
             progress.Say("starting as a standby");
-            await programs.DoAsync(program, arguments, progress, cancellationToken);
+            await _server.StartAsync(start, progress, cancellationToken);
             await WaitForStreamAsync(request, cancellationToken);
         }
         catch (Exception e) when (e is not OperationCanceledException && isNewSlot && !_server.IsRunning)
@@ -115,13 +121,13 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         var needsBackup = mode == BuildMode.BuildFull || (mode == BuildMode.BuildAuto && _backup.WasInterrupted);
         if (!needsBackup && CanFollowAsItIs(facts))
         {
-            DropOwnSlots();
             return;
         }
 
         var restoreCommand = await _server.ReadSettingAsync("restore_command", cancellationToken);
         _kept.Save();
         progress.FolderIsHalfBuilt();
+        _kept.MakeWritable();
         var problem = needsBackup
             ? ""
             : await _rewind.RunAsync(source, facts, restoreCommand.Length > 0, progress, cancellationToken);
@@ -139,8 +145,6 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             await _backup.TakeAsync(StandbySettings.WithoutSecrets(connection), facts, progress, cancellationToken);
             _kept.Restore();
         }
-
-        DropOwnSlots();
     }
 
     private bool CanFollowAsItIs(SourceFacts? facts) =>
@@ -149,14 +153,17 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         && !facts.HasRemoved(end);
 
     // A primary's slots would retain WAL forever on a standby, and a logical one blocks the synchronization of its namesake.
-    private void DropOwnSlots()
+    // A standby that has not reached the source yet, such as a delayed one, needs its slot here if the roles are switched
+    // back. The manager drops that slot when the standby streams.
+    private void DropOwnSlots(IEnumerable<string> kept)
     {
         if (ControlFile.Read(programs.DataFolder) is not { IsShutDown: true })
         {
             return;
         }
 
-        foreach (var slot in Directory.GetDirectories(Path.Combine(programs.DataFolder, "pg_replslot")))
+        var slots = Directory.GetDirectories(Path.Combine(programs.DataFolder, "pg_replslot"));
+        foreach (var slot in slots.ExceptBy(kept, path => Path.GetFileName(path)))
         {
             // This is how PostgreSQL drops a slot atomically. It deletes the directory when it starts.
             Directory.Move(slot, slot + ".tmp");
@@ -228,9 +235,17 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         while (time.GetElapsedTime(start) < StreamTimeout)
         {
             var receiver = await _server.SqlAsync(
-                "SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming'",
+                "SELECT CASE WHEN pg_is_in_recovery() THEN (SELECT pid::text FROM pg_stat_wal_receiver WHERE status = 'streaming') ELSE 'primary' END",
                 cancellationToken
             );
+            if (receiver == "primary")
+            {
+                await _server.StopHardAsync(cancellationToken);
+                _server.Settings.MarkStandby();
+                throw new ActionFailedException(
+                    $"The server left recovery after it was started as a standby, and was stopped; see {options.Database.LogFile}."
+                );
+            }
             if (receiver.Length > 0 && receiver == previous)
             {
                 return;

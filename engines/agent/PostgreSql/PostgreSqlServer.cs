@@ -16,6 +16,8 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
 
     public bool IsRunning => Postmaster.Read(programs.DataFolder).Process.Alive;
 
+    public SettingFiles Settings => _configuration.Settings;
+
     public static string[] SqlArguments(string connInfo, string sql) =>
         ["-X", "-A", "-t", "-q", "-v", "ON_ERROR_STOP=1", "-d", connInfo, "-c", sql];
 
@@ -60,11 +62,17 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
         return result.TimedOut ? throw new ActionFailedException("postgres", result) : result.Output.Trim();
     }
 
-    public async Task StartAsync(IActionProgress progress, CancellationToken cancellationToken)
-    {
-        var (program, arguments) = HowToStart();
-        await programs.DoAsync(program, arguments, progress, cancellationToken);
-    }
+    public Task StartAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+        StartAsync(HowToStart(), progress, cancellationToken);
+
+    public Task StartAsync(
+        (string Program, IReadOnlyList<string> Arguments) command,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    ) =>
+        programs
+            .With(_configuration.ReadVariables())
+            .DoAsync(command.Program, command.Arguments, progress, cancellationToken);
 
     public async Task StopAsync(StopMode mode, IActionProgress? progress, CancellationToken cancellationToken)
     {
@@ -90,9 +98,6 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
             cancellationToken
         );
     }
-
-    public Task MarkStandbyAsync(CancellationToken cancellationToken) =>
-        File.WriteAllTextAsync(Path.Combine(programs.DataFolder, "standby.signal"), "", cancellationToken);
 
     public Task StopHardAsync(CancellationToken cancellationToken) =>
         HardStop.RunAsync(

@@ -3,22 +3,29 @@ using System.Text.Json;
 using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Parsing;
 using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.OpenGaussAgent.PostgreSql;
 
 /// <summary>The server that a rejoin follows, reached as <c>Database:ManagerUser</c>.</summary>
-internal sealed class RejoinSource(DatabaseOptions options, DatabasePrograms programs, ActRequest request)
+internal sealed class RejoinSource(
+    DatabaseOptions options,
+    DatabasePrograms programs,
+    ActRequest request,
+    string standbyConnection
+)
 {
     public string Connection { get; } =
-        ConnInfo.Build(
+        ConnInfo.Build([
             ("host", request.SourceHost),
             ("port", request.SourcePort.ToString(CultureInfo.InvariantCulture)),
             ("user", options.ManagerUser),
             ("dbname", "postgres"),
             ("passfile", options.PassFile),
-            ("connect_timeout", "5")
-        );
+            ("connect_timeout", "5"),
+            .. Verification(standbyConnection, options.DataFolder),
+        ]);
 
     /// <returns>Null if the source does not answer this account; a base backup may still work.</returns>
     public async Task<SourceFacts?> ReadAsync(IActionProgress progress, CancellationToken cancellationToken)
@@ -44,6 +51,22 @@ internal sealed class RejoinSource(DatabaseOptions options, DatabasePrograms pro
 
     public Task DropSlotAsync(string slot, CancellationToken cancellationToken) =>
         RunAsync(DropIdle(slot), cancellationToken);
+
+    // The source is verified as the WAL receiver verifies it. A client certificate belongs to the replication account.
+    private static IEnumerable<(string, string)> Verification(string connection, string dataFolder)
+    {
+        foreach (var (name, value) in ConnInfoParser.Parse(connection))
+        {
+            if ((name, value) is ("sslmode", "require" or "verify-ca" or "verify-full") or ("sslrootcert", "system"))
+            {
+                yield return (name, value);
+            }
+            else if (name is "sslrootcert" or "sslcrl" or "sslcrldir" && value.Length > 0)
+            {
+                yield return (name, Path.Combine(dataFolder, value));
+            }
+        }
+    }
 
     private static string DropIdle(string slot) =>
         $"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = {PostgreSqlServer.Quote(slot)} AND slot_type = 'physical' AND NOT active";

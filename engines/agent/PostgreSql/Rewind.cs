@@ -53,12 +53,22 @@ internal sealed class Rewind(DatabasePrograms programs, ServerConfiguration conf
 
             progress.Say("rewinding");
             string[] archive = hasArchive ? ["--restore-target-wal", .. configuration.ForRewind] : [];
-            var result = await programs.BuildAsync(
-                "pg_rewind",
-                ["-D", Folder, $"--source-server={source.Connection}", "--progress", .. archive],
-                progress,
-                cancellationToken
-            );
+
+            // restore_command needs the server's variables, but those of libpq would change the login to the source.
+            var variables = configuration
+                .ReadVariables()
+                .Where(variable =>
+                    !variable.Key.StartsWith("PG", StringComparison.Ordinal)
+                    || variable.Key.StartsWith("PGBACKREST_", StringComparison.Ordinal)
+                );
+            var result = await programs
+                .With(hasArchive ? variables : [])
+                .BuildAsync(
+                    "pg_rewind",
+                    ["-D", Folder, $"--source-server={source.Connection}", "--progress", .. archive],
+                    progress,
+                    cancellationToken
+                );
             if (!result.Succeeded)
             {
                 return $"pg_rewind failed: {result.Tail}";
@@ -72,7 +82,7 @@ internal sealed class Rewind(DatabasePrograms programs, ServerConfiguration conf
             // Crash recovery and pg_rewind both remove the file that keeps the server from starting as a primary.
             if (Directory.Exists(Folder))
             {
-                DurableFile.Write(StandbyFence.PathIn(Folder), []);
+                configuration.Settings.MarkStandby();
             }
         }
     }
@@ -99,13 +109,19 @@ internal sealed class Rewind(DatabasePrograms programs, ServerConfiguration conf
         }
 
         progress.Say("finishing crash recovery");
+
+        // Single-user mode refuses standby.signal. It reads no pg_hba.conf, without which no postmaster starts.
+        // The kept postgresql.auto.conf replaces this one afterward.
+        configuration.Settings.Set(new() { ["hba_file"] = "/ham4db-agent is rewinding this server" });
         File.Delete(StandbyFence.PathIn(Folder));
-        await programs.BuildAsync(
-            "postgres",
-            ["--single", "-D", Folder, .. configuration.ForServer, "-c", "wal_keep_size=1TB", "template1"],
-            progress,
-            cancellationToken
-        );
+        await programs
+            .With(configuration.ReadVariables())
+            .BuildAsync(
+                "postgres",
+                ["--single", "-D", Folder, .. configuration.ForServer, "-c", "wal_keep_size=1TB", "template1"],
+                progress,
+                cancellationToken
+            );
     }
 
     /// <summary>Where replay begins, if that segment is not in pg_wal.</summary>

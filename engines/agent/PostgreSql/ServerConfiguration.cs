@@ -47,6 +47,11 @@ internal sealed partial class ServerConfiguration(DatabaseOptions options, strin
         }
     }
 
+    public SettingFiles Settings => new(options.DataFolder, File);
+
+    /// <summary>The environment of the last start.</summary>
+    public Dictionary<string, string> ReadVariables() => new ServerEnvironment(stateFolder).Read();
+
     /// <summary>The program that starts the instance, and its arguments.</summary>
     /// <param name="seconds">How long it may wait until the instance answers.</param>
     public (string Program, IReadOnlyList<string> Arguments) StartWith(string seconds)
@@ -101,6 +106,7 @@ internal sealed partial class ServerConfiguration(DatabaseOptions options, strin
         var first = text.IndexOf(" \"", StringComparison.Ordinal);
         var words = first < 0 || text.Length < first + 3 ? [] : text[(first + 2)..^1].Split("\" \"");
         var hasConfigFile = File is not null;
+        var wasStandby = ControlFile.Read(options.DataFolder) is { IsStandby: true };
         for (var i = 0; i < words.Length; i++)
         {
             var isConfigFile =
@@ -112,9 +118,20 @@ internal sealed partial class ServerConfiguration(DatabaseOptions options, strin
                 i++;
                 continue;
             }
+
+            // A primary's recovery target is left over from a restore.
+            var length = words[i..] is ["-c", _, ..] ? 2 : 1;
+            if (!wasStandby && TargetPattern.IsMatch(words[i + length - 1]))
+            {
+                i += length - 1;
+                continue;
+            }
             yield return words[i];
         }
     }
+
+    [GeneratedRegex("^(--|-c)?recovery[-_]target", RegexOptions.IgnoreCase, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex TargetPattern { get; }
 
     [GeneratedRegex("\"config_file=([^\"]+)\"", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex FilePattern { get; }

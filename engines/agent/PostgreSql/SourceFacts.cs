@@ -14,7 +14,8 @@ internal sealed record SourceFacts(
     bool UsesSlots,
     bool CommitsWait,
     string[] ActiveSlots,
-    Dictionary<string, string>? Tablespaces
+    Dictionary<string, string>? Tablespaces,
+    string[]? AwaitedSlots = null
 )
 {
     public const string Sql = """
@@ -32,6 +33,8 @@ internal sealed record SourceFacts(
             AND (SELECT count(*) FROM pg_stat_replication WHERE sync_state <> 'async')
               < coalesce(substring(current_setting('synchronous_standby_names') FROM '([0-9]+) *[(]')::int, 1),
           'active_slots', ARRAY(SELECT slot_name FROM pg_replication_slots WHERE active),
+          'awaited_slots', ARRAY(SELECT slot_name FROM pg_replication_slots
+            WHERE slot_type = 'physical' AND NOT active AND restart_lsn IS NOT NULL AND NOT starts_with(slot_name, 'ham4db_rejoin_')),
           'tablespaces', (SELECT json_object_agg(oid, pg_tablespace_location(oid)) FROM pg_tablespace))
         """;
 

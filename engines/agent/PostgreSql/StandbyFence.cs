@@ -33,9 +33,5 @@ internal sealed record StandbyFence(string Order, bool StoppedPrimary)
     public static bool IsOrdinaryStandby(string dataFolder) =>
         File.Exists(PathIn(dataFolder)) && Read(dataFolder) is null;
 
-    public void Write(string dataFolder) =>
-        DurableFile.Write(
-            PathIn(dataFolder),
-            Encoding.UTF8.GetBytes($"{Heading}\n{Order}\n{(StoppedPrimary ? Stopped : "held")}\n")
-        );
+    public byte[] Content => Encoding.UTF8.GetBytes($"{Heading}\n{Order}\n{(StoppedPrimary ? Stopped : "held")}\n");
 }

@@ -14,6 +14,7 @@ namespace Ham4Db.OpenGaussAgent.PostgreSql;
 internal sealed partial class TrialStart(DatabasePrograms programs, ServerConfiguration configuration)
 {
     private const string Passphrase = "ssl_passphrase_command";
+    private const string HotStandby = "hot_standby";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly string[] Files =
@@ -37,8 +38,10 @@ internal sealed partial class TrialStart(DatabasePrograms programs, ServerConfig
     /// <returns>Null if the trial failed for a reason that says nothing about the server.</returns>
     public async Task<NextStart?> RunAsync(CancellationToken cancellationToken)
     {
+        // This also compiles the reader before the write stop needs it.
+        string[] standbyOnly = configuration.Settings.Read().ContainsKey(HotStandby) ? [HotStandby] : [];
         Dictionary<string, string> settings = [];
-        foreach (var name in Files.Concat(Loaded).Concat(Limits).Append(Passphrase))
+        foreach (var name in Files.Concat(Loaded).Concat(Limits).Concat(standbyOnly).Append(Passphrase))
         {
             var read = await programs.TryAsync(
                 "postgres",
@@ -51,6 +54,11 @@ internal sealed partial class TrialStart(DatabasePrograms programs, ServerConfig
                 return FindProblem(read);
             }
             settings[name] = read.Output.Trim();
+        }
+
+        if (settings.GetValueOrDefault(HotStandby) == "off")
+        {
+            return new() { Problem = "hot_standby is off, so it would refuse all connections as a standby" };
         }
 
         try

@@ -9,6 +9,7 @@ namespace Ham4Db.Core.Ports;
 public interface ICleanShutdown
 {
     /// <summary>Whether an agent that supports a clean shutdown answers for the instance. Changes nothing.</summary>
+    /// <exception cref="InstanceUnreachableException">The agent sends heartbeats but did not answer in time.</exception>
     Task<bool> IsAvailableAsync(InstanceKey key, CancellationToken cancellationToken);
 
     /// <summary>Tests whether the server could start again; null if the agent cannot tell. Changes nothing.</summary>

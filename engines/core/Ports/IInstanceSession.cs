@@ -148,4 +148,7 @@ public partial interface IInstanceSession : IAsyncDisposable
 
     /// <summary>Makes the replica apply everything <paramref name="seconds"/> later than its source; 0 is at once. The applier is left stopped, and the receiver too where the server wants that.</summary>
     Task SetDelayAsync(long seconds, CancellationToken cancellationToken);
+
+    /// <summary>The position at which the server's oldest WAL segment begins; null if the engine cannot tell.</summary>
+    Task<long?> ReadOldestWalAsync(CancellationToken cancellationToken) => Task.FromResult<long?>(null);
 }

@@ -19,7 +19,7 @@ internal sealed class HeartbeatConnections(
 ) : IDisposable
 {
     private const string Question =
-        $"SELECT (NOT pg_is_in_recovery() AND current_setting('default_transaction_read_only') = 'off')::text, {CommitBlock.IsSet}::text";
+        $"SELECT (NOT pg_is_in_recovery() AND current_setting('default_transaction_read_only') = 'off')::text, {CommitBlock.IsSet}::text, pg_is_in_recovery()::text";
 
     /// <summary>How long a request to become read-only waits for a hung server.</summary>
     private static readonly TimeSpan FencePatience = TimeSpan.FromHours(1);
@@ -77,7 +77,10 @@ internal sealed class HeartbeatConnections(
             {
                 _kept.KeepSpare();
             }
-            return new(true, isWritable, null);
+            return new(true, isWritable, null)
+            {
+                IsReadOnlyOverridable = !isWritable && answer[0] is [_, "false", "false"],
+            };
         }
         catch (InstanceUnreachableException exception)
         {

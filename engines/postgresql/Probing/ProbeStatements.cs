@@ -62,6 +62,9 @@ internal static class ProbeStatements
     public const string Settings = """
         SELECT name, current_setting(name, true) FROM unnest('{fsync,full_page_writes,synchronous_commit,synchronous_standby_names,wal_log_hints,data_checksums,wal_keep_size,
           archive_mode,max_wal_senders,max_replication_slots,max_slot_wal_keep_size,allow_alter_system,default_transaction_read_only,recovery_target_timeline}'::text[]) name
+        UNION ALL
+        SELECT 'archiver', 'failing' FROM pg_stat_archiver
+        WHERE last_failed_time > greatest(last_archived_time, pg_postmaster_start_time())
         """;
 
     /// <summary>Accounts and databases whose own setting outdoes the server's, so that they write on one that was made read-only.</summary>
@@ -82,14 +85,15 @@ internal static class ProbeStatements
     /// <summary>
     /// The other manager that is connected to the server or has set it up; null for none. Any client can choose its
     /// application_name, so only privileged accounts count. Patroni passes cluster_name on the command line, which
-    /// identifies its server while Patroni itself restarts.
+    /// identifies its server while Patroni itself restarts. A session named repmgr may be a single command, and the
+    /// daemon cannot run without its library.
     /// </summary>
     public const string OtherManager = """
         WITH client AS (SELECT application_name FROM pg_stat_activity JOIN pg_roles r ON r.oid = usesysid
           WHERE datid IS NOT NULL AND (rolsuper OR rolreplication))
         SELECT CASE
           WHEN EXISTS (SELECT FROM client WHERE application_name IN ('Patroni', 'Patroni heartbeat', 'Patroni restapi')) THEN 'Patroni'
-          WHEN EXISTS (SELECT FROM client WHERE application_name IN ('repmgr', 'repmgrd'))
+          WHEN EXISTS (SELECT FROM client WHERE application_name = 'repmgrd')
             OR current_setting('shared_preload_libraries') ~ '\mrepmgr\M' THEN 'repmgr'
           WHEN starts_with(current_setting('primary_slot_name'), 'pgautofailover_standby')
             OR EXISTS (SELECT FROM pg_replication_slots WHERE starts_with(slot_name, 'pgautofailover_standby')) THEN 'pg_auto_failover'

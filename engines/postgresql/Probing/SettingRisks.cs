@@ -75,6 +75,12 @@ internal sealed class SettingRisks(
                 "wal_keep_size=1GB"
             ),
             (
+                "archiver",
+                Is("archiver", "failing"),
+                "The last attempt to archive WAL failed. The archive falls behind, and pg_wal grows until the disk is full.",
+                "an archive_command that succeeds; see the server log"
+            ),
+            (
                 "max_wal_senders",
                 senders.Count >= Number("max_wal_senders"),
                 "All of them are in use: no other standby can follow this server.",

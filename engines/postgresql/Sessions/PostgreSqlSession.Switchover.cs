@@ -79,6 +79,18 @@ internal sealed partial class PostgreSqlSession
         }
     }
 
+    /// <inheritdoc/>
+    public async Task<long?> ReadOldestWalAsync(CancellationToken cancellationToken)
+    {
+        const string Oldest = """
+            SELECT min((('x' || substr(name, 9, 8))::bit(32)::bigint << 32)
+              + ('x' || substr(name, 17))::bit(32)::bigint * pg_size_bytes(current_setting('wal_segment_size')))::text
+            FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'
+            """;
+        var position = await ScalarAsync(Oldest, cancellationToken);
+        return position.Length == 0 ? null : long.Parse(position, CultureInfo.InvariantCulture);
+    }
+
     private CommitBlock Commits(CancellationToken cancellationToken) =>
         new(Connection, options.OperationTimeout, cancellationToken);
 

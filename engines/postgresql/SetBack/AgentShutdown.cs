@@ -29,6 +29,12 @@ internal sealed class AgentShutdown(AgentClient client, IAgentDirectory director
             var instance = await client.DescribeAsync(agent, DatabasePatience, AnswerTimeout, cancellationToken);
             return instance is { CanDemote: true, HalfBuilt: false } && instance.Port == key.Port;
         }
+        catch (InstanceUnreachableException exception)
+            when (agent.IsLive && exception.Failure.Kind == ProbeFailureKind.Timeout)
+        {
+            // A slow agent is not a missing one, and a switchover without it guarantees less.
+            throw;
+        }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
             return false;

@@ -81,6 +81,49 @@ public sealed class LatentSettingTests
         await AssertBlockIsForecastAsync(fleet);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_needed_acknowledger_proves_its_password_file_before_writes_stop(bool matchesCandidate)
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(Synchronous);
+        var (primary, sibling) = (fleet.Topology.Primary, fleet.Topology.Nodes[2]);
+        var file = Path.Combine(sibling.Folder, "passfile");
+        var port = matchesCandidate ? "*" : $"{primary.Port}";
+        await File.WriteAllTextAsync(file, $"*:{port}:*:repl:{PostgreSqlAccounts.ReplicationPassword}\n", Cancelled);
+        fleet.Topology.GiveToServers(file);
+        await sibling.ReconfigureAsync(
+            "primary_conninfo",
+            $"host={primary.Host} port={primary.Port} user=repl application_name=moved passfile={file}"
+        );
+        await primary.WaitUntilAsync(
+            "(SELECT sync_state = 'quorum' FROM pg_stat_replication WHERE application_name = 'moved')"
+        );
+
+        await fleet.TakeOverAsync(fleet.Key(1));
+
+        await fleet.Topology.Nodes[matchesCandidate ? 1 : 0].RunAsync("INSERT INTO writes VALUES (1, 'a')");
+        await sibling.WaitForRowAsync(1);
+    }
+
+    [Fact]
+    public async Task A_failing_archiver_is_reported_until_it_succeeds()
+    {
+        await using var lab = await EngineLab.StartAsync(
+            new()
+            {
+                Layout = new TopologyLayout([-1]),
+                ExtraSettings = ["archive_mode = on", "archive_command = 'false'"],
+            }
+        );
+        await lab.Topology.Primary.RunAsync("INSERT INTO writes VALUES (1, 'a'); SELECT pg_switch_wal()");
+        await EngineLab.EventuallyAsync("it is reported", IsReportedAsync);
+
+        await lab.Topology.Primary.ReconfigureAsync("archive_command", "true");
+        await lab.Topology.Primary.RunAsync("INSERT INTO writes VALUES (2, 'a'); SELECT pg_switch_wal()");
+        await EngineLab.EventuallyAsync("the report ends", async () => !await IsReportedAsync());
+
+        async Task<bool> IsReportedAsync() => (await lab.ProbeAsync(0)).Risks.Any(risk => risk.Setting == "archiver");
+    }
+
     private static async Task AssertBlockIsForecastAsync(PostgreSqlFleet fleet)
     {
         await fleet.WaitForAsync("the forecast names the block", async () =>

@@ -28,6 +28,10 @@ public sealed class OtherManagerTests
 
         rename.CommandText = "SET application_name = 'repmgr'";
         await rename.ExecuteNonQueryAsync(Cancelled);
+        Assert.Equal("", (await lab.ProbeAsync(0)).OtherManager);
+
+        rename.CommandText = "SET application_name = 'repmgrd'";
+        await rename.ExecuteNonQueryAsync(Cancelled);
         Assert.Equal("repmgr", (await lab.ProbeAsync(0)).OtherManager);
     }
 

@@ -19,6 +19,8 @@ public sealed class RejoinTests
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
+    public static bool RunsAll => HeldFailoverTests.RunsAll;
+
     [Theory, InlineData(null), InlineData(13), InlineData(18)]
     public async Task One_that_died_under_writes_is_set_back_and_no_acknowledged_row_is_lost(int? version)
     {
@@ -153,6 +155,8 @@ public sealed class RejoinTests
     {
         await using var fleet = await StartAsync(Two);
         using var agent = await BesideAsync(fleet, 0);
+        await fleet.Topology.Primary.RunAsync("ALTER SYSTEM SET recovery_target = 'immediate'");
+        await fleet.Topology.Primary.RunAsync("ALTER SYSTEM SET recovery_target_action = 'promote'");
         var outcome = await fleet.TakeOverAsync(fleet.Key(1));
         Assert.True(outcome.Successor == fleet.Key(1), await fleet.DescribeAsync());
         await WaitForRejoinAsync(fleet);
@@ -168,6 +172,7 @@ public sealed class RejoinTests
         [
             ("pg_hba.conf", "host all all 127.0.0.9 scram-sha-256", "pg_hba.conf"),
             ("postgresql.auto.conf", "work_men = 1", "work_men"),
+            ("postgresql.auto.conf", "hot_standby = off", "hot_standby"),
             ("postgresql.auto.conf", "shared_preload_libraries = 'absent'", "absent"),
             ("postgresql.auto.conf", "ssl = on\nssl_cert_file = 'absent.crt'", "absent.crt"),
             ("postgresql.auto.conf", "max_locks_per_transaction = 10", "max_locks_per_transaction"),
@@ -252,6 +257,82 @@ public sealed class RejoinTests
         await WaitForRejoinAsync(fleet);
         await fleet.WaitForAsync("it has only the successor's rows", async () =>
             await old.QueryAsync<long>("SELECT sum(id)::bigint FROM writes", Cancelled) == 15
+        );
+    }
+
+    [Fact]
+    public async Task A_read_only_return_is_fenced_and_a_failback_holds_the_displaced_primary()
+    {
+        await using var fleet = await StartAsync(new() { Layout = new TopologyLayout([-1, 0]) });
+        using var agent = await BesideAsync(fleet, 1);
+        var (old, successor) = (fleet.Topology.Nodes[0], fleet.Topology.Nodes[1]);
+        await old.RunAsync("ALTER SYSTEM SET default_transaction_read_only = on");
+        old.Kill();
+        await fleet.WaitForRecoveryAsync(Patience);
+        await ReturnAsync(old);
+        await fleet.WaitForAsync("its commits are blocked", () =>
+            old.QueryAsync<bool>("SELECT current_setting('synchronous_standby_names') ~ 'fenced'", Cancelled)
+        );
+
+        await successor.StopAsync(Cancelled);
+        using var http = new HttpClient { BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}") };
+        await fleet.WaitForAsync("it is accepted", async () =>
+        {
+            using var answer = await http.PostAsync(
+                $"/api/postgresql/v2/instances/{fleet.Key(0)}/accept-primary",
+                content: null,
+                Cancelled
+            );
+            return answer.IsSuccessStatusCode;
+        });
+
+        var signal = Path.Combine(successor.DataFolder, "standby.signal");
+        Assert.True(File.Exists(signal));
+        await fleet.WaitForAsync(
+            "the rejoin has ended",
+            async () => (await fleet.StateAsync()).Demoted is [{ AwaitsDecision: true }],
+            Patience
+        );
+        File.Delete(signal);
+        await fleet.WaitForAsync("it is held again", () => Task.FromResult(File.Exists(signal)));
+    }
+
+    [Fact(SkipUnless = nameof(RunsAll), Skip = "Set HAM4DB_ALL_TESTS=1 to run it.")]
+    public async Task A_delayed_standby_keeps_its_WAL_over_two_switchovers()
+    {
+        await using var fleet = await StartAsync(
+            new()
+            {
+                Layout = new TopologyLayout([-1, 0, 0, 0]),
+                UseSlots = true,
+                ExtraSettings = ["wal_keep_size = 0"],
+            }
+        );
+        using var first = await BesideAsync(fleet, 0);
+        using var second = await BesideAsync(fleet, 1);
+        var nodes = fleet.Topology.Nodes;
+        await nodes[2].ReconfigureAsync("recovery_min_apply_delay", "1h");
+        await nodes[0].RunAsync("INSERT INTO writes VALUES (1, 'a')");
+        await fleet.TakeOverAsync(fleet.Key(1));
+        await WaitForRejoinAsync(fleet);
+        for (var id = 2; id <= 4; id++)
+        {
+            await nodes[1].RunAsync("SELECT pg_switch_wal(); CHECKPOINT");
+            await nodes[1].RunAsync($"INSERT INTO writes VALUES ({id}, 'a')");
+            foreach (var standby in new[] { nodes[0], nodes[3] })
+            {
+                await standby.WaitForRowAsync(id);
+                await standby.RunAsync("CHECKPOINT");
+            }
+        }
+
+        var refused = await fleet.TakeOverAsync(fleet.Key(3));
+        Assert.Contains("has removed WAL", Assert.Single(refused.Plan!.Blockers).Reason, StringComparison.Ordinal);
+        Assert.Equal(fleet.Key(0), (await fleet.TakeOverAsync(fleet.Key(0))).Successor);
+        await nodes[2].ReconfigureAsync("recovery_min_apply_delay", "0");
+        await nodes[2].WaitForRowAsync(4);
+        await fleet.WaitForAsync("no slot is left over", () =>
+            nodes[1].QueryAsync<bool>("SELECT count(*) = 0 FROM pg_replication_slots", Cancelled)
         );
     }
 

@@ -4,6 +4,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
@@ -16,6 +17,7 @@ public sealed class DemotedPrimaryFencer(
     WriteFence fence,
     DemotionReview review,
     ReturnedReplicas returned,
+    StartThrottle starts,
     Ham4DbOptions options,
     ILogger<DemotedPrimaryFencer> logger
 )
@@ -40,12 +42,13 @@ public sealed class DemotedPrimaryFencer(
             return false;
         }
 
-        if (answer.IsWritable == false || answer.Failure is { IsDown: true })
+        if (answer is { IsWritable: false, IsReadOnlyOverridable: false } || answer.Failure is { IsDown: true })
         {
             await review.ConfirmFenceAsync(snapshot, client, cancellationToken);
         }
 
-        var demoted = answer.IsWritable == true ? await FindDemotionAsync(snapshot, cancellationToken) : null;
+        var needsFence = answer.IsWritable == true || (answer.IsReadOnlyOverridable && NeedsCommitBlock(snapshot));
+        var demoted = needsFence ? await FindDemotionAsync(snapshot, cancellationToken) : null;
         if (demoted is null)
         {
             return false;
@@ -74,6 +77,12 @@ public sealed class DemotedPrimaryFencer(
 
         return true;
     }
+
+    // Without another writer, a read-only server may be in the middle of a failback by hand.
+    private bool NeedsCommitBlock(InstanceSnapshot snapshot) =>
+        snapshot.SemiSync.FixedStandbyNames is null
+        && cluster.Topology.Primary is { IsLastCheckValid: true, IsDemoted: false, Snapshot.IsReadOnly: false }
+        && starts.May($"block:{snapshot.Key}");
 
     private async Task StopAsync(IDatabaseEngine engine, InstanceSnapshot snapshot, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Recovery.Triggers;
@@ -13,6 +14,7 @@ public sealed class DemotionReview(
     TopologyReader reader,
     WriteFence fence,
     StartThrottle starts,
+    Ham4DbOptions options,
     ILogger<DemotionReview> logger
 )
 {
@@ -32,6 +34,7 @@ public sealed class DemotionReview(
             return;
         }
 
+        HoldAbsent(topology, state);
         foreach (var demoted in state.Demoted.Where(d => Judge(topology, state, d) == DemotionVerdict.IsPrimary))
         {
             await ValidateAsync(demoted, client, cancellationToken);
@@ -99,6 +102,33 @@ public sealed class DemotionReview(
     {
         var successor = demoted.Successor ?? state.LatestPromotion?.Key;
         return ActingPrimary.Judge(topology, demoted.Key, successor, demoted.Moved);
+    }
+
+    // A server that answers is fenced through SQL. The agents are not awaited, because their hosts may be dead.
+    private void HoldAbsent(ClusterTopology topology, ClusterState state)
+    {
+        if (
+            state.Demoted.Count == 0
+            || topology.Primary is not { IsLastCheckValid: true, IsDemoted: false }
+            || ObserveOnly.Applies(options, topology)
+        )
+        {
+            return;
+        }
+
+        foreach (var demoted in state.Demoted)
+        {
+            if (topology.Members.GetValueOrDefault(demoted.Key) is not { IsLastCheckValid: false } member)
+            {
+                continue;
+            }
+
+            var isDue = starts.May($"hold:{demoted.Key}");
+            if (isDue)
+            {
+                _ = RestartFence.EnsureAsync(engines, member.Snapshot, demoted.RecoveryUid, state.Epoch);
+            }
+        }
     }
 
     private async Task<bool> HasOtherWriterAsync(InstanceKey demoted, CancellationToken cancellationToken)

@@ -17,6 +17,34 @@ internal static class RestartFence
         }
     }
 
+    /// <summary>Sets the fence of a demoted server unless it has one, is a standby, or is being rebuilt.</summary>
+    public static async Task EnsureAsync(
+        EngineRegistry engines,
+        InstanceSnapshot demoted,
+        string recoveryUid,
+        long epoch
+    )
+    {
+        if (demoted.Key.Engine != DatabaseEngine.PostgreSql || FindAgent(engines, demoted.Key) is not { } agent)
+        {
+            return;
+        }
+
+        try
+        {
+            var order = new SetBackOrder(recoveryUid, epoch, "another server is the primary");
+            var state = await agent.LookAsync(demoted, order, CancellationToken.None);
+            if (state is { IsStopped: false, IsUnderWay: false, IsStandby: false, RejoinsWhileDown: true })
+            {
+                await agent.HoldAsync(demoted.Key, order, CancellationToken.None);
+            }
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            // The next review of the demotion tries again.
+        }
+    }
+
     /// <summary>Removes the fence after a failover in which nobody was promoted.</summary>
     /// <returns>Problems to report.</returns>
     public static async Task<IReadOnlyList<string>> UndoAsync(
@@ -50,7 +78,7 @@ internal static class RestartFence
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
-            // The rejoin fences the server as soon as its agent answers, and reports a failure.
+            // The review of the demotion tries again, and the rejoin reports a failure.
         }
     }
 

@@ -79,7 +79,8 @@ internal sealed class SiblingMoves
     /// <exception cref="InstanceOperationException">A receiver was not stopped.</exception>
     public Task StopReceivingAsync(CancellationToken deadline) =>
         _plan.OldPrimary.Engine == DatabaseEngine.PostgreSql
-            ? Task.WhenAll(_siblings.Select(StopAsync)).WaitAsync(deadline)
+            ? Task.WhenAll(_siblings.Where(sibling => !sibling.MayMove.Task.IsCompleted).Select(StopAsync))
+                .WaitAsync(deadline)
             : Task.CompletedTask;
 
     /// <summary>Lets all others move: the candidate has everything.</summary>

@@ -38,7 +38,7 @@ public sealed class SwitchoverPreflight(
         CancellationToken cancellationToken
     )
     {
-        var (shutsDown, staysPrimary) = await AskAgentAsync(topology.Primary?.Key, cancellationToken);
+        var (shutsDown, staysPrimary, silence) = await AskAgentAsync(topology.Primary?.Key, cancellationToken);
         var policy = Policies.ForRecovery(options, topology) with { OldPrimaryStaysPrimary = staysPrimary };
         var plan = RecoveryPlanner.PlanTakeover(topology, policy, designated, choose);
         if (!plan.IsExecutable)
@@ -54,25 +54,47 @@ public sealed class SwitchoverPreflight(
         var logins = CheckAccountsAsync(topology, plan, cancellationToken);
         var (lines, findings) = await InspectAsync(topology, plan, terms, cancellationToken);
         lines.AddRange(await RouterFindings.BeforeSwitchoverAsync(store, options, plan, cancellationToken));
+        if (silence is not null)
+        {
+            lines.Add(silence);
+        }
+
+        if (plan.OldPrimary.Engine == DatabaseEngine.PostgreSql)
+        {
+            var standbys = new StandbyPreflight(engines.For(plan.OldPrimary), topology, plan);
+            (plan, var checks) = await standbys.RunAsync(cancellationToken);
+            lines.AddRange(checks);
+        }
+
         terms = terms with { Preflight = [.. lines, .. await logins] };
         return SwitchoverRules.Complete(plan, topology, policy, terms, findings);
     }
 
-    private async Task<(bool ShutsDown, bool StaysPrimary)> AskAgentAsync(
+    private async Task<(bool ShutsDown, bool StaysPrimary, CheckLine? Silence)> AskAgentAsync(
         InstanceKey? primary,
         CancellationToken cancellationToken
     )
     {
         if (primary is not { Engine: DatabaseEngine.PostgreSql } key)
         {
-            return (false, false);
+            return (false, false, null);
         }
 
         await agents.RefreshAsync(cancellationToken);
         var engine = engines.For(key);
-        var shutsDown = engine.CleanShutdown is { } shutdown && await shutdown.IsAvailableAsync(key, cancellationToken);
         var hasAgent = engine.SetBack is { } rebuilder && rebuilder.WhyNot(key) is null;
-        return (shutsDown, !shutsDown && !hasAgent);
+        try
+        {
+            var shutsDown =
+                engine.CleanShutdown is { } shutdown && await shutdown.IsAvailableAsync(key, cancellationToken);
+            return (shutsDown, !shutsDown && !hasAgent, null);
+        }
+        catch (InstanceUnreachableException)
+        {
+            var slow =
+                $"The agent of {key} did not answer in time. Try again, or stop the agent to switch over without it.";
+            return (false, false, new(CheckTopic.Connection, CheckStatus.Fail, slow, "", key));
+        }
     }
 
     private async Task<(List<CheckLine> Lines, OldPrimaryFindings Findings)> InspectAsync(

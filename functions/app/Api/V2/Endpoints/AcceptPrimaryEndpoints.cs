@@ -13,8 +13,13 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Lets an operator declare that a demoted server is the primary again.</summary>
-internal sealed class AcceptPrimaryEndpoints(FleetLookup lookup, TopologyReader reader, WriteFence fence, Audit audit)
-    : IEndpointGroup
+internal sealed class AcceptPrimaryEndpoints(
+    FleetLookup lookup,
+    TopologyReader reader,
+    WriteFence fence,
+    EngineRegistry engines,
+    Audit audit
+) : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group) =>
         group
@@ -66,6 +71,12 @@ internal sealed class AcceptPrimaryEndpoints(FleetLookup lookup, TopologyReader 
             );
         }
 
+        var uid = state.Demoted.First(d => d.Key == key).RecoveryUid;
+        await Task.WhenAll(
+            accept.Displaced.Select(displaced =>
+                RestartFence.EnsureAsync(engines, topology.Members[displaced].Snapshot, uid, accept.Epoch + 1)
+            )
+        );
         await audit.WriteAsync("accept-primary", clusterId, key, caller, $"{key} is accepted as the primary.");
         return TypedResults.Json(view with { IsAccepted = true }, V2Json.Options);
     }
