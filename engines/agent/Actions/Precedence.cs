@@ -20,5 +20,7 @@ internal static class Precedence
             is
                 (Action.Demote, Action.Demote)
                 or
+                (Action.Hold, Action.Hold or Action.Fence)
+                or
                 (Action.Resume or Action.Fence or Action.Build, Action.Hold or Action.Resume or Action.Fence);
 }

@@ -12,7 +12,7 @@ namespace Ham4Db.Engines.PostgreSql.SetBack;
 internal sealed class AgentShutdown(AgentClient client, IAgentDirectory directory) : ICleanShutdown
 {
     private static readonly TimeSpan DatabasePatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan TrialTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan ActionTimeout = TimeSpan.FromMinutes(5);
 
