@@ -77,7 +77,7 @@ public sealed class RoutingTests
         await using var cluster = Create("pgbouncer");
         await cluster.StartAsync("postgresql");
         await cluster.Router.AskAsync("PAUSE shop", Cancellation);
-        await Task.Delay(2500, Cancellation);
+        await UntilReportedAsync(cluster, "it is paused");
         Assert.True(await IsPausedAsync(cluster));
         await cluster.Router.AskAsync("RESUME shop", Cancellation);
 
@@ -145,6 +145,46 @@ public sealed class RoutingTests
         async Task<bool> IsReportedAsync() =>
             (await cluster.GetAsync(cluster.ClusterPath)).Contains("router-problem", StringComparison.Ordinal);
     }
+
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task HAProxy_gets_its_drained_writer_back_and_loses_a_reader_from_outside()
+    {
+        await using var cluster = Create("haproxy");
+        await cluster.StartAsync("mariadb");
+        await cluster.Router.AskAsync("set server shop-primary/db1 state drain", Cancellation);
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[0]);
+
+        var added = await cluster.Router.AskAsync(
+            "add server shop-replicas/outside 127.0.0.1:1; enable server shop-replicas/outside",
+            Cancellation
+        );
+        Assert.Equal("New server registered.", added.Trim());
+        await cluster.UntilAsync("the outside server is stopped", async () =>
+        {
+            var states = await cluster.Router.AskAsync("show servers state shop-replicas", Cancellation);
+            return states.Contains("outside 127.0.0.1 0 ", StringComparison.Ordinal);
+        });
+    }
+
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task A_switchover_is_refused_while_a_router_rejects_the_manager()
+    {
+        await using var cluster = Create("pgbouncer");
+        await cluster.StartAsync("postgresql");
+        await File.WriteAllTextAsync(Path.Combine(cluster.Router.Folder, "userlist.txt"), "", Cancellation);
+        await cluster.Router.RestartAsync(Cancellation);
+        await UntilReportedAsync(cluster, "authentication failed");
+
+        var answer = await cluster.SwitchAsync(cluster.Servers[1], Budget);
+        Assert.Contains("authentication failed", answer, StringComparison.Ordinal);
+        await using var primary = await cluster.Servers[0].ConnectAsync(Cancellation);
+        Assert.True(await cluster.Servers[0].IsWritableAsync(primary));
+    }
+
+    private static Task UntilReportedAsync(RoutedCluster cluster, string text) =>
+        cluster.UntilAsync($"the verdict says '{text}'", async () =>
+            (await cluster.GetAsync(cluster.ClusterPath)).Contains(text, StringComparison.Ordinal)
+        );
 
     private static async Task FollowAsync(string recipe)
     {

@@ -25,6 +25,9 @@ public sealed record ClusterRoute(string ClusterId, InstanceKey Primary) : Store
     /// <summary>The routers that serve the cluster.</summary>
     public IReadOnlyList<RouterStatus> Routers { get; init; } = [];
 
+    /// <summary>Why a key-value store does not name the primary; empty if all of them do.</summary>
+    public string KeyProblem { get; init; } = "";
+
     /// <summary>Events that were stored with their change and are not queued yet.</summary>
     public IReadOnlyList<HookEvent> Outbox { get; init; } = [];
 

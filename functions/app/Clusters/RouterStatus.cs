@@ -13,4 +13,7 @@ public sealed record RouterStatus(string Id, long Revision) : StoredRecord
 
     /// <summary>The last attempt to update it failed.</summary>
     public bool HasFailed { get; init; }
+
+    /// <summary>It runs, and rejects the manager's login or commands. It would stay with a former primary.</summary>
+    public bool RejectsManager { get; init; }
 }

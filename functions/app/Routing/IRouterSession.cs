@@ -3,6 +3,9 @@ namespace Ham4Db.Functions.Routing;
 /// <summary>A conversation with a router, whose state was read when it was opened. Every operation can be repeated.</summary>
 internal interface IRouterSession : IAsyncDisposable
 {
+    /// <summary>Whether it was found paused, in a way that <see cref="PointAsync"/> does not end.</summary>
+    bool IsPaused => false;
+
     /// <summary>Whether the router sends writes to this server.</summary>
     bool WritesTo(InstanceKey server);
 

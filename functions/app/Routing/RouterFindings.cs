@@ -2,6 +2,7 @@ using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Routing;
@@ -9,7 +10,7 @@ namespace Ham4Db.Functions.Routing;
 /// <summary>Reports the problems of a cluster's routers to the health verdict and the readiness check.</summary>
 internal static class RouterFindings
 {
-    /// <summary>A router that is down is only a warning. One that lacks the candidate would lose its primary.</summary>
+    /// <summary>A router that is down is only a warning. One that runs and cannot follow would lose its primary.</summary>
     public static async Task<IEnumerable<CheckLine>> BeforeSwitchoverAsync(
         FleetStore store,
         Ham4DbOptions options,
@@ -24,7 +25,7 @@ internal static class RouterFindings
             .Where(router => router.Problem.Length > 0)
             .Select(router => new CheckLine(
                 CheckTopic.Router,
-                LacksCandidate(router) ? CheckStatus.Fail : CheckStatus.Warn,
+                router.RejectsManager || LacksCandidate(router) ? CheckStatus.Fail : CheckStatus.Warn,
                 router.Problem
             ));
 
@@ -39,9 +40,13 @@ internal static class RouterFindings
         CancellationToken cancellationToken
     )
     {
-        var route = Router.AreConfigured(options) ? await store.Routes.FindAsync(clusterId, cancellationToken) : null;
-        return (route?.Routers ?? [])
-            .Where(router => router.Problem.Length > 0)
-            .Select(router => new CheckLine(CheckTopic.Router, CheckStatus.Fail, router.Problem));
+        var isRouted = Router.AreConfigured(options);
+        var isPublished = KeyValueTargets.AreConfiguredIn(options);
+        var route = isRouted || isPublished ? await store.Routes.FindAsync(clusterId, cancellationToken) : null;
+        var routers = isRouted ? route?.Routers.Select(router => router.Problem) : null;
+        return (routers ?? [])
+            .Append(isPublished ? route?.KeyProblem ?? "" : "")
+            .Where(problem => problem.Length > 0)
+            .Select(problem => new CheckLine(CheckTopic.Router, CheckStatus.Fail, problem));
     }
 }

@@ -132,9 +132,11 @@ public sealed class RouterUpdater(
         }
 
         using var deadline = new CancellationTokenSource(Timeout, time);
+        var isOpen = false;
         try
         {
             await using var session = await router.OpenAsync([.. target.Readers.Keys], deadline.Token);
+            isOpen = true;
             var doubt =
                 route.Primary == proven
                     ? null
@@ -169,14 +171,23 @@ public sealed class RouterUpdater(
             return status with
             {
                 Revision = route.Revision,
-                Problem = FindGap(router, session, view),
+                Problem =
+                    !isBehind && session.IsPaused
+                        ? $"{router.Name}: it is paused, and applications wait until you resume it."
+                        : FindGap(router, session, view),
                 Missing = string.Join(' ', target.Readers.Keys.Where(session.Lacks).Order()),
                 HasFailed = false,
+                RejectsManager = false,
             };
         }
         catch (Exception exception)
         {
-            return status with { Problem = Describe(router, exception), HasFailed = true };
+            return status with
+            {
+                Problem = Describe(router, exception),
+                HasFailed = true,
+                RejectsManager = !isOpen && exception is RouterException,
+            };
         }
     }
 

@@ -15,6 +15,7 @@ internal sealed class KeyValuePublisher(
 )
 {
     private readonly PublishPauses _pauses = new(time);
+    private readonly PublishFailures _failures = new(store);
 
     /// <summary>Publishes the changed keys of one cluster. It does not throw, because the timer tries again.</summary>
     public async Task PublishChangedAsync(string clusterId)
@@ -52,11 +53,11 @@ internal sealed class KeyValuePublisher(
         {
             return;
         }
+        var all = await ListAsync(cancellationToken);
         await Task.WhenAll(
-            (await ListAsync(cancellationToken)).Select(target =>
-                PublishAsync(target, isMeant: _ => true, force: false, cancellationToken)
-            )
+            all.Select(target => PublishAsync(target, isMeant: _ => true, force: false, cancellationToken))
         );
+        await _failures.ReportAsync(all, cancellationToken);
     }
 
     /// <summary>Publishes keys to every store whatever they were given before. What fails is published later.</summary>
@@ -102,6 +103,7 @@ internal sealed class KeyValuePublisher(
         {
             return "";
         }
+        List<string> conflicts = [];
         try
         {
             var given = (await store.PublishedKeys.ListAsync(target.Name, cancellationToken)).ToDictionary(
@@ -113,14 +115,14 @@ internal sealed class KeyValuePublisher(
                 var row in rows.Where(row => isMeant(row.Key) && (force || given.GetValueOrDefault(row.Key) != row))
             )
             {
-                await PublishAsync(target, row.Key, cancellationToken);
+                await PublishKeyAsync(row.Key);
             }
             foreach (var gone in given.Keys.Except(rows.Select(row => row.Key)).Where(isMeant).ToList())
             {
                 // What was written there by an earlier version may have been another cluster's.
                 if (PrimaryEndpoint.Above(gone) is { } above && rows.Exists(row => row.Key == above))
                 {
-                    await PublishAsync(target, above, cancellationToken);
+                    await PublishKeyAsync(above);
                 }
                 await store.PublishedKeys.RemoveAsync(target.Name, gone, cancellationToken);
             }
@@ -132,17 +134,43 @@ internal sealed class KeyValuePublisher(
                     : await readBack.FindDamagedAsync(target, rows, cancellationToken);
             foreach (var key in damaged)
             {
-                await PublishAsync(target, key, cancellationToken);
+                await PublishKeyAsync(key);
             }
 
             _pauses.Succeed(target.Name);
-            return "";
+            _failures.Clear(target);
+            return string.Join("; ", conflicts);
         }
         catch (PublishException exception)
         {
             _pauses.Fail(target.Name);
             PublishLog.Failed(logger, target.Name, exception.Message);
+            _failures.Note(target, exception.Message);
             return exception.Message;
+        }
+
+        // A conflict concerns one key, and must not delay those of other clusters.
+        async Task PublishKeyAsync(string key)
+        {
+            var pause = $"{target.Name} {key}";
+            if (!force && _pauses.IsPaused(pause))
+            {
+                return;
+            }
+
+            try
+            {
+                await PublishAsync(target, key, cancellationToken);
+                _pauses.Succeed(pause);
+                _failures.Clear(target, key);
+            }
+            catch (PublishException exception) when (exception.IsConflict)
+            {
+                _pauses.Fail(pause);
+                _failures.Note(target, exception.Message, key);
+                conflicts.Add(exception.Message);
+                PublishLog.Failed(logger, target.Name, exception.Message);
+            }
         }
     }
 
@@ -156,12 +184,18 @@ internal sealed class KeyValuePublisher(
         {
             return;
         }
-        var epoch = (await store.States.GetAsync(row.ClusterId, cancellationToken)).Epoch;
+        // A key keeps its epoch when it moves to a younger cluster.
+        var given = await store.PublishedKeys.FindAsync(target.Name, key, cancellationToken);
+        var state = await store.States.GetAsync(row.ClusterId, cancellationToken);
+        var epoch = Math.Max(state.Epoch, given?.Epoch ?? 0);
         if (fence.Epoch > epoch)
         {
             throw new PublishException(
                 $"{target.Name} has {key} of epoch {fence.Epoch}, and ours is {epoch}: another deployment wrote it. Remove {key}{PublishedEpoch.Suffix} there if that one is gone"
-            );
+            )
+            {
+                IsConflict = true,
+            };
         }
         if (!await target.TryWriteAsync(key + PublishedEpoch.Suffix, fence, epoch, row.Pairs, cancellationToken))
         {

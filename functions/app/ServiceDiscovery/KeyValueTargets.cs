@@ -19,7 +19,9 @@ internal sealed class KeyValueTargets(Ham4DbOptions options, TimeProvider time, 
     private (string Key, EtcdTarget Target)? _etcd;
 
     /// <summary>Whether there are any.</summary>
-    public bool AreConfigured =>
+    public bool AreConfigured => AreConfiguredIn(options);
+
+    public static bool AreConfiguredIn(Ham4DbOptions options) =>
         options.ConsulAddress.Length > 0 || options.EtcdAddresses.Count > 0 || options.ZkAddress.Length > 0;
 
     /// <summary>All of them.</summary>

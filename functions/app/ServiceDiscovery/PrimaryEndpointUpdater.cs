@@ -7,7 +7,7 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.ServiceDiscovery;
 
 /// <summary>
-/// Keeps the keys under which primaries are found. A key belongs to the cluster that had it first for as long as that is known, so that of two
+/// Keeps the keys under which primaries are found. A key belongs to the cluster that had it first until that is forgotten or renamed, so that of two
 /// clusters with one alias neither answers for the other. A recovery points the keys itself; here follows what nobody recovered.
 /// </summary>
 public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions options)
@@ -56,9 +56,11 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
         var (row, version) = await store.PrimaryEndpoints.FindAsync(key, cancellationToken);
         if (row is not null && row.ClusterId != cluster.ClusterId)
         {
-            var isTaken = known?.Contains(row.ClusterId)
-                ?? (await store.Clusters.FindAsync(row.ClusterId, cancellationToken) is not null);
-            if (isTaken)
+            var owner =
+                known?.Contains(row.ClusterId) == false
+                    ? null
+                    : await store.Clusters.FindAsync(row.ClusterId, cancellationToken);
+            if (owner is not null && !HasOtherAlias(owner, key))
             {
                 return null;
             }
@@ -72,6 +74,13 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
         return wanted == row || await store.PrimaryEndpoints.TrySaveAsync(wanted, version, cancellationToken)
             ? wanted
             : null;
+    }
+
+    // A missing alias does not free the key, because the query that detects it can fail for a moment.
+    private bool HasOtherAlias(ClusterRecord owner, string key)
+    {
+        var current = PrimaryEndpoint.Of(owner, options.KVClusterMasterPrefix);
+        return current != key && !current.EndsWith(owner.ClusterId, StringComparison.Ordinal);
     }
 
     private static PrimaryEndpoint Name(

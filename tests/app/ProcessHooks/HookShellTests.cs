@@ -46,10 +46,14 @@ public sealed class HookShellTests
     [InlineData("echo {slaveHosts} $ORC_RECOVERY_UID $ORC_IS_CO_MASTER {other}", "db2:3306,db3:3306 1 false {other}")]
     [InlineData("echo $(({failedPort} + 1)); cat", "Output: 3307")]
     [InlineData("echo hunter2 >&2; exit 3", "exit status 3. Output: (hidden)")]
+    [InlineData("echo pooler", "Output: (hidden)")]
     [InlineData("seq 200000", "199999 | 200000")]
     public async Task The_result_has_the_status_and_the_end_of_the_output(string command, string ending)
     {
-        var result = await RunAsync(command, new() { MySQLTopologyPassword = "hunter2" });
+        var result = await RunAsync(
+            command,
+            new() { MySQLTopologyPassword = "hunter2", PgBouncerAdmins = [new() { Password = "pooler" }] }
+        );
         Assert.EndsWith(ending, result.Description);
         Assert.InRange(result.Description.Length, 0, 1100);
     }

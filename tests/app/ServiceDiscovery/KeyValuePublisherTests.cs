@@ -100,7 +100,9 @@ public sealed class KeyValuePublisherTests
         );
         await using var host = await HostAsync(kind, service.Port);
         await AddAsync(host);
+        await AddAsync(host, "127.0.1.", "zoo");
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        await UntilAsync(outside, "mysql/master/zoo", "127.0.1.1:3306");
         Assert.Equal("theirs:1", await outside.ReadAsync("mysql/master/shop"));
         Assert.Contains(
             "of epoch 99, and ours is 0",
@@ -124,6 +126,31 @@ public sealed class KeyValuePublisherTests
         );
         await host.KillAsync(keys[0]);
         Assert.Equal("127.0.0.2:3306", (await host.GetAsync("/api/recover/127.0.0.1/3306")).Ok.Key());
+
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while (await host.Store.Routes.ListAsync(limit.Token) is not [{ KeyProblem.Length: > 0 }])
+        {
+            await Task.Delay(50, limit.Token);
+        }
+    }
+
+    [Fact]
+    public async Task A_key_follows_its_alias_to_a_younger_cluster()
+    {
+        await using var service = await StartAsync("etcd");
+        using var outside = new Outside("etcd", service.Port);
+        await using var host = await HostAsync("etcd", service.Port);
+        var keys = await AddAsync(host);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        await host.KillAsync(keys[0]);
+        _ = (await host.GetAsync("/api/recover/127.0.0.1/3306")).Ok;
+        await UntilAsync(outside, "mysql/master/shop/epoch", "1");
+
+        var first = Assert.Single(await host.Store.Clusters.ListAsync(ApiHost.Cancellation));
+        await host.Store.Clusters.SaveAsync(first with { Alias = "old" }, ApiHost.Cancellation);
+        await AddAsync(host, "127.0.1.");
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        await UntilAsync(outside, "mysql/master/shop", "127.0.1.1:3306");
     }
 
     [Fact]
@@ -231,16 +258,20 @@ public sealed class KeyValuePublisherTests
     }
 
     // Addresses, so that no name has to be looked up.
-    private static async Task<IReadOnlyList<InstanceKey>> AddAsync(ApiHost host)
+    private static async Task<IReadOnlyList<InstanceKey>> AddAsync(
+        ApiHost host,
+        string network = "127.0.0.",
+        string alias = "shop"
+    )
     {
-        var keys = await host.AddClusterAsync("127.0.0.", alias: "shop");
+        var keys = await host.AddClusterAsync(network, alias: alias);
         var id = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
         await host.Store.Clusters.SaveAsync(
             new ClusterRecord
             {
                 ClusterId = id,
                 Name = keys[0].ToString(),
-                Alias = "shop",
+                Alias = alias,
                 Primary = keys[0],
             },
             ApiHost.Cancellation

@@ -144,6 +144,8 @@ public sealed class HookShell(Ham4DbOptions options, TimeProvider time, ILogger<
             .Select(key => key.Get(options))
             .OfType<string>()
             .Concat(options.MySQLTopologyCredentials.Select(account => account.Password))
+            .Concat(options.PgBouncerAdmins.Select(admin => admin.Password))
+            .Concat(options.Webhooks.SelectMany(endpoint => endpoint.Headers.Values.Append(endpoint.Proxy)))
             .Concat(options.ProxySQLAdmins.Select(admin => admin.Password))
             .Concat(
                 options.Webhooks.SelectMany(endpoint => endpoint.Secrets.Concat([endpoint.Url, endpoint.RoutingKey]))

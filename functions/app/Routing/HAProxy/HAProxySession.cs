@@ -58,8 +58,11 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
             throw new RouterException($"backend {admin.WriterBackend} has no server for the primary {target.Primary}");
         }
 
+        // Once every member is recognized, the remaining servers are known to be outside the cluster.
         bool? IsReadable(HAProxyServer server) =>
-            server.Member is { } key ? target.Readers.GetValueOrDefault(key) : null;
+            server.Member is { } key ? target.Readers.GetValueOrDefault(key)
+            : target.Readers.Keys.All(member => readers.Exists(reader => reader.Member == member)) ? false
+            : null;
     }
 
     public async Task ReleaseAsync(CancellationToken cancellationToken)
@@ -72,7 +75,7 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     private static string[] Enable(HAProxyServer server) =>
-        server.IsDisabled ? [$"set server {server.Path} state ready"] : [];
+        server.IsDisabled || server.IsDraining ? [$"set server {server.Path} state ready"] : [];
 
     private static string[] Disable(HAProxyServer server) =>
         server.IsDisabled ? [] : [$"set server {server.Path} state maint", $"shutdown sessions server {server.Path}"];

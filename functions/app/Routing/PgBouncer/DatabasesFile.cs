@@ -16,6 +16,7 @@ internal static partial class DatabasesFile
     {
         lock (Writing)
         {
+            path = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
             var lines = Rewrite(File.ReadAllLines(path), databases, primary);
             var next = $"{path}.{Environment.ProcessId}.new";
 

@@ -11,6 +11,8 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
 
     private List<Dictionary<string, string>> _databases = [];
 
+    public bool IsPaused => _databases.Exists(database => database["paused"] == "1");
+
     public static async Task<IRouterSession> OpenAsync(PgBouncerAdmin admin, CancellationToken cancellationToken)
     {
         var isKept = Idle.Remove(admin, out var kept);
