@@ -411,7 +411,7 @@ export interface components {
             lastReplicationTls?: components["schemas"]["ReplicationTls"] | null;
             /** @description A failover took its role away; it must not be writable until it has rejoined. */
             isDemoted?: boolean;
-            /** @description It was demoted while it could not be reached, and nobody has seen it read-only since. */
+            /** @description It is demoted, nobody has seen it read-only since, and it is not known to be down. */
             isUnfenced?: boolean;
             /** @description It was demoted, and has transactions that its successor lacks. */
             isDiverged?: boolean;
@@ -427,6 +427,8 @@ export interface components {
             ranUnseen?: boolean;
             /** @description Its host refused the connection of the latest probe. */
             refusesConnections?: boolean;
+            /** @description The latest probe got no answer from the server or its host. */
+            isSilent?: boolean;
             /** @description The epoch of the latest promotion that the manager knew of when it began the probe of Snapshot; null if that was not recorded. */
             probedAfterEpoch?: number | null;
             /** @description The clock that this member's times were read from; null if that was not recorded. */
@@ -686,6 +688,8 @@ export interface components {
             confirmedAtRestart?: number | null;
             /** @description An operator has set Acknowledgers, and the primary does not have that setting yet. */
             isRequested?: boolean;
+            /** @description An operator chose Acknowledgers, so a higher number from an old configuration file is drift. */
+            isChosen?: boolean;
         };
         /** @description The source and the settings that a member should have as a replica. */
         DesiredMember: {
@@ -697,6 +701,8 @@ export interface components {
             formerSource?: components["schemas"]["InstanceKey"] | null;
             /** @description It is read-only. */
             isReadOnly?: boolean;
+            /** @description It is read-only for privileged accounts too. */
+            isSuperReadOnly?: boolean;
             /** @description The replica side of semi-synchronous replication is enabled. */
             acknowledges?: boolean;
             /** @description The source side of semi-synchronous replication is enabled. */
@@ -1894,6 +1900,8 @@ export interface components {
             overwritten?: unknown[];
             /** @description An account of replication is configured, so that it need not be read from an instance. */
             hasReplicationCredentials?: boolean;
+            /** @description Making a MySQL server read-only also sets super_read_only. */
+            usesSuperReadOnly?: boolean;
             /** @description Check that replication filters of source and replica agree. */
             verifyReplicationFilters?: boolean;
             /** @description A lost co-primary is replaced by the other one or by nobody. */
@@ -2091,6 +2099,12 @@ export interface components {
             delaySeconds?: number;
             /** @description Whether any replication filter is set. */
             hasFilters?: boolean;
+            /** @description SQL cannot change the source of this standby, so it can be neither repointed nor promoted. */
+            isSourceFixed?: boolean;
+            /** @description recovery_target_timeline keeps this standby from following a new primary. */
+            isTimelineFixed?: boolean;
+            /** @description This standby uses the configured replication role with a different password. */
+            hasOtherPassword?: boolean;
             /** @description Whether TLS towards the source is on. */
             usesTls?: boolean;
             /** @description How the connection to the source is encrypted; null where TLS is off. */
@@ -2158,6 +2172,8 @@ export interface components {
             acknowledges: boolean;
             /** @description The source side of semi-synchronous replication was enabled. */
             waitsForReplicas: boolean;
+            /** @description It was read-only for privileged accounts too. */
+            isSuperReadOnly?: boolean;
         };
         /** @description The settings of MySQL and MariaDB that decide how much a semi-synchronous commit promises. */
         SemiSyncSafety: {
@@ -2202,6 +2218,8 @@ export interface components {
             standbyName?: string;
             /** @description synchronous_standby_names of a PostgreSQL primary; empty elsewhere. */
             synchronousStandbyNames?: string;
+            /** @description synchronous_standby_names if SQL cannot change it, as on the command line; otherwise null. */
+            fixedStandbyNames?: string | null;
         };
         /** @description What a server's own tools say of it beyond what replication shows (openGauss). */
         ServerCondition: {
@@ -2322,6 +2340,8 @@ export interface components {
             isStrict?: boolean;
             /** @description The results of the preflight. Each failure is also a blocker of the plan. */
             preflight?: components["schemas"]["CheckLine"][];
+            /** @description Standbys restore WAL from an archive. */
+            usesArchive?: boolean;
         };
         /** @description A tag that is put on an instance. */
         TagBody: {
