@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Ham4Db.Core.Ports;
@@ -19,6 +20,8 @@ public sealed class Discovery(
     ILogger<Discovery> logger
 )
 {
+    private readonly ConcurrentDictionary<(string, DateTimeOffset?), SemaphoreSlim> _turns = new();
+
     private TimeSpan Timeout =>
         TimeSpan.FromSeconds(options.MySQLConnectTimeoutSeconds + options.MySQLDiscoveryReadTimeoutSeconds);
 
@@ -38,19 +41,20 @@ public sealed class Discovery(
         {
             return outcome;
         }
-        var directory = await store.Directory.GetAsync(cancellationToken);
-        var (known, isCopy) = await FindElsewhereAsync(snapshot, directory, cancellationToken);
-        if (known is not null)
+        return await InTurnAsync(snapshot, directory: null, AddUnlessKnownAsync, cancellationToken);
+
+        async Task<ProbeOutcome> AddUnlessKnownAsync(FleetDirectory directory)
         {
-            return known;
+            var (known, isCopy) = await FindElsewhereAsync(snapshot, directory, cancellationToken);
+            if (known is not null)
+            {
+                return known;
+            }
+
+            var clusterId = ClusterOf(snapshot, directory, isCopy) ?? NewClusterId(snapshot, isCopy);
+            await AddAsync(snapshot, clusterId, directory, cancellationToken);
+            return outcome;
         }
-        await AddAsync(
-            snapshot,
-            ClusterOf(snapshot, directory, isCopy) ?? NewClusterId(snapshot, isCopy),
-            directory,
-            cancellationToken
-        );
-        return outcome;
     }
 
     /// <summary>Probes an address and keeps nothing of it.</summary>
@@ -106,16 +110,43 @@ public sealed class Discovery(
         {
             return null;
         }
-        if ((await FindElsewhereAsync(snapshot, directory, cancellationToken)).There is not null)
+        return await InTurnAsync(snapshot, directory, AddUnlessKnownAsync, cancellationToken);
+
+        async Task<ClusterMember?> AddUnlessKnownAsync(FleetDirectory current)
         {
-            return null;
+            var (known, _) = await FindElsewhereAsync(snapshot, current, cancellationToken);
+            return known is null ? await AddAsync(snapshot, clusterId, current, cancellationToken) : null;
         }
-        return await AddAsync(snapshot, clusterId, directory, cancellationToken);
     }
 
     /// <summary>Whether an instance is never to be probed.</summary>
     public bool IsIgnored(InstanceKey key) =>
         HostFilters.Matches(options.DiscoveryIgnoreHostnameFilters, key.Host, key.Port);
+
+    // Discoveries of one server take turns. Otherwise each of its names would find it unknown, and add it.
+    private async Task<T> InTurnAsync<T>(
+        InstanceSnapshot snapshot,
+        FleetDirectory? directory,
+        Func<FleetDirectory, Task<T>> add,
+        CancellationToken cancellationToken
+    )
+    {
+        // All members of a PostgreSQL cluster have one identity, and differ in their start time.
+        var start = snapshot.Key.Engine == DatabaseEngine.MySql ? default : snapshot.StartedAt;
+        var created = new SemaphoreSlim(1);
+        var turn = _turns.GetOrAdd((DirectoryEntry.IdentityOf(snapshot), start), created);
+        await turn.WaitAsync(cancellationToken);
+        try
+        {
+            // The caller's directory may be older than an earlier turn.
+            var current = turn == created ? directory : null;
+            return await add(current ?? await store.Directory.GetAsync(cancellationToken));
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
 
     // What a server calls itself becomes its name only where that name leads to the same server.
     private async Task<ProbeOutcome> FindAsync(InstanceKey given, CancellationToken cancellationToken)

@@ -79,6 +79,19 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
+    public async Task A_server_that_is_discovered_at_many_addresses_at_once_is_one_instance()
+    {
+        await using var host = await ApiHost.StartAsync();
+        var server = host.Fleet[host.Fleet.AddCluster("db")[0]];
+        var addresses = Enumerable.Range(1, 16).Select(last => ScriptedFleet.Key($"10.0.0.{last}")).ToList();
+        addresses.ForEach(address => host.Fleet.AddAddress(server, address));
+
+        var answers = await Task.WhenAll(addresses.Select(address => DiscoverAsync(host, address)));
+
+        Assert.Single(answers.Select(answer => answer.GetProperty("Key").Key()).Distinct());
+    }
+
+    [Fact]
     public async Task A_replica_that_knows_its_source_by_another_network_belongs_to_its_cluster()
     {
         await using var host = await ApiHost.StartAsync();
