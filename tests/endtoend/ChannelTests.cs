@@ -57,7 +57,11 @@ public sealed class ChannelTests
         await using var fleet = await StartAsync(flavor);
         var reset = flavor == ServerFlavor.MariaDb ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS";
         await provider.Primary.ExecuteAsync($"{reset}; CREATE DATABASE feed1", Cancelled);
-        await fleet.Server(2).ExecuteAsync(Follow(fleet, "feed", provider.Primary), Cancelled);
+
+        // On MySQL, an event that arrives while the cluster's channel is stopped breaks this channel.
+        var follow = Follow(fleet, "feed", provider.Primary)
+            .Replace("SOURCE_AUTO", "SOURCE_HEARTBEAT_PERIOD=0.02, SOURCE_AUTO", StringComparison.Ordinal);
+        await fleet.Server(2).ExecuteAsync(follow, Cancelled);
         await WaitForSchemaAsync(fleet, server: 2, "feed1");
 
         fleet.Topology.Primary.Kill();

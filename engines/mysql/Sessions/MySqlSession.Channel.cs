@@ -8,14 +8,18 @@ namespace Ham4Db.Engines.MySql.Sessions;
 /// <content>The channel on which the server follows its cluster. A session keeps to the first one that it finds.</content>
 internal sealed partial class MySqlSession
 {
+    private const int RelayLogWriteFailure = 13122;
+
     private static readonly string[] PrimaryKeyChecks = ["STREAM", "ON", "OFF", "GENERATE"];
 
+    private bool _hasSeveralChannels;
     private string? _channel;
     private MySqlDialect? _channelDialect;
 
     private async Task<ReplicationStatus?> ReadChannelAsync(CancellationToken cancellationToken)
     {
         var channels = await ReadChannelsAsync(cancellationToken);
+        _hasSeveralChannels = channels.Count > 1;
         if (_channel is null && await ClusterChannel.FindAsync(options, Key, channels, cancellationToken) is { } own)
         {
             await UseChannelAsync(own.Channel, cancellationToken);
@@ -30,6 +34,26 @@ internal sealed partial class MySqlSession
 
     private async Task<List<ReplicationStatus>> ReadChannelsAsync(CancellationToken cancellationToken) =>
         ChannelReader.Read((await RunAsync("reading replication", Dialect.ChannelStatus, cancellationToken)).Tables[0]);
+
+    // MySQL has one semi-synchronous state for all channels. While ours is stopped, the others cannot read their events.
+    private async Task ResumeOtherChannelsAsync(CancellationToken cancellationToken)
+    {
+        if (!_hasSeveralChannels || Dialect.IsMariaDb)
+        {
+            return;
+        }
+
+        var channels = await ReadChannelsAsync(cancellationToken);
+        foreach (
+            var broken in channels.Where(other =>
+                other.Channel != _channel && other.ReceiverErrorNumber == RelayLogWriteFailure
+            )
+        )
+        {
+            var dialect = Dialect with { ForChannel = $" FOR CHANNEL {SqlText.Quote(broken.Channel)}" };
+            await RunAsync("restarting the receiver of another channel", dialect.StartReceiver, cancellationToken);
+        }
+    }
 
     /// <summary>Makes the session's statements address a channel.</summary>
     private async Task UseChannelAsync(string name, CancellationToken cancellationToken)

@@ -45,6 +45,12 @@ internal sealed partial class MySqlSession
     {
         var before = await RequireChannelAsync(cancellationToken);
         await StartThreadsAsync("starting replication", Dialect.Start, before, cancellationToken);
+        await WaitUntilStartedAsync(before, cancellationToken);
+        await ResumeOtherChannelsAsync(cancellationToken);
+    }
+
+    private async Task WaitUntilStartedAsync(ReplicationStatus before, CancellationToken cancellationToken)
+    {
         var (started, runsSince) = (Stopwatch.GetTimestamp(), 0L);
         for (var looks = 1; ; looks++)
         {
