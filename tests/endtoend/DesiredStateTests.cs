@@ -22,8 +22,11 @@ public sealed class DesiredStateTests
         await fleet.WaitForDesiredAsync("both replicas are in it", desired => desired.Members.Count == 2);
         var replica = fleet.Server(1);
         // The uptime has whole seconds, which cannot tell two starts in quick succession apart.
-        await fleet.WaitForAsync("the servers have run for a while", async () =>
-            (await fleet.MembersAsync()).TrueForAll(member => member.Snapshot.UptimeSeconds >= 3)
+        await fleet.WaitForAsync("the replica has run for a while", () =>
+            replica.QueryAsync<bool>(
+                "SELECT variable_value >= 5 FROM information_schema.global_status WHERE variable_name = 'Uptime'",
+                Cancelled
+            )
         );
         await replica.AddSettingsAsync(["rpl-semi-sync-slave-enabled=OFF"], Cancelled);
 

@@ -93,6 +93,7 @@ public sealed class AlertRuleTests
         );
         if (fault == "semi-sync timed out")
         {
+            host.Fleet[keys[^1]].SemiSync = new() { IsAvailable = true };
             host.Fleet[keys[0]].SemiSync = new()
             {
                 SourceEnabled = true,
