@@ -19,7 +19,7 @@ internal static class ProxySqlPlan
     /// <param name="primary">The primary, which is to be the only writer.</param>
     /// <param name="readers">Instances that replicate.</param>
     /// <param name="banned">Instances that must get no traffic: primaries that lost their role and have not rejoined.</param>
-    /// <param name="unfit">Instances that must not be read from for now. Their rows keep their settings.</param>
+    /// <param name="unfit">Instances that fail the replica check. Their rows keep their settings.</param>
     public static IReadOnlyList<string> Make(
         ProxySqlAdmin admin,
         IReadOnlyCollection<ProxySqlServer> present,
