@@ -41,7 +41,7 @@ internal sealed class SimulatedConnection(SimulatedServer server, Socket socket)
             packets.Reset(sequence: 1);
             if (packet.Span[0] == Query)
             {
-                Run(Encoding.UTF8.GetString(packet.Span[1..]), packets);
+                await RunAsync(Encoding.UTF8.GetString(packet.Span[1..]), packets);
             }
             else
             {
@@ -51,11 +51,12 @@ internal sealed class SimulatedConnection(SimulatedServer server, Socket socket)
         }
     }
 
-    private void Run(string batch, PacketWriter packets)
+    private async Task RunAsync(string batch, PacketWriter packets)
     {
         var statements = Statement.Of(batch);
         for (var i = 0; i < statements.Count; i++)
         {
+            await Task.Delay(statements[i].Duration);
             var answer = statements[i].Run(server);
             packets.Answer(answer, isLast: i + 1 == statements.Count);
             if (answer.Error.Length > 0)

@@ -13,7 +13,17 @@ internal sealed partial class Statement
 
     private readonly Func<SimulatedServer, Answer> _answer;
 
-    private Statement(string text) => _answer = Read(text.Trim());
+    private Statement(string text)
+    {
+        _answer = Read(text.Trim());
+        if (SleepPattern().Match(text) is { Success: true } sleep)
+        {
+            Duration = TimeSpan.FromSeconds(int.Parse(sleep.Groups[1].Value, CultureInfo.InvariantCulture));
+        }
+    }
+
+    /// <summary>How long a server takes to answer.</summary>
+    public TimeSpan Duration { get; }
 
     /// <summary>The statements of one packet.</summary>
     public static IReadOnlyList<Statement> Of(string batch) =>
@@ -76,6 +86,22 @@ internal sealed partial class Statement
         {
             return _ => Answer.Row(["User_name", "User_password"], ["repl", "repl"]);
         }
+        if (text.Contains("slave_relay_log_info", StringComparison.Ordinal))
+        {
+            return _ => new Answer(["Channel_name"], []);
+        }
+        if (SleepPattern().IsMatch(text))
+        {
+            return _ => new Answer(["1"], []);
+        }
+        if (Pattern(text, "SELECT CURRENT_USER()"))
+        {
+            return _ => Answer.Row(["CURRENT_USER()"], ["manager@%"]);
+        }
+        if (Pattern(text, "SHOW GRANTS"))
+        {
+            return _ => Answer.Row(["Grants"], ["GRANT ALL PRIVILEGES ON *.* TO `manager`@`%`"]);
+        }
         if (WaitPattern().IsMatch(text))
         {
             return _ => Answer.One;
@@ -130,6 +156,7 @@ internal sealed partial class Statement
                 or "gtid_mode"
                 or "gtid_executed"
                 or "gtid_purged"
+                or "max_connections"
                 or "offline_mode";
 
     private static string Value(SimulatedServer server, string name) =>
@@ -146,6 +173,7 @@ internal sealed partial class Statement
             "server_uuid" => server.Uuid,
             "gtid_mode" => "ON",
             "gtid_executed" => server.ExecutedText(),
+            "max_connections" => "151",
             "offline_mode" => "0",
             _ => "",
         };
@@ -277,4 +305,7 @@ internal sealed partial class Statement
         1000
     )]
     private static partial Regex ReadOnlyPattern();
+
+    [GeneratedRegex(@"WHERE SLEEP\((\d+)\)")]
+    private static partial Regex SleepPattern();
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Sockets;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.MySql.Connections;
@@ -23,6 +24,7 @@ internal static class ShutdownListener
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan ShortestSleep = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromSeconds(1);
 
     // The packet header (length, sequence number), COM_QUERY and the statement.
     private static readonly byte[] SleepPacket = [12, 0, 0, 0, 3, .. "DO SLEEP(2)"u8];
@@ -70,10 +72,9 @@ internal static class ShutdownListener
     {
         while (!cancellationToken.IsCancellationRequested)
         {
-            // A proxy that answers at once must not be asked in a tight loop.
-            var pace = Task.Delay(ShortestSleep, CancellationToken.None);
+            var sent = Stopwatch.GetTimestamp();
             await connection.QueryAsync(InterruptibleSleep, AnswerTimeout, CancellationToken.None);
-            await pace;
+            await PauseIfRefusedAsync(sent);
         }
 
         return ConnectionEnding.Unknown;
@@ -119,6 +120,10 @@ internal static class ShutdownListener
             };
         }
     }
+
+    // A proxy that answers immediately must not be asked in a tight loop.
+    private static Task PauseIfRefusedAsync(long sent) =>
+        Stopwatch.GetElapsedTime(sent) < ShortestSleep ? Task.Delay(PauseAfterRefusal) : Task.CompletedTask;
 
     // DO is answered by one packet, OK or an error.
     private static async Task SkipAnswerAsync(Stream stream, CancellationToken cancellationToken)
