@@ -53,6 +53,45 @@ public sealed class OlderCopyTests
         );
     }
 
+    [Theory, InlineData(ServerFlavor.MariaDb, true), InlineData(ServerFlavor.MySql, false)]
+    public async Task A_loss_that_no_probe_saw_is_found_by_the_size_of_the_binary_log(ServerFlavor flavor, bool useGtid)
+    {
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions
+            {
+                Flavor = flavor,
+                Layout = TopologyLayout.ThreeNodes,
+                UseGtid = useGtid,
+            },
+            cancellationToken: Cancelled
+        );
+        var count = $"SELECT COUNT(*) FROM {fleet.Topology.DemoSchema}.writes WHERE id < 100";
+
+        await fleet.RestartHostAsync(whileStopped: async () =>
+        {
+            var copy = await DataCopy.TakeAsync(fleet.Server(0), Cancelled);
+            await WriteAsync(fleet, from: 1, count: Lost);
+            foreach (var replica in new[] { fleet.Server(1), fleet.Server(2) })
+            {
+                await fleet.WaitForAsync("the rows arrive", async () =>
+                    await replica.QueryAsync<int>(count, Cancelled) == Lost
+                );
+                await replica.StopReceiverAsync();
+            }
+
+            fleet.Server(0).Kill();
+            copy.Restore();
+            await Task.Delay(TimeSpan.FromSeconds(3), Cancelled);
+            await fleet.Server(0).RestartAsync(readOnly: false, Cancelled);
+            await WriteAsync(fleet, from: 100, count: Lost + 1);
+        });
+
+        var recovery = await fleet.WaitForRecoveryAsync();
+        Assert.Equal((AnalysisCode.OutdatedPrimary, RecoveryStatus.Succeeded), (recovery.Code, recovery.Status));
+        await AssertKeptOutAsync(fleet);
+        Assert.Equal(Lost, await fleet.Server(recovery.Successor!.Value).QueryAsync<int>(count, Cancelled));
+    }
+
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task Without_GTIDs_one_whose_log_ends_before_its_successor_began_does_not_go_on_there(
         ServerFlavor flavor

@@ -24,6 +24,15 @@ public sealed class PositionTests
             options => options with { AutoPseudoGTID = true, RecoveryPeriodBlockSeconds = 0 },
             Cancelled
         );
+        if (flavor == ServerFlavor.MySql)
+        {
+            // The manual asks for this privilege: a receiver can stop in the middle of a transaction.
+            await fleet.Topology.Primary.ExecuteAsync(
+                $"GRANT SYSTEM_USER ON *.* TO '{fleet.Topology.ManagerUser}'@'%'",
+                Cancelled
+            );
+        }
+
         await using var checker = new WritableChecker(fleet.Topology.Servers);
         await using var writer = fleet.StartWriter();
         await AssertEntriesAsync(fleet);

@@ -27,6 +27,8 @@ internal static class ServerConfiguration
             .. Environment.IsPrivilegedProcess ? ["user=root"] : Array.Empty<string>(),
             .. installation.LocationSettings,
             $"datadir={folder}/data",
+            // A server that starts deletes the temporary tables in its tmpdir, also those of other servers.
+            $"tmpdir={folder}",
             $"socket={folder}/sock",
             $"pid-file={folder}/pid",
             $"log-error={folder}/error.log",

@@ -208,6 +208,16 @@ public sealed class FullProbes(
                 cancellationToken
             )
             : "";
+        if (lost == "" && RestartedPrimary.IsSeen(before, now))
+        {
+            lost = await RestartedPrimary.FindLostPositionAsync(
+                engines.For(instance.Key),
+                before.Snapshot,
+                now,
+                cluster.Topology.ReplicasOf(instance.Key),
+                cancellationToken
+            );
+        }
         // It is asked again, and compared with how it was before it started.
         instance.Judge(before, isTold: lost is not null);
         return lost ?? "";

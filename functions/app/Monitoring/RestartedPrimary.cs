@@ -1,6 +1,7 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Recovery.Rejoin;
+using Ham4Db.Functions.Recovery.Replicas;
 
 namespace Ham4Db.Functions.Monitoring;
 
@@ -62,6 +63,58 @@ public static class RestartedPrimary
         }
         var began = await ReadBeginningAsync(engine, now.Key, cancellationToken);
         return began is not { Length: > 0 } ? began : OlderState.Lost(now with { ExecutedGtidSet = began }, known);
+    }
+
+    /// <summary>Asks the replicas how far they have read, which needs no memory of the time before the restart.</summary>
+    /// <returns>A position that the primary's binary log lacks; empty for none; null if the primary does not tell.</returns>
+    public static async Task<string?> FindLostPositionAsync(
+        IDatabaseEngine engine,
+        InstanceSnapshot before,
+        InstanceSnapshot now,
+        IEnumerable<ClusterMember> replicas,
+        CancellationToken cancellationToken
+    )
+    {
+        if (now is not { Key.Engine: DatabaseEngine.MySql, LogBin: true } || !now.HasRestartedSince(before))
+        {
+            return "";
+        }
+
+        var positions = await Task.WhenAll(
+            replicas.Select(replica => ReadPositionAsync(engine, replica.Snapshot, cancellationToken))
+        );
+
+        // A replica that was stopped long ago may have a position from before the logs were reset.
+        var recent = positions
+            .Where(position => !position.IsEmpty && position.FileNumber - before.BinlogPosition.FileNumber is 0 or 1)
+            .ToList();
+        if (recent.Count == 0)
+        {
+            return "";
+        }
+
+        return await BinlogComparison.FindMissingAsync(engine, now.Key, recent, cancellationToken) switch
+        {
+            null => null,
+            [] => "",
+            var missing => missing.Max().ToString(),
+        };
+    }
+
+    private static async Task<BinlogCoordinates> ReadPositionAsync(
+        IDatabaseEngine engine,
+        InstanceSnapshot replica,
+        CancellationToken cancellationToken
+    )
+    {
+        var outcome = await engine.ProbeAsync(replica.Key, Timeout, cancellationToken);
+        if (outcome.Snapshot?.Replication is not { } status || status.Source != replica.Replication?.Source)
+        {
+            return BinlogCoordinates.None;
+        }
+
+        // With GTIDs, a replica that has received nothing since its start shows stale coordinates.
+        return status is { UsesGtid: true, RetrievedGtidSet: "" } ? BinlogCoordinates.None : status.Read;
     }
 
     // The start is derived from the uptime, so that only the manager's clock is involved.

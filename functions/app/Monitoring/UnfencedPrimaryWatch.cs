@@ -26,7 +26,13 @@ public sealed class UnfencedPrimaryWatch(
             return Task.CompletedTask;
         }
 
-        var unfenced = cluster.Topology.Members.Values.Where(member => member.IsUnfenced);
+        // A killed primary counts as fenced, but it can start writable at any moment.
+        var unfenced = cluster.Topology.Members.Values.Where(member =>
+            member
+                is { IsUnfenced: true }
+                    or { IsDemoted: true, IsLastCheckValid: false }
+                    or { IsDemoted: true, Snapshot.IsReadOnly: false }
+        );
         return Task.WhenAll(unfenced.Select(member => WatchAsync(member, client, end, cancellationToken)));
     }
 
@@ -73,7 +79,6 @@ public sealed class UnfencedPrimaryWatch(
             if (answer.IsWritable == true)
             {
                 await FenceIfDemotedAsync(member.Snapshot, answer, client, cancellationToken);
-                return;
             }
 
             await pause;

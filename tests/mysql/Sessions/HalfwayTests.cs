@@ -112,6 +112,32 @@ public sealed class HalfwayTests
         Assert.True((await lab.ProbeAsync(lab.Replica)).Replication is { IsRunning: true, ApplierErrorNumber: 0 });
     }
 
+    [Fact]
+    public async Task Without_GTIDs_it_follows_another_source_soon_if_the_account_has_SYSTEM_USER()
+    {
+        await using var lab = await Lab.StartAsync(Flavor.MySql, servers: 3, semiSync: false, useGtid: false);
+        await lab.Primary.ExecuteAsync($"GRANT SYSTEM_USER ON *.* TO '{lab.Topology.ManagerUser}'@'%'", Token);
+        await using var source = await DieHalfwayAsync(lab, lab.Replica, lab.OtherReplica);
+        await using var promoted = await lab.SessionAsync(lab.OtherReplica);
+        await promoted.ResetReplicationAsync(Token);
+        await promoted.SetReadOnlyAsync(readOnly: false, Token);
+        var how = new RepointOptions { Position = (await promoted.ProbeAsync(Token)).BinlogPosition };
+        await using var follower = await lab.SessionAsync(lab.Replica);
+
+        var watch = Stopwatch.StartNew();
+        await follower.StopReplicationAsync(Token);
+        await follower.RepointAsync(Lab.Key(lab.OtherReplica), how, Token);
+        await follower.StartReplicationAsync(Token);
+
+        Assert.True(watch.Elapsed < Quick, $"{watch.Elapsed}");
+        await lab.WriteAsync(lab.OtherReplica);
+        await Lab.EventuallyAsync("the row arrives", async () => await lab.RowsAsync(lab.Replica) == 4);
+        Assert.Equal(
+            0,
+            await lab.Replica.QueryAsync<int>($"SELECT COUNT(*) FROM {lab.Topology.DemoSchema}.large", Token)
+        );
+    }
+
     /// <summary>Three whole transactions, and the first half of a fourth.</summary>
     private static async Task<DyingSource> DieHalfwayAsync(Lab lab, params DatabaseServer[] replicas)
     {

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Replicas;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 
@@ -16,7 +17,6 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
     public async Task WaitAsync(RecoveryStepInput input, CancellationToken cancellationToken)
     {
         var old = input.Plan!.OldPrimary;
-        var started = time.GetTimestamp();
         while (true)
         {
             await Task.Delay(Interval, time, cancellationToken);
@@ -26,7 +26,7 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
                 continue;
             }
 
-            var state = await ExamineAsync(input, time.GetElapsedTime(started), cancellationToken);
+            var state = await ExamineAsync(input, cancellationToken);
             if (state == ReturnedState.Intact)
             {
                 return;
@@ -54,14 +54,7 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
     }
 
     /// <summary>Compares the old primary with its replicas.</summary>
-    /// <param name="input">The failover.</param>
-    /// <param name="waited">How long the caller has waited since the failover was decided.</param>
-    /// <param name="cancellationToken">Stops the probes.</param>
-    public async Task<ReturnedState> ExamineAsync(
-        RecoveryStepInput input,
-        TimeSpan waited,
-        CancellationToken cancellationToken
-    )
+    public async Task<ReturnedState> ExamineAsync(RecoveryStepInput input, CancellationToken cancellationToken)
     {
         var topology = await reader.ProbeAsync(
             input.Ticket.ClusterId,
@@ -69,7 +62,6 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
             dead: null,
             cancellationToken
         );
-        var away = input.Request.Outage is { IsProcessDown: false } outage ? outage.Duration + waited : (TimeSpan?)null;
         if (topology.Members.GetValueOrDefault(input.Plan!.OldPrimary) is not { IsLastCheckValid: true } old)
         {
             return ReturnedState.Unknown;
@@ -80,9 +72,20 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
             return ReturnedState.Outdated;
         }
 
-        // Without GTIDs, only a server that has not restarted is known to have lost nothing.
-        var isComparable =
-            old.Snapshot.GtidKind != GtidKind.None || TimeSpan.FromSeconds(old.Snapshot.UptimeSeconds) > away;
-        return isComparable ? ReturnedState.Intact : ReturnedState.Unknown;
+        if (old.Snapshot.GtidKind != GtidKind.None)
+        {
+            return ReturnedState.Intact;
+        }
+
+        var read = topology
+            .ReplicasOf(old.Key)
+            .Select(replica => replica.Snapshot.Replication?.Read ?? BinlogCoordinates.None);
+        var missing = await BinlogComparison.FindMissingAsync(engines.For(old.Key), old.Key, read, cancellationToken);
+        return missing switch
+        {
+            null => ReturnedState.Unknown,
+            [] => ReturnedState.Intact,
+            _ => ReturnedState.Outdated,
+        };
     }
 }

@@ -254,7 +254,7 @@ public sealed class PromoteCandidate(
         var state =
             answer.IsWritable is null || input.Request.ReplacesLiving
                 ? ReturnedState.Unknown
-                : await oldPrimary.ExamineAsync(input, TimeSpan.Zero, cancellationToken);
+                : await oldPrimary.ExamineAsync(input, cancellationToken);
         if (state == ReturnedState.Intact && answer.IsWritable == false && !wasBegun)
         {
             throw KeepsRole(old);

@@ -4,6 +4,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
 
@@ -12,6 +13,7 @@ public sealed class DemotionReview(
     MonitoredCluster cluster,
     EngineRegistry engines,
     TopologyReader reader,
+    FleetStore store,
     WriteFence fence,
     StartThrottle starts,
     Ham4DbOptions options,
@@ -133,12 +135,20 @@ public sealed class DemotionReview(
 
     private async Task<bool> HasOtherWriterAsync(InstanceKey demoted, CancellationToken cancellationToken)
     {
-        if (cluster.Topology.Primary is not { IsLastCheckValid: true } primary || primary.Key == demoted)
+        var primary = cluster.Topology.Primary is { IsLastCheckValid: true } seen ? seen.Key : demoted;
+        if (primary == demoted && cluster.State.ActiveRecovery is not null)
+        {
+            // A recovery publishes its promotion before the next regular probe shows it.
+            var published = await store.Clusters.FindAsync(cluster.Id, cancellationToken);
+            primary = published?.Primary ?? demoted;
+        }
+
+        if (primary == demoted)
         {
             return false;
         }
 
-        var answer = await engines.For(primary.Key).PingAsync(primary.Key, PingTimeout, cancellationToken);
+        var answer = await engines.For(primary).PingAsync(primary, PingTimeout, cancellationToken);
         return answer.IsWritable == true;
     }
 }
