@@ -34,14 +34,55 @@ public sealed class SwitchoverTests
         await AssertRefusedAsync(fleet, CheckTopic.ReplicationLogin, $"cannot log in to {fleet.Key(1)}");
     }
 
+    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    public async Task A_global_read_lock_on_the_candidate_refuses_a_switchover_and_is_ended_by_a_failover(
+        ServerFlavor flavor
+    )
+    {
+        await using var fleet = await StartAsync(flavor, semiSync: false);
+        await fleet.WaitUntilWellAsync(0);
+        await fleet
+            .Server(1)
+            .ExecuteUnloggedAsync("CREATE USER backup IDENTIFIED BY 'backup'; GRANT RELOAD ON *.* TO backup");
+        await using var backup = await ConnectAsync(fleet.Server(1), "backup", "backup");
+        await RunAsync(backup, "FLUSH TABLES WITH READ LOCK");
+        await AssertRefusedAsync(fleet, CheckTopic.Transactions, "global read lock");
+
+        fleet.Server(0).Kill();
+
+        await fleet.WaitForAsync("the failover has ended", async () =>
+            await fleet.StateAsync() is { ActiveRecovery: null, LatestPromotion: not null }
+        );
+        await fleet.Server(1).ExecuteAsync($"SET lock_wait_timeout = 5; {Insert}", Cancelled);
+    }
+
     [Fact]
-    public async Task A_privileged_heartbeat_is_found_and_an_outdated_position_is_no_obstacle()
+    public async Task An_old_primary_without_the_replica_plugin_is_no_acknowledger()
+    {
+        await using var fleet = await StartAsync(ServerFlavor.MySql);
+        await fleet.Server(0).ExecuteAsync("UNINSTALL PLUGIN rpl_semi_sync_replica", Cancelled);
+        await fleet.Server(1).ExecuteAsync("SET GLOBAL rpl_semi_sync_source_timeout = 3600000", Cancelled);
+        await fleet.WaitForAsync("that is seen", async () =>
+            (await fleet.MembersAsync()).Count(m =>
+                m is { IsLastCheckValid: true, Snapshot.SemiSync.IsAvailable: true }
+            ) == 1
+        );
+
+        await AssertRefusedAsync(fleet, CheckTopic.Acknowledgers, "0 could acknowledge");
+    }
+
+    [Theory]
+    [InlineData("GRANT INSERT, READ_ONLY ADMIN ON *.* TO beat")]
+    [InlineData(
+        "CREATE ROLE job; GRANT ALL ON *.* TO job; GRANT job TO beat; SET DEFAULT ROLE job FOR beat; GRANT SELECT ON mysql.* TO MANAGER"
+    )]
+    public async Task A_privileged_heartbeat_is_found_and_an_outdated_position_is_no_obstacle(string grants)
     {
         await using var fleet = await StartAsync(ServerFlavor.MariaDb);
         await fleet
             .Server(0)
             .ExecuteAsync(
-                "CREATE USER beat IDENTIFIED BY 'beat'; GRANT INSERT, READ_ONLY ADMIN ON *.* TO beat",
+                $"CREATE USER beat IDENTIFIED BY 'beat'; {grants.Replace("MANAGER", fleet.Topology.ManagerUser, StringComparison.Ordinal)}",
                 Cancelled
             );
         await using (var heartbeat = await ConnectAsync(fleet.Server(0), "beat", "beat"))
@@ -167,9 +208,14 @@ public sealed class SwitchoverTests
             );
     }
 
-    private static async Task<Fleet> StartAsync(ServerFlavor flavor)
+    private static async Task<Fleet> StartAsync(ServerFlavor flavor, bool semiSync = true)
     {
-        var topology = new TopologyOptions { Flavor = flavor, Layout = new TopologyLayout([-1, 0]) };
+        var topology = new TopologyOptions
+        {
+            Flavor = flavor,
+            Layout = new TopologyLayout([-1, 0]),
+            SemiSync = semiSync,
+        };
         var fleet = await Fleet.StartAsync(topology, options => options with { InstancePollSeconds = 1 }, Cancelled);
         await fleet.Server(0).ExecuteAsync(CreateTable, Cancelled);
         return fleet;

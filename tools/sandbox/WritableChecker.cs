@@ -14,11 +14,17 @@ public sealed class WritableChecker : IAsyncDisposable
     private readonly Dictionary<IDatabaseServer, WritablePeriod> _open = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly TimeSpan _interval;
+    private readonly WriterOptions? _client;
     private readonly Task _loops;
 
-    /// <summary>Starts asking.</summary>
-    public WritableChecker(IReadOnlyList<IDatabaseServer> servers, TimeSpan? interval = null)
+    /// <summary>Starts asking, as root or with the account of <paramref name="client"/>.</summary>
+    public WritableChecker(
+        IReadOnlyList<IDatabaseServer> servers,
+        TimeSpan? interval = null,
+        WriterOptions? client = null
+    )
     {
+        _client = client;
         _interval = interval ?? TimeSpan.FromMilliseconds(20);
         _loops = Task.WhenAll(servers.Select(server => Task.Run(() => WatchAsync(server))));
     }
@@ -75,7 +81,7 @@ public sealed class WritableChecker : IAsyncDisposable
             var next = RunClock.Now + _interval;
             try
             {
-                connection ??= server.Listens ? await WhileSilentAsync(server, server.ConnectAsync(_stop.Token)) : null;
+                connection ??= server.Listens ? await WhileSilentAsync(server, ConnectAsync(server)) : null;
                 if (connection is not null)
                 {
                     await ReadAsync(server, RunClock.Now, question = server.IsWritableAsync(connection));
@@ -103,6 +109,18 @@ public sealed class WritableChecker : IAsyncDisposable
         {
             await connection.DisposeAsync();
         }
+    }
+
+    private async Task<DbConnection> ConnectAsync(IDatabaseServer server)
+    {
+        if (_client is null)
+        {
+            return await server.ConnectAsync(_stop.Token);
+        }
+
+        var connection = _client.Connection(server.Host, server.Port);
+        await connection.OpenAsync(_stop.Token);
+        return connection;
     }
 
     // A connection is for one caller at a time: closed under a question that still runs, it may never return.

@@ -121,6 +121,7 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
         var oldFollows =
             context.Kind == RecoveryKind.PlannedTakeover
             && !context.Policy.OldPrimaryStaysPrimary
+            && HasReplicaSide(context.Old.Snapshot)
             && ReplicationCompatibility.CanReplicateFrom(context.Old, candidate.Member, context.Policy).Can;
         var list = FixedNamesOf(candidate.Member.Snapshot);
         var replicas = candidate
@@ -134,6 +135,11 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
             .DistinctBy(IdentityOf);
         return replicas.Count() + (oldFollows ? 1 : 0);
     }
+
+    // MySQL has one plugin for each side.
+    private static bool HasReplicaSide(InstanceSnapshot server) =>
+        server.Key.Engine != DatabaseEngine.MySql
+        || server.SemiSync is { IsAvailable: true } or { ReplicaEnabled: true };
 
     private static object IdentityOf(ClusterMember member) =>
         member.Snapshot.ServerNumber == 0 ? member.Key : member.Snapshot.ServerNumber;

@@ -23,4 +23,9 @@ public interface IAccessCheck
         TimeSpan timeout,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Whether a client holds a lock that blocks every commit. Only MySQL and MariaDB have such a lock.</summary>
+    /// <exception cref="InstanceUnreachableException">The server did not answer.</exception>
+    Task<bool> IsCommitLockedAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Task.FromResult(false);
 }

@@ -3,6 +3,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Engines.MySql.Connections;
 using Ham4Db.Engines.MySql.Dialects;
 using Ham4Db.Engines.MySql.Probing;
+using MySqlConnector;
 
 namespace Ham4Db.Engines.MySql.Access;
 
@@ -48,6 +49,20 @@ internal sealed class MySqlAccessCheck(ConnectionOpener opener, MySqlEngineOptio
         {
             throw new InstanceOperationException($"{account} lacks the REPLICATION SLAVE privilege on {key}");
         }
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>The rollback of an empty XA transaction takes the commit lock, needs no privilege and logs nothing.</remarks>
+    public async Task<bool> IsCommitLockedAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var connection = await opener.OpenAsync(key, timeout, cancellationToken);
+        var xid = $"'ham4db.{Guid.NewGuid():N}'";
+        var answer = await connection.QueryAsync(
+            $"SET SESSION lock_wait_timeout = 1; XA START {xid}; XA END {xid}; XA ROLLBACK {xid}",
+            timeout,
+            cancellationToken
+        );
+        return answer.Error?.ErrorCode == MySqlErrorCode.LockWaitTimeout;
     }
 
     // The manager's account gets the one connection beyond max_connections, so its login alone proves nothing.

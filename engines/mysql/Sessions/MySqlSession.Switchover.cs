@@ -79,7 +79,7 @@ internal sealed partial class MySqlSession
         {
             var limit = TimeSpan.FromTicks(Math.Min(PrivilegedWriterWatch.LongestPause.Ticks, budget.Ticks / 3));
             var watch = new PrivilegedWriterWatch(connection, exemptions, options.OperationTimeout);
-            var suspects = await watch.FindAsync(limit, isStrict || exemptions.IsComplete, cancellationToken);
+            var suspects = await watch.FindAsync(limit, isStrict, cancellationToken);
             if (suspects is not null)
             {
                 throw new InstanceOperationException(

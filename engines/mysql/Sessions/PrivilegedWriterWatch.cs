@@ -5,7 +5,8 @@ namespace Ham4Db.Engines.MySql.Sessions;
 
 /// <summary>
 /// Finds clients that keep writing on a read-only server, such as a heartbeat with a privileged account. The manager
-/// usually cannot read their privileges. So it lets every busy account run its next statement, and watches the binary log.
+/// cannot tell them by their own privileges, because a role or a routine's definer can lend some.
+/// So it lets every busy account run its next statement, and watches the binary log.
 /// </summary>
 internal sealed class PrivilegedWriterWatch(
     ServerConnection connection,
@@ -35,7 +36,7 @@ internal sealed class PrivilegedWriterWatch(
         var started = Stopwatch.GetTimestamp();
         var (before, position) = await LookAsync(cancellationToken);
         var statements = before
-            .Where(client => client.IsBusy && exemptions.Includes(client.User) != false)
+            .Where(client => client.IsBusy)
             .DistinctBy(client => client.User)
             .ToDictionary(client => client.User, _ => 0);
         while (statements.Count > 0 && Stopwatch.GetElapsedTime(started) < limit)
@@ -66,12 +67,18 @@ internal sealed class PrivilegedWriterWatch(
 
     private bool HasHadItsTurn(string user, List<Client> connections, int statements)
     {
+        var isPrivileged = exemptions.Includes(user) == true;
+        if (isPrivileged && exemptions.IsComplete)
+        {
+            return false;
+        }
+
         if (connections.Count == 0 || statements >= StatementsOfTransaction)
         {
             return true;
         }
 
-        return exemptions.Includes(user) is null && statements > 0 && connections.TrueForAll(client => client.IsIdle);
+        return !isPrivileged && statements > 0 && connections.TrueForAll(client => client.IsIdle);
     }
 
     // The position is read last, so that it includes every statement that the list shows as ended.

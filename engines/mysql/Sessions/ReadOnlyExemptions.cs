@@ -4,7 +4,7 @@ namespace Ham4Db.Engines.MySql.Sessions;
 
 /// <summary>The accounts that read_only does not stop.</summary>
 /// <param name="users">Their user names, as far as they are known.</param>
-/// <param name="isComplete">No other account is exempt.</param>
+/// <param name="isComplete">No other account has such a privilege itself.</param>
 internal sealed class ReadOnlyExemptions(IReadOnlyCollection<string> users, bool isComplete)
 {
     // Without SELECT on the mysql schema, this table shows only the manager's own account.

@@ -142,6 +142,7 @@ public static class ServiceRegistration
         services.AddSingleton<OldPrimaryFence>();
         services.AddSingleton<OldPrimaryReturn>();
         services.AddSingleton<ReplayCheck>();
+        services.AddSingleton<CommitLockRelease>();
         services.AddSingleton<CandidateCatchUp>();
         services.AddSingleton<GateCheck>();
         services.AddSingleton<RejoinByPosition>();

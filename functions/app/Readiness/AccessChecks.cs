@@ -63,6 +63,25 @@ public sealed class AccessChecks(EngineRegistry engines)
         }
     }
 
+    /// <summary>Describes a lock that blocks every commit on a server; null if none was found.</summary>
+    public async Task<string?> FindCommitLockAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var isLocked =
+                engines.For(key).Access is { } access
+                && await access.IsCommitLockedAsync(key, Timeout, cancellationToken);
+            return isLocked
+                ? $"A client of {key} blocks every commit with a global read lock, as a backup does. Wait for it, or kill it."
+                : null;
+        }
+        catch (InstanceUnreachableException)
+        {
+            // The check of the privileges reports a server that accepts no connection.
+            return null;
+        }
+    }
+
     /// <summary>Checks that the replication account can log in to the primary and to every server that could replace it.</summary>
     public async Task<IReadOnlyList<CheckLine>> CheckLoginsAsync(
         InstanceKey primary,

@@ -96,7 +96,9 @@ internal static class RivalBench
                 hasFailed ? await FindWritableAsync(replicas, ending) : (servers.Primary.Host, servers.Primary.Port),
             servers.Writer
         );
-        await using var checker = new WritableChecker(servers.All);
+
+        // A switchover would watch a busy root session, and the checker would measure itself.
+        await using var checker = new WritableChecker(servers.All, client: fault == "takeover" ? servers.Writer : null);
         await Task.Delay(Settling + TimeSpan.FromSeconds(Random.Shared.NextDouble()), limit.Token);
         var figures = managers > 1 ? await MeasureCostAsync(contender) : [];
 

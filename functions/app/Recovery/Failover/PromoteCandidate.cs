@@ -21,6 +21,7 @@ public sealed class PromoteCandidate(
     CandidateCatchUp catchUp,
     OldPrimaryReturn oldPrimary,
     ReplayCheck replay,
+    CommitLockRelease commitLock,
     PromotionOutcomes promotions
 )
 {
@@ -45,6 +46,7 @@ public sealed class PromoteCandidate(
             {
                 var xid = await PromoteAsync(input, claim, cancellationToken);
                 var repointed = await TryRepointAsync(input, context);
+                await commitLock.RunAsync(input.Ticket, input.Plan.Candidate!.Value, cancellationToken);
                 var doubt = await replay.FindDoubtAsync(input, cancellationToken);
                 return PromotionResult.Promoted with
                 {

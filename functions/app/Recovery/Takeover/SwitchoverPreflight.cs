@@ -209,6 +209,11 @@ public sealed class SwitchoverPreflight(
             lines.Add(privileges);
         }
 
+        if (await access.FindCommitLockAsync(candidate, cancellationToken) is { } locked)
+        {
+            lines.Add(new(CheckTopic.Transactions, CheckStatus.Fail, locked, "", candidate));
+        }
+
         if (CommitCheck.FindBarrier(topology.Members[candidate].Snapshot) is { } barrier)
         {
             lines.Add(new(CheckTopic.Settings, CheckStatus.Fail, barrier, "", candidate));

@@ -1,0 +1,36 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.Recovery.Fencing;
+
+namespace Ham4Db.Functions.Recovery.Failover;
+
+/// <summary>Ends the clients of a new primary if one of them, such as a backup, holds a lock that blocks every commit.</summary>
+public sealed class CommitLockRelease(AccessChecks access, FencedSessionFactory sessions)
+{
+    /// <summary>Runs after the promotion. The verification reports a lock that remains.</summary>
+    public async Task RunAsync(FencingToken ticket, InstanceKey primary, CancellationToken cancellationToken)
+    {
+        var held = await access.FindCommitLockAsync(primary, cancellationToken);
+        if (held is null)
+        {
+            return;
+        }
+
+        try
+        {
+            await using var locked = await sessions.OpenAsync(ticket, primary, cancellationToken);
+            await locked.ChangeAsync(
+                "end-clients",
+                $"End the clients of {primary}: one of them holds a lock that blocks every commit.",
+                session => session.KillClientConnectionsAsync(cancellationToken),
+                cancellationToken
+            );
+        }
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
+        {
+            // The promotion stands.
+        }
+    }
+}
