@@ -58,48 +58,48 @@ public sealed class ClusterOutbox(
             return (state.Outbox, kept);
         }
         List<HookEvent> outbox = [.. state.Outbox];
-        foreach (
-            var detection in announced.Where(d => hooks.AreWanted(HookPoint.Detection, d.ClusterName, d.ClusterAlias))
-        )
+        foreach (var detection in announced)
         {
-            outbox.Add(
-                await hooks.OfAsync(
-                    HookPoint.Detection,
-                    clusterId,
-                    detection,
-                    kept.First(detection.IsOf).At,
-                    state,
-                    CancellationToken.None
-                )
-            );
+            await AddAsync(HookPoint.Detection, kept.First(detection.IsOf), detection.At, isQuiet: false);
         }
-        // A worse finding takes the place of a milder one: the instance is well only when there is none.
-        foreach (
-            var over in state
-                .Detections.Where(d => d.WasTold && kept.All(k => k.Instance != d.Instance))
-                .DistinctBy(d => d.Instance)
-        )
+
+        var now = time.GetUtcNow();
+        foreach (var returned in kept.Where(d => !announced.Any(d.IsOf) && !state.Detections.Any(d.IsOf)))
         {
-            if (!hooks.AreWanted(HookPoint.DetectionEnded, over.ClusterName, over.ClusterAlias))
-            {
-                continue;
-            }
-            outbox.Add(
-                await hooks.OfAsync(
-                    HookPoint.DetectionEnded,
-                    clusterId,
-                    over with
-                    {
-                        At = time.GetUtcNow(),
-                    },
-                    over.At,
-                    state,
-                    CancellationToken.None
-                )
-            );
+            await AddAsync(HookPoint.Detection, returned, now, isQuiet: true);
+        }
+
+        // A worse finding takes the place of a milder one: the instance is well only when there is none.
+        var ended = state
+            .Detections.Where(d => kept.All(k => k.Instance != d.Instance))
+            .OrderByDescending(d => d.WasTold)
+            .DistinctBy(d => d.Instance);
+        foreach (var over in ended)
+        {
+            await AddAsync(HookPoint.DetectionEnded, over, now, isQuiet: !over.WasTold);
         }
 
         return (outbox, [.. kept.Select(d => announced.Any(d.IsOf) ? d with { WasTold = true } : d)]);
+
+        async Task AddAsync(string point, Detection seen, DateTimeOffset at, bool isQuiet)
+        {
+            var hook = await hooks.OfAsync(
+                point,
+                clusterId,
+                seen with
+                {
+                    At = at,
+                },
+                seen.At,
+                state,
+                CancellationToken.None
+            );
+            hook = hook with { IsQuiet = isQuiet };
+            if (hooks.EndpointsOf(hook).Count > 0)
+            {
+                outbox.Add(hook);
+            }
+        }
     }
 
     /// <summary>Queues the events of a saved state, then takes them out of it.</summary>

@@ -16,4 +16,7 @@ public sealed record RouterStatus(string Id, long Revision) : StoredRecord
 
     /// <summary>It runs, and rejects the manager's login or commands. It would stay with a former primary.</summary>
     public bool RejectsManager { get; init; }
+
+    /// <summary>The cluster's members at the last complete update, separated by spaces.</summary>
+    public string Members { get; init; } = "";
 }

@@ -13,4 +13,15 @@ internal sealed record RouteTarget(InstanceKey Primary, IReadOnlyDictionary<Inst
 
     /// <summary>The old primary may hang, so the router must close the connections that wait for it.</summary>
     public bool ClosesConnections { get; init; }
+
+    /// <summary>Servers that have left the cluster since the router was last updated.</summary>
+    public IReadOnlyList<string> Departed { get; init; } = [];
+
+    /// <summary>The same target, except that every replica stays as it is.</summary>
+    public RouteTarget WriterOnly() =>
+        this with
+        {
+            Readers = Readers.ToDictionary(reader => reader.Key, reader => reader.Key == Primary ? reader.Value : null),
+            Departed = [],
+        };
 }

@@ -25,6 +25,7 @@ public sealed class RouterUpdater(
 
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _gates = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, (string Wanted, long At)> _confirmed = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _begun = new(StringComparer.Ordinal);
 
     /// <summary>Updates the routers of a cluster in parallel. It does not throw.</summary>
     /// <param name="route">The cluster's route.</param>
@@ -118,9 +119,14 @@ public sealed class RouterUpdater(
     )
     {
         var isBehind = status.Revision != route.Revision;
-        var target = TargetOf(view, route.Primary) with { ClosesConnections = isBehind && !route.IsPlanned };
+        var members = view.Topology.Members.Keys.Order().Select(key => key.ToString()).ToList();
+        var target = TargetOf(view, route.Primary) with
+        {
+            ClosesConnections = isBehind && !route.IsPlanned,
+            Departed = [.. status.Members.Split(' ', StringSplitOptions.RemoveEmptyEntries).Except(members)],
+        };
         var wanted =
-            $"{route.ClusterId} {route.Revision} {string.Join(' ', target.Readers)} {string.Join(' ', target.Demoted)}";
+            $"{route.ClusterId} {route.Revision} {view.DetachedSince} {string.Join(' ', target.Readers)} {string.Join(' ', target.Demoted)}";
         if (
             _confirmed.TryGetValue(router.Id, out var last)
             && last.Wanted == wanted
@@ -149,6 +155,7 @@ public sealed class RouterUpdater(
                 return status;
             }
 
+            var scope = ScopeOf(router, session, route, view, isBehind);
             try
             {
                 if (doubt is not null)
@@ -156,12 +163,19 @@ public sealed class RouterUpdater(
                     throw new RouterException(doubt);
                 }
 
-                await session.PointAsync(target, deadline.Token);
+                if (scope != UpdateScope.Nothing)
+                {
+                    _begun[router.Id] = route.Revision;
+                    await session.PointAsync(
+                        scope == UpdateScope.Writer ? target.WriterOnly() : target,
+                        deadline.Token
+                    );
+                }
             }
             finally
             {
                 // A router that has confirmed this revision was paused by its operator, if at all.
-                if (isBehind)
+                if (isBehind && scope != UpdateScope.Nothing)
                 {
                     await session.ReleaseAsync(deadline.Token);
                 }
@@ -176,6 +190,7 @@ public sealed class RouterUpdater(
                         ? $"{router.Name}: it is paused, and applications wait until you resume it."
                         : FindGap(router, session, view),
                 Missing = string.Join(' ', target.Readers.Keys.Where(session.Lacks).Order()),
+                Members = scope == UpdateScope.Everything ? string.Join(' ', members) : status.Members,
                 HasFailed = false,
                 RejectsManager = false,
             };
@@ -186,9 +201,37 @@ public sealed class RouterUpdater(
             {
                 Problem = Describe(router, exception),
                 HasFailed = true,
-                RejectsManager = !isOpen && exception is RouterException,
+                RejectsManager = exception is RouterException refusal && (!isOpen || refusal.IsRejection),
             };
         }
+    }
+
+    // Without the shared store, a difference may be another manager's newer decision, such as a hold or a downtime.
+    private UpdateScope ScopeOf(
+        Router router,
+        IRouterSession session,
+        ClusterRoute route,
+        ClusterView view,
+        bool isBehind
+    )
+    {
+        if (view.DetachedSince is null && store.DetachedSince is null)
+        {
+            return UpdateScope.Everything;
+        }
+
+        // No manager leaves a router without a writer, so this router has restarted.
+        var writers = view.Topology.Members.Keys.Where(session.WritesTo).ToList();
+        if (writers.Count == 0)
+        {
+            return UpdateScope.Everything;
+        }
+
+        var isAnothersChange =
+            route is { RecoveryUid: "", IsPlanned: false }
+            && writers.TrueForAll(key => view.Topology.CanonicalKey(key) == route.Primary)
+            && _begun.GetValueOrDefault(router.Id) != route.Revision;
+        return isBehind && !isAnothersChange ? UpdateScope.Writer : UpdateScope.Nothing;
     }
 
     // A stored route may be outdated. Taking writes away from another member needs a fresh fact.
@@ -210,20 +253,22 @@ public sealed class RouterUpdater(
             return $"it was left unchanged, because {primary} is no longer the primary";
         }
 
-        if (others.Count == 0 || session.WritesTo(primary))
+        var isDetached = store.DetachedSince is not null;
+        if ((others.Count == 0 && !isDetached) || session.WritesTo(primary))
         {
             return null;
         }
 
-        if (store.DetachedSince is not null && !isBehind)
+        if (isDetached && !isBehind && others.Count > 0)
         {
             return $"it was left at {others[0]}, because this manager cannot reach the shared store";
         }
 
         var answer = await engines.For(primary).PingAsync(primary, member!.Allow(PingTimeout), cancellationToken);
+        var where = others.Count > 0 ? $"at {others[0]}" : "unchanged";
         return answer.IsWritable == true
             ? null
-            : $"it was left at {others[0]}, because {primary} is not known to accept writes";
+            : $"it was left {where}, because {primary} is not known to accept writes";
     }
 
     private static string FindGap(Router router, IRouterSession session, ClusterView view)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Store;
 
@@ -13,11 +14,11 @@ internal sealed class KeyReadBack(FleetStore store, Ham4DbOptions options, TimeP
 
     private readonly ConcurrentDictionary<(string Target, string Key), long> _readAt = new();
 
-    /// <summary>Reads the keys that have waited longest, a few at a time, and returns those that differ.</summary>
-    public async Task<List<string>> FindDamagedAsync(
+    /// <summary>Reads the keys that have waited longest, a few at a time, and compares them.</summary>
+    public async IAsyncEnumerable<(string Key, bool IsIntact)> ReadAsync(
         IKeyValueTarget target,
         IEnumerable<PrimaryEndpoint> rows,
-        CancellationToken cancellationToken
+        [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
         var now = time.GetTimestamp();
@@ -26,7 +27,6 @@ internal sealed class KeyReadBack(FleetStore store, Ham4DbOptions options, TimeP
             .OrderBy(key => key.At)
             .Take(KeysPerTick)
             .ToList();
-        List<string> damaged = [];
         foreach (var (row, _) in due)
         {
             _readAt[(target.Name, row.Key)] = now;
@@ -38,17 +38,33 @@ internal sealed class KeyReadBack(FleetStore store, Ham4DbOptions options, TimeP
                 continue;
             }
 
+            yield return (row.Key, await IsIntactAsync(target, row, cancellationToken));
+        }
+    }
+
+    private static async Task<bool> IsIntactAsync(
+        IKeyValueTarget target,
+        PrimaryEndpoint row,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
             foreach (var (key, value) in row.Pairs)
             {
                 var found = await target.ReadFenceAsync(key, cancellationToken);
                 if (found.Text != value)
                 {
-                    damaged.Add(row.Key);
-                    break;
+                    return false;
                 }
             }
-        }
 
-        return damaged;
+            return true;
+        }
+        catch (PublishException exception) when (exception.ConcernsOneKey)
+        {
+            // The attempt to repair the key reports the refusal.
+            return false;
+        }
     }
 }

@@ -42,6 +42,7 @@ internal sealed class KeyValuePublisher(
             if (given?.Row != row)
             {
                 await PublishAsync(target, row.Key, CancellationToken.None);
+                _failures.Clear(target, row.Key);
             }
         }
     }
@@ -128,13 +129,20 @@ internal sealed class KeyValuePublisher(
             }
 
             // Without the shared store, a difference may be another manager's newer decision.
-            var damaged =
-                force || store.DetachedSince is not null
-                    ? []
-                    : await readBack.FindDamagedAsync(target, rows, cancellationToken);
-            foreach (var key in damaged)
+            var published = rows.Where(row =>
+                !force && store.DetachedSince is null && given.GetValueOrDefault(row.Key) == row
+            );
+            await foreach (var (key, isIntact) in readBack.ReadAsync(target, published, cancellationToken))
             {
-                await PublishKeyAsync(key);
+                if (isIntact)
+                {
+                    _pauses.Succeed($"{target.Name} {key}");
+                    _failures.Clear(target, key);
+                }
+                else
+                {
+                    await PublishKeyAsync(key, isDamaged: true);
+                }
             }
 
             _pauses.Succeed(target.Name);
@@ -149,8 +157,8 @@ internal sealed class KeyValuePublisher(
             return exception.Message;
         }
 
-        // A conflict concerns one key, and must not delay those of other clusters.
-        async Task PublishKeyAsync(string key)
+        // A key that is refused must not delay those of other clusters.
+        async Task PublishKeyAsync(string key, bool isDamaged = false)
         {
             var pause = $"{target.Name} {key}";
             if (!force && _pauses.IsPaused(pause))
@@ -164,12 +172,17 @@ internal sealed class KeyValuePublisher(
                 _pauses.Succeed(pause);
                 _failures.Clear(target, key);
             }
-            catch (PublishException exception) when (exception.IsConflict)
+            catch (PublishException exception) when (exception.ConcernsOneKey)
             {
                 _pauses.Fail(pause);
                 _failures.Note(target, exception.Message, key);
                 conflicts.Add(exception.Message);
                 PublishLog.Failed(logger, target.Name, exception.Message);
+            }
+            catch (PublishException exception) when (isDamaged)
+            {
+                _failures.Note(target, exception.Message, key);
+                throw;
             }
         }
     }
@@ -194,7 +207,7 @@ internal sealed class KeyValuePublisher(
                 $"{target.Name} has {key} of epoch {fence.Epoch}, and ours is {epoch}: another deployment wrote it. Remove {key}{PublishedEpoch.Suffix} there if that one is gone"
             )
             {
-                IsConflict = true,
+                ConcernsOneKey = true,
             };
         }
         if (!await target.TryWriteAsync(key + PublishedEpoch.Suffix, fence, epoch, row.Pairs, cancellationToken))

@@ -98,6 +98,9 @@ internal sealed class KeyValueTargets(Ham4DbOptions options, TimeProvider time, 
         {
             return _datacentres;
         }
+
+        // While Consul hangs, only one caller waits for it.
+        _datacentresUntil = now + DatacentresRetry;
         try
         {
             _datacentres = await ConsulTarget.DatacentresAsync(

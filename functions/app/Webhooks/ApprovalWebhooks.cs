@@ -12,6 +12,7 @@ namespace Ham4Db.Functions.Webhooks;
 public sealed class ApprovalWebhooks(
     HookEvents hooks,
     WebhookSender sender,
+    WebhookDispatcher dispatcher,
     RecoveryTimeline timeline,
     ServiceMetrics metrics,
     TimeProvider time,
@@ -24,6 +25,8 @@ public sealed class ApprovalWebhooks(
 
     // A connection that broke just now is no answer; one more request is made while there is time.
     private const int Attempts = 2;
+
+    private static readonly TimeSpan FailoverPatience = TimeSpan.FromSeconds(2);
 
     /// <summary>Asks. Done twice, the same id is sent twice.</summary>
     public async Task<ApprovalResult> AskAsync(HookEvent hook, FencingToken ticket, CancellationToken cancellationToken)
@@ -84,12 +87,21 @@ public sealed class ApprovalWebhooks(
         CancellationToken cancellationToken
     )
     {
+        // A pre-hook often reverses the previous post-hook, so it must not overtake it. An outage cannot wait long.
+        var patience =
+            hook.Point == HookPoint.PreFailover ? FailoverPatience : TimeSpan.FromSeconds(endpoint.TimeoutSeconds);
+        await dispatcher.FlushAsync((endpoint.Name, hook.Fields.ClusterId), patience, cancellationToken);
         for (var attempt = 1; ; attempt++)
         {
             var started = time.GetTimestamp();
             var answer = await sender.SendAsync(endpoint, hook, cancellationToken);
             metrics.Called(endpoint.Name, answer.IsTaken, time.GetElapsedTime(started));
             var (isAllowed, reason) = Read(answer.Text);
+            if (answer is { IsTaken: true, IsPartial: true } && isAllowed && answer.Text.TrimStart() is "" or ['{', ..])
+            {
+                // The missing part may contain a refusal.
+                return (null, "its answer is incomplete or longer than 1 MiB");
+            }
             if (answer.IsTaken)
             {
                 return (
@@ -125,14 +137,27 @@ public sealed class ApprovalWebhooks(
             var isAllowed = !json.TryGetProperty("allow", out var allow) || allow.ValueKind != JsonValueKind.False;
             var reason =
                 json.TryGetProperty("reason", out var given) && given.ValueKind == JsonValueKind.String
-                    ? given.GetString()!
+                    ? TextOf(given)
                     : "";
             reason = new string([.. reason.Where(c => !char.IsControl(c)).Take(MaxReason)]);
             return (isAllowed, reason);
         }
-        catch (JsonException)
+        catch (Exception exception) when (exception is JsonException or ArgumentException)
         {
             return (true, "");
+        }
+    }
+
+    private static string TextOf(JsonElement text)
+    {
+        try
+        {
+            return text.GetString()!;
+        }
+        catch (InvalidOperationException)
+        {
+            // The receiver has cut its text within a surrogate pair.
+            return text.GetRawText();
         }
     }
 }

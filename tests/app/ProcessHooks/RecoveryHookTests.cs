@@ -110,9 +110,14 @@ public sealed class RecoveryHookTests : IDisposable
     }
 
     [Fact]
-    public async Task A_receiver_runs_the_hooks_of_a_failover_and_reports_a_failure()
+    public async Task A_receiver_runs_the_hooks_of_a_failover_and_repeats_a_failure_on_replay()
     {
-        await using var receiver = await ReceiveAsync(WithHooks(new()) with { PostFailoverProcesses = ["exit 4"] });
+        await using var receiver = await ReceiveAsync(
+            WithHooks(new()) with
+            {
+                PostFailoverProcesses = [$"test -e {Log}.go || exit 4"],
+            }
+        );
         await using var host = await DeliveryTests.StartAsync(Endpoint(receiver));
 
         await FailOverAsync(host);
@@ -121,6 +126,13 @@ public sealed class RecoveryHookTests : IDisposable
             (await host.GetAsync("/api/v2/webhook-deliveries")).Text.Contains("exit status 4", StringComparison.Ordinal)
         );
         Assert.Equal(["pre DeadMaster db1", "primary db2"], Lines);
+
+        _folder.Write("work/log.go", "");
+        await host.SendAsync(HttpMethod.Post, "/api/v2/webhook-deliveries/replay");
+        await DeliveryTests.UntilAsync(async () =>
+            !await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).AnyAsync(ApiHost.Cancellation)
+        );
+        Assert.Equal(["pre DeadMaster db1", "primary db2", "primary db2"], Lines);
     }
 
     [Fact]
@@ -148,6 +160,58 @@ public sealed class RecoveryHookTests : IDisposable
 
         async Task<int?> SendAsync(WebhookEndpoint to, HookEvent hook) =>
             (await sender.SendAsync(to, hook, ApiHost.Cancellation)).Status;
+    }
+
+    [Fact]
+    public async Task A_receiver_answers_before_a_detection_hook_ends()
+    {
+        await using var receiver = await ReceiveAsync(
+            WithHooks(new()) with
+            {
+                OnFailureDetectionProcesses = [$"until test -e {Log}; do sleep 0.1; done; {Write("detected")}"],
+                PreFailoverProcesses = [Write("pre")],
+            }
+        );
+
+        Assert.Equal(200, await StatusAsync(receiver, Hooks.Event(HookPoint.Detection)));
+        Assert.Equal(200, await StatusAsync(receiver, Hooks.Event(HookPoint.PreFailover)));
+
+        var ledger = Path.Combine(_folder.Working, ReceiverHost.LedgerFile);
+        await DeliveryTests.UntilAsync(async () =>
+            (await File.ReadAllTextAsync(ledger, ApiHost.Cancellation)).Contains(
+                "1-detection",
+                StringComparison.Ordinal
+            )
+        );
+        Assert.Contains("detected", Lines);
+    }
+
+    [Fact]
+    public async Task A_receiver_that_cannot_write_its_ledger_approves_and_refuses_an_overtaken_event()
+    {
+        Directory.CreateDirectory(Path.Combine(_folder.Working, ReceiverHost.LedgerFile + ".new"));
+        await using var receiver = await ReceiveAsync(WithHooks(new()));
+        var post = Hooks.Event() with { Fields = Hooks.Event().Fields with { Epoch = 1 } };
+        var pre = new HookEvent(
+            "2",
+            HookPoint.PreFailover,
+            post.At.AddSeconds(1),
+            post.Fields with
+            {
+                Epoch = 2,
+                FailedHost = "db2",
+            }
+        );
+
+        Assert.Equal(200, await StatusAsync(receiver, pre));
+        Assert.Equal(410, await StatusAsync(receiver, post));
+        Assert.Equal(["pre DeadMaster db2"], Lines);
+    }
+
+    private static async Task<int?> StatusAsync(WebApplication receiver, HookEvent hook)
+    {
+        using var sender = new WebhookSender(TimeProvider.System);
+        return (await sender.SendAsync(Endpoint(receiver), hook, ApiHost.Cancellation)).Status;
     }
 
     private static WebhookEndpoint Endpoint(WebApplication receiver) =>

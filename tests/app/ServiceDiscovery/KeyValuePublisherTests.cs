@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Ham4Db.Core.Model;
@@ -7,8 +9,11 @@ using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.ServiceDiscovery.Targets;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Ham4Db.Functions.Tests.Webhooks;
+using Ham4Db.Functions.Tests.Webhooks.Fixtures;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.Routing;
+using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Tests.ServiceDiscovery;
 
@@ -213,6 +218,66 @@ public sealed class KeyValuePublisherTests
             With("").TryWriteAsync("m/s/epoch", PublishedEpoch.None, 1, [new("m/s", "a:1")], ApiHost.Cancellation)
         );
         Assert.Contains("did not write m/s: Permission denied", told.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_hung_etcd_member_is_passed_over_and_errors_keep_their_text()
+    {
+        await using var service = await StartAsync("etcd");
+        using var hung = new TcpListener(IPAddress.Loopback, 0);
+        hung.Start();
+        using var http = new HttpJson();
+        var target = new EtcdTarget(
+            http,
+            [new($"http://{hung.LocalEndpoint}"), new($"http://127.0.0.1:{service.Port}")],
+            "",
+            ""
+        );
+
+        var watch = Stopwatch.StartNew();
+        for (var epoch = 1; epoch <= 3; epoch++)
+        {
+            Assert.True(
+                await target.TryWriteAsync("m/s/epoch", await ReadFenceAsync(target), epoch, [], ApiHost.Cancellation)
+            );
+        }
+
+        Assert.InRange(watch.Elapsed.TotalSeconds, 0, 8);
+        hung.Stop();
+        var refused = await Assert.ThrowsAsync<PublishException>(() => target.ReadFenceAsync("", ApiHost.Cancellation));
+        Assert.Contains("key is not provided", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_key_that_cannot_be_repaired_is_a_finding_and_delays_no_other()
+    {
+        // This stand-in for Consul loses every key, and later refuses those of one cluster.
+        var refuses = false;
+        await using var consul = await Receiver.StartAsync(
+            (context, _) =>
+            {
+                var isRefused = refuses && $"{context.Request.Path}".EndsWith("/shop/epoch", StringComparison.Ordinal);
+                var status = HttpMethods.IsGet(context.Request.Method) ? 404 : 200;
+                return Receiver.StatusAsync(context, isRefused ? 403 : status);
+            }
+        );
+        await using var host = await HostAsync("consul", new Uri(consul.Url).Port);
+        var keys = await AddAsync(host);
+        var id = await DeliveryTests.ClusterAsync(host);
+        await host.Store.Routes.DecideAsync(
+            id,
+            _ => Task.FromResult<ClusterRoute?>(new(id, keys[0])),
+            ApiHost.Cancellation
+        );
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        refuses = true;
+
+        await DeliveryTests.UntilAsync(async () =>
+            await host.Store.Routes.FindAsync(id, ApiHost.Cancellation) is { KeyProblem.Length: > 0 }
+        );
+        await AddAsync(host, "127.0.1.", "zoo");
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        Assert.Contains(consul.All, request => request.Text.Contains("master/zoo", StringComparison.Ordinal));
     }
 
     private static async Task<ServiceProgram> StartAsync(string kind)

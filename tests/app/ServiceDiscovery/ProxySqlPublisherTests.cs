@@ -1,13 +1,19 @@
+using System.Net;
 using System.Text.Json;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Routing.ProxySql;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Configuration;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
+using Ham4Db.Storage;
+using Ham4Db.Storage.Tests.Detached;
 using Ham4Db.Topologies.Routing;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ham4Db.Functions.Tests.ServiceDiscovery;
 
@@ -193,13 +199,77 @@ public sealed class ProxySqlPublisherTests
         Assert.DoesNotContain("planted", message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_reader_that_leaves_goes_offline_and_a_rejected_update_refuses_a_switchover()
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        proxy.Add(20, "127.0.0.3", weight: 7);
+        await using var host = await HostAsync(proxy.Key);
+        await AddAsync(host);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        proxy.Answer("PRAGMA query_only = ON");
+        _ = (await host.GetAsync("/api/forget/127.0.0.3/3306")).Ok;
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+
+        var refused = await host.GetAsync("/api/graceful-master-takeover-auto/shop/127.0.0.2/3306");
+        Assert.Contains("readonly database", refused.Error, StringComparison.Ordinal);
+        proxy.Answer("PRAGMA query_only = OFF");
+        await UntilAsync(() => proxy.Runtime == "10:127.0.0.1 20:127.0.0.2 20:127.0.0.3*7-off");
+    }
+
+    [Fact]
+    public async Task A_manager_without_its_store_applies_only_its_own_decisions()
+    {
+        using var folder = new ConfigurationFolder();
+        await using var file = new SqliteTableStore(Path.Combine(folder.Working, "shared.db"));
+        var shared = new InterruptedStore(file);
+        var tables = SharedStorage.Open(() => shared, folder.Working, NullLogger.Instance, TimeProvider.System);
+        await using var proxy = new ProxySqlAdminServer();
+        await using var host = await HostAsync(proxy.Key, tables: tables);
+        var keys = await AddAsync(host);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        var rounds = shared.Rounds;
+        await UntilAsync(() => shared.Rounds > rounds + 2);
+        shared.IsDown = true;
+        await UntilAsync(() => host.Store.DetachedSince is not null);
+
+        // Another manager takes a reader offline, and then demotes the primary.
+        proxy.Answer(
+            $"UPDATE mysql_servers SET status = 'OFFLINE_SOFT', comment = '{ProxySqlPlan.Mark}' WHERE hostname = '127.0.0.3'"
+        );
+        proxy.Answer("LOAD MYSQL SERVERS TO RUNTIME");
+        await host.ProbeAsync();
+        await host.Service<RouterWatch>().RunAsync(force: true, ApiHost.Cancellation);
+        Assert.Equal("10:127.0.0.1 20:127.0.0.2 20:127.0.0.3-off", proxy.Runtime);
+        Assert.Equal(
+            "127.0.0.1:3306",
+            (await host.GetAsync("/api/v2/clusters/shop/primary")).Raw.GetProperty("address").GetString()
+        );
+        Assert.True(host.Service<ProbeRequests>().Take(keys[0]));
+        host.Fleet[keys[0]].IsReadOnly = true;
+        await host.ProbeAsync();
+        _ = (await host.GetAsync("/api/v2/clusters/shop/primary")).Problem(HttpStatusCode.ServiceUnavailable);
+
+        host.Fleet[keys[1]].IsReadOnly = false;
+        var route = (await host.Store.Routes.ListAsync(ApiHost.Cancellation))[0];
+        await host.Service<RouteDecisions>().ObserveAsync(route.ClusterId, keys[1], route.Epoch, ApiHost.Cancellation);
+        await UntilAsync(() => proxy.Runtime == "10:127.0.0.2 20:127.0.0.2 20:127.0.0.3-off");
+    }
+
     private static InstanceKey Key(string host) => new(DatabaseEngine.MySql, host, 3306);
 
-    private static Task<ApiHost> HostAsync(InstanceKey proxy, params WebhookEndpoint[] webhooks)
+    private static Task<ApiHost> HostAsync(
+        InstanceKey proxy,
+        WebhookEndpoint? webhook = null,
+        ITableStore? tables = null
+    )
     {
         var settings = Recipe.Read("proxysql.json", new Dictionary<string, string> { ["10.0.0.8:6032"] = $"{proxy}" });
         var admins = JsonSerializer.Deserialize<Ham4DbOptions>(settings)!.ProxySQLAdmins;
-        return ApiHost.StartAsync(options => options with { ProxySQLAdmins = admins, Webhooks = webhooks });
+        return ApiHost.StartAsync(
+            options => options with { ProxySQLAdmins = admins, Webhooks = webhook is null ? [] : [webhook] },
+            tables: tables
+        );
     }
 
     private static async Task UntilAsync(Func<bool> condition)

@@ -15,6 +15,31 @@ namespace Ham4Db.Functions.Tests.Webhooks;
 public sealed class AskTests
 {
     [Theory]
+    [InlineData("""{"allow":true}""", 0, true)]
+    [InlineData("ok", 2_000_000, true)]
+    [InlineData("""{"allow":true}""", 70_000, true)]
+    [InlineData("""{"allow":false,"reason":"\ud83d"}""", 70_000, false)]
+    [InlineData("{", 2_000_000, false)]
+    public async Task A_long_or_mislabeled_answer_keeps_its_meaning(string answer, int length, bool isAllowed)
+    {
+        await using var receiver = await Receiver.StartAsync(
+            (context, _) =>
+            {
+                context.Response.ContentType = "application/json; charset=utf8";
+                return context.Response.WriteAsync(answer.PadRight(length));
+            }
+        );
+        await using var host = await DeliveryTests.StartAsync(Hooks.Endpoint(receiver, "gate", "pre-failover"));
+        var keys = await host.AddClusterAsync("db");
+        await host.KillAsync(keys[0]);
+
+        var reply = await host.GetAsync("/api/recover/db1/3306");
+
+        Assert.Equal(isAllowed, !host.Fleet[keys[1]].IsReadOnly);
+        Assert.Equal(isAllowed, !reply.Text.Contains("The webhook gate", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(200, """{"allow": false, "reason": "backup \u001b[2J runs"}""", "backup [2J runs")]
     [InlineData(409, """{"reason": "change freeze"}""", "change freeze")]
     [InlineData(403, "nothing in JSON", "it answered 403")]

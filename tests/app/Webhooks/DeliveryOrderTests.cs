@@ -88,6 +88,55 @@ public sealed class DeliveryOrderTests
         Assert.Empty(target.All);
     }
 
+    [Fact]
+    public async Task A_question_follows_the_event_of_the_previous_recovery()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        await using var host = await DeliveryTests.StartAsync(
+            Hooks.Endpoint(receiver, "ops", "pre-failover") with
+            {
+                TimeoutSeconds = 60,
+            }
+        );
+        await host.AddClusterAsync("db", alias: "shop");
+        var earlier = Resolve with
+        {
+            Fields = Resolve.Fields with { ClusterId = await DeliveryTests.ClusterAsync(host) },
+        };
+        await host.Store.Deliveries.QueueAsync(
+            new WebhookDelivery("ops", earlier) { Attempts = 15, DueAt = DateTimeOffset.UtcNow.AddHours(1) },
+            ApiHost.Cancellation
+        );
+
+        _ = (await host.GetAsync("/api/graceful-master-takeover-auto/shop/db3/3306")).Ok;
+
+        Assert.Equal(
+            ["io.ham4db.post-primary-failover", "io.ham4db.pre-graceful-takeover"],
+            receiver.All.Select(told => told.Type)
+        );
+    }
+
+    [Fact]
+    public async Task A_lease_is_short_is_renewed_and_is_released_at_shutdown()
+    {
+        await using var receiver = await Receiver.StartAsync(
+            (context, _) => Task.Delay(Timeout.Infinite, context.RequestAborted)
+        );
+        await using var host = await DeliveryTests.StartAsync(Hooks.Endpoint(receiver) with { TimeoutSeconds = 60 });
+        await QueueAsync(host, Resolve);
+        await receiver.UntilAsync(1);
+
+        var first = await RowAsync();
+        Assert.True(first.DueAt < DateTimeOffset.UtcNow.AddSeconds(6));
+        await DeliveryTests.UntilAsync(async () => (await RowAsync()).DueAt > first.DueAt);
+        host.Service<WebhookDispatcher>().Dispose();
+        await DeliveryTests.UntilAsync(async () => await RowAsync() is { IsLeased: false, Attempts: 0 });
+        Assert.Single(receiver.All);
+
+        ValueTask<WebhookDelivery> RowAsync() =>
+            host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).FirstAsync(ApiHost.Cancellation);
+    }
+
     private static Task QueueAsync(ApiHost host, HookEvent hook) =>
         host.Service<WebhookQueue>().QueueAsync(hook, ApiHost.Cancellation);
 }

@@ -4,6 +4,8 @@ using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
+using Ham4Db.Functions.Webhooks.Delivery;
+using Ham4Db.Functions.Webhooks.Events;
 using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Tests.Webhooks;
@@ -43,6 +45,42 @@ public sealed class DetectionTests
             !await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).AnyAsync(ApiHost.Cancellation)
         );
         Assert.Equal(3, receiver.All.Count);
+    }
+
+    [Fact]
+    public async Task PagerDuty_follows_a_failure_that_returns_within_the_quiet_period()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        await using var host = await DeliveryTests.StartAsync(Hooks.Endpoint(receiver) with { Format = "pagerduty" });
+        var keys = await host.AddClusterAsync("db", alias: "shop");
+        var cluster = await DeliveryTests.ClusterAsync(host);
+        for (var outage = 0; outage < 2; outage++)
+        {
+            await DetectAsync(host, cluster, [Seen(keys, AnalysisCode.DeadPrimary)]);
+            await DetectAsync(host, cluster, []);
+        }
+
+        var told = await receiver.UntilAsync(4);
+        Assert.Equal(
+            ["trigger", "resolve", "trigger", "resolve"],
+            told.Select(t => DeliveryTests.Text(t.Json, "event_action"))
+        );
+    }
+
+    [Fact]
+    public async Task A_refused_or_degraded_switchover_opens_no_incident()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        await using var host = await DeliveryTests.StartAsync(Hooks.Endpoint(receiver) with { Format = "pagerduty" });
+        var fields = Hooks.Event().Fields with { RecoveryKind = "PlannedTakeover", Result = "degraded" };
+        foreach (var point in new[] { HookPoint.PostUnsuccessfulFailover, HookPoint.PostGracefulTakeover })
+        {
+            await host.Service<WebhookQueue>()
+                .QueueAsync(new HookEvent(point, point, DateTimeOffset.UtcNow, fields), ApiHost.Cancellation);
+        }
+
+        var told = await receiver.UntilAsync(1);
+        Assert.Equal("resolve", DeliveryTests.Text(told[0].Json, "event_action"));
     }
 
     private static Detection Seen(IReadOnlyList<InstanceKey> keys, AnalysisCode code) =>

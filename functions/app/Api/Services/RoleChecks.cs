@@ -23,7 +23,21 @@ internal sealed class RoleChecks(FleetLookup lookup, FleetStore store, ProbeRequ
         }
 
         var route = await store.Routes.FindAsync(view.Record.ClusterId, cancellationToken);
-        return TrafficRoles.Primary(view, route, areWritesStopped);
+        var check = TrafficRoles.Primary(view, route, areWritesStopped);
+        if (view.DetachedSince is null)
+        {
+            return check;
+        }
+
+        // Without the shared store, only probes reveal another manager's switchover, so they run each second.
+        // A ping from here could use up the connection that is kept for fencing.
+        foreach (var member in view.Topology.Members.Values.Where(member => member.IsLastCheckValid))
+        {
+            probes.Want(member.Key);
+        }
+
+        var mayHaveSuccessor = check.Instance is null && view.State.ActiveRecovery is null;
+        return mayHaveSuccessor ? check with { IsGuess = true, IsCutOff = true } : check;
     }
 
     public async Task<RoleCheck> IsPrimaryAsync(
@@ -56,6 +70,8 @@ internal sealed class RoleChecks(FleetLookup lookup, FleetStore store, ProbeRequ
             probes.Want(member.Key);
         }
 
-        return TrafficRoles.Replica(view, member, maxLagSeconds);
+        // Without the shared store, this manager does not know which downtimes have begun or ended.
+        var check = TrafficRoles.Replica(view, member, maxLagSeconds);
+        return view.DetachedSince is null ? check : check with { IsGuess = true };
     }
 }

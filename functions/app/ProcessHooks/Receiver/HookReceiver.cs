@@ -14,9 +14,12 @@ internal sealed class HookReceiver(
     ReceiverLedger ledger,
     HookSequence sequence,
     HookShell shell,
-    TimeProvider time
+    TimeProvider time,
+    ILogger<HookReceiver> logger
 )
 {
+    private const string Outdated = "The primary has changed again since this event, so its hooks did not run.";
+
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = new(StringComparer.Ordinal);
 
     public async Task HandleAsync(HttpContext context)
@@ -60,15 +63,29 @@ internal sealed class HookReceiver(
             return (StatusCodes.Status200OK, "");
         }
 
-        // A slow notification must not hold up the pre-hooks of the failover.
-        var lane = hook.Point == HookPoint.Detection ? $"{hook.Point} {hook.Fields.ClusterId}" : hook.Fields.ClusterId;
+        // The cluster's later events wait for this answer, and a slow notification must not delay a failover's hooks.
+        if (hook.Point == HookPoint.Detection && !ledger.IsOutdated(hook))
+        {
+            var running = RunInTurnAsync($"{hook.Point} {hook.Fields.ClusterId}", hook, CancellationToken.None);
+            _ = sequence.ObserveAsync(hook.Id, running);
+            return (StatusCodes.Status200OK, "");
+        }
+
+        // 410 refuses a recovery, and makes any other event a dead letter without further attempts.
+        var failure =
+            hook.Point == HookPoint.Detection
+                ? ledger.Find(hook) ?? Outdated
+                : await RunInTurnAsync(hook.Fields.ClusterId, hook, aborted);
+        return (failure.Length == 0 ? StatusCodes.Status200OK : StatusCodes.Status410Gone, failure);
+    }
+
+    private async Task<string> RunInTurnAsync(string lane, HookEvent hook, CancellationToken aborted)
+    {
         var turn = _turns.GetOrAdd(lane, _ => new SemaphoreSlim(1));
         await turn.WaitAsync(aborted);
         try
         {
-            // 410 refuses a recovery, and makes any other event a dead letter without further attempts.
-            var failure = ledger.Find(hook) ?? await RunAsync(hook, aborted);
-            return (failure.Length == 0 ? StatusCodes.Status200OK : StatusCodes.Status410Gone, failure);
+            return ledger.Find(hook) ?? await RunAsync(hook, aborted);
         }
         finally
         {
@@ -78,20 +95,40 @@ internal sealed class HookReceiver(
 
     private async Task<string> RunAsync(HookEvent hook, CancellationToken aborted)
     {
-        if (ledger.IsOutdated(hook))
+        // A detection was checked when it arrived.
+        if (hook.Point != HookPoint.Detection && ledger.IsOutdated(hook))
         {
-            return "The primary has changed again since this event, so its hooks did not run.";
+            return Outdated;
+        }
+
+        if (hook.Fields.ReplayedAt is null && ledger.IsOvertaken(hook))
+        {
+            return $"The pre-hooks of a later recovery have run for {hook.Successor}, so the hooks of this event did not run.";
         }
 
         // A pre-hook must not go on fencing after the manager has stopped waiting. A post-hook must finish.
         var cancellationToken = HookPoint.Asks(hook.Point) ? aborted : CancellationToken.None;
+        var hasCommands = false;
         var report = await sequence.RunAsync(
             hook,
-            (command, token) => Task.FromResult(shell.RunAsync(command, hook, token)),
+            (command, token) =>
+            {
+                hasCommands = true;
+                return Task.FromResult(shell.RunAsync(command, hook, token));
+            },
             cancellationToken
         );
         var failure = string.Join(' ', report.Failures);
-        ledger.Add(hook, failure);
+        try
+        {
+            ledger.Add(hook, failure, hasFenced: hasCommands && failure.Length == 0 && HookPoint.Asks(hook.Point));
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The hooks have run, and the ledger remembers that until the receiver restarts.
+            HookLog.Failed(logger, exception, hook.Id);
+        }
+
         return failure;
     }
 }

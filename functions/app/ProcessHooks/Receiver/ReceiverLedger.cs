@@ -18,12 +18,14 @@ internal sealed class ReceiverLedger
         _entries = File.Exists(path) ? JsonSerializer.Deserialize<List<Entry>>(File.ReadAllBytes(path)) ?? [] : [];
     }
 
-    /// <summary>Why the event's hooks failed; empty if they succeeded, and null if the event is new.</summary>
+    /// <summary>Why the event's hooks failed; empty if they succeeded, and null if the event is new or is replayed after a failure.</summary>
     public string? Find(HookEvent hook)
     {
         lock (_lock)
         {
-            return _entries.Find(entry => entry.Id == hook.Id)?.Failure;
+            var known = _entries.Find(entry => entry.Id == hook.Id);
+            var isNewReplay = hook.Fields.ReplayedAt > (known?.ReplayedAt ?? DateTimeOffset.MinValue);
+            return known is { Failure.Length: > 0 } && isNewReplay ? null : known?.Failure;
         }
     }
 
@@ -39,13 +41,38 @@ internal sealed class ReceiverLedger
         }
     }
 
-    public void Add(HookEvent hook, string failure)
+    /// <summary>Whether the pre-hooks of a later recovery have fenced the primary that this event announces.</summary>
+    public bool IsOvertaken(HookEvent hook)
     {
-        var cluster = hook.Fields.ClusterId;
-        var changesPrimary = hook.Point is HookPoint.PostPrimaryFailover or HookPoint.PostGracefulTakeover;
         lock (_lock)
         {
-            _entries.Add(new Entry(hook.Id, cluster, hook.Fields.Epoch, hook.At, changesPrimary, failure));
+            return ChangesPrimary(hook)
+                && _entries.Exists(entry =>
+                    entry.ClusterId == hook.Fields.ClusterId
+                    && entry.Fenced == hook.Successor
+                    && entry.Epoch > hook.Fields.Epoch
+                    && entry.At > hook.At
+                );
+        }
+    }
+
+    public void Add(HookEvent hook, string failure, bool hasFenced)
+    {
+        var cluster = hook.Fields.ClusterId;
+        var added = new Entry(
+            hook.Id,
+            cluster,
+            hook.Fields.Epoch,
+            hook.At,
+            ChangesPrimary(hook),
+            failure,
+            hook.Fields.ReplayedAt,
+            hasFenced ? hook.Subject : null
+        );
+        lock (_lock)
+        {
+            _entries.RemoveAll(entry => entry.Id == hook.Id);
+            _entries.Add(added);
             var last = LastChange(cluster);
             var old = _entries
                 .Where(entry => entry.ClusterId == cluster && entry != last)
@@ -62,6 +89,9 @@ internal sealed class ReceiverLedger
         }
     }
 
+    private static bool ChangesPrimary(HookEvent hook) =>
+        hook.Point is HookPoint.PostPrimaryFailover or HookPoint.PostGracefulTakeover;
+
     private Entry? LastChange(string clusterId) =>
         _entries.FindLast(entry => entry.ClusterId == clusterId && entry.ChangesPrimary);
 
@@ -71,6 +101,8 @@ internal sealed class ReceiverLedger
         long? Epoch,
         DateTimeOffset At,
         bool ChangesPrimary,
-        string Failure
+        string Failure,
+        DateTimeOffset? ReplayedAt,
+        string? Fenced
     );
 }

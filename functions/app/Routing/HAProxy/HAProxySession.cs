@@ -140,7 +140,7 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
         var answer = line.Length == 0 ? "" : await SendAsync(admin, line, cancellationToken);
         if (!string.IsNullOrWhiteSpace(answer))
         {
-            throw new RouterException(answer.Trim().Split('\n')[0]);
+            throw new RouterException(answer.Trim().Split('\n')[0]) { IsRejection = true };
         }
     }
 

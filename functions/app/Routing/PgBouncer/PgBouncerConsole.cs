@@ -96,7 +96,7 @@ internal sealed class PgBouncerConsole(Stream stream) : IAsyncDisposable
         }
 
         IsIdle = true;
-        return error is null ? rows : throw new RouterException(error);
+        return error is null ? rows : throw new RouterException(error) { IsRejection = error == "admin access needed" };
     }
 
     public async ValueTask DisposeAsync()

@@ -37,6 +37,11 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, MySqlConnection conne
             session._present = rows.ConvertAll(ProxySqlServer.Of);
             return session;
         }
+        catch (MySqlException exception) when (IsRejection(exception))
+        {
+            await connection.DisposeAsync();
+            throw new RouterException(exception.Message) { IsRejection = true };
+        }
         catch
         {
             await connection.DisposeAsync();
@@ -70,8 +75,18 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, MySqlConnection conne
             .FindAll(key =>
                 !target.Writable.Contains(key) || _present.Exists(row => row.Is(admin.ReaderHostgroup, key))
             );
+        var departed = _present
+            .Select(row => target.Primary with { Host = row.Host, Port = row.Port })
+            .Where(key => target.Departed.Contains(key.ToString()));
         return RunAsync(
-            ProxySqlPlan.Make(admin, _present, target.Primary, readers, target.Demoted, Readers(false)),
+            ProxySqlPlan.Make(
+                admin,
+                _present,
+                target.Primary,
+                readers,
+                target.Demoted,
+                [.. Readers(false), .. departed]
+            ),
             cancellationToken
         );
 
@@ -90,11 +105,21 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, MySqlConnection conne
 
     public ValueTask DisposeAsync() => connection.DisposeAsync();
 
+    // The driver's own errors, such as a timeout, have no SQL state.
+    private static bool IsRejection(MySqlException exception) => exception.SqlState is not null;
+
     private async Task RunAsync(IReadOnlyList<string> statements, CancellationToken cancellationToken)
     {
         foreach (var statement in statements)
         {
-            await QueryAsync(statement, cancellationToken);
+            try
+            {
+                await QueryAsync(statement, cancellationToken);
+            }
+            catch (MySqlException exception) when (IsRejection(exception))
+            {
+                throw new RouterException(exception.Message) { IsRejection = true };
+            }
         }
     }
 

@@ -58,7 +58,7 @@ internal sealed class ConsulTarget(HttpJson http, Uri address, string token, str
         }
         if (status != HttpStatusCode.OK || json.ValueKind != JsonValueKind.Array || json.GetArrayLength() != 1)
         {
-            throw Answered(status);
+            throw Answered(status, json);
         }
         var value = json[0].GetProperty("Value");
         return new PublishedEpoch(
@@ -110,9 +110,12 @@ internal sealed class ConsulTarget(HttpJson http, Uri address, string token, str
             // Whatever keeps a transaction from being done is a conflict, a missing right too.
             HttpStatusCode.Conflict when Obstacle(json) is { Length: > 0 } obstacle => throw new PublishException(
                 $"{Name} did not write {fenceKey[..^PublishedEpoch.Suffix.Length]}: {obstacle}"
-            ),
+            )
+            {
+                ConcernsOneKey = true,
+            },
             HttpStatusCode.Conflict => false,
-            _ => throw Answered(status),
+            _ => throw Answered(status, json),
         };
     }
 
@@ -138,8 +141,11 @@ internal sealed class ConsulTarget(HttpJson http, Uri address, string token, str
         return new Uri(address, $"{path}?{string.Join('&', parts)}".TrimEnd('?'));
     }
 
-    private PublishException Answered(HttpStatusCode status) =>
-        new(
-            $"{Name} answered {(int)status}{(status == HttpStatusCode.Forbidden ? ": ConsulAclToken may not do this" : "")}"
-        );
+    private PublishException Answered(HttpStatusCode status, JsonElement answer) =>
+        status == HttpStatusCode.Forbidden
+            ? new($"{Name} answered 403: ConsulAclToken may not do this") { ConcernsOneKey = true }
+            : new($"{Name} answered {(int)status}{HttpJson.Reason(answer, token)}")
+            {
+                ConcernsOneKey = (int)status is 301 or 400 or 413,
+            };
 }

@@ -12,13 +12,16 @@ namespace Ham4Db.Functions.ServiceDiscovery.Targets;
 internal sealed class EtcdTarget(HttpJson http, IReadOnlyList<Uri> addresses, string user, string password)
     : IKeyValueTarget
 {
+    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
+
     private string? _token;
+    private Uri? _lastAnswered;
 
     public string Name => $"etcd {string.Join(',', addresses.Select(address => address.Authority))}";
 
     public async Task<PublishedEpoch> ReadFenceAsync(string fenceKey, CancellationToken cancellationToken)
     {
-        var json = await PostAsync("/v3/kv/range", new { key = HttpJson.Encode(fenceKey) }, cancellationToken);
+        var json = await RangeAsync(new { key = HttpJson.Encode(fenceKey) }, cancellationToken);
         if (!json.TryGetProperty("kvs", out var found) || found.GetArrayLength() == 0)
         {
             return PublishedEpoch.None;
@@ -64,22 +67,68 @@ internal sealed class EtcdTarget(HttpJson http, IReadOnlyList<Uri> addresses, st
         return json.TryGetProperty("succeeded", out var succeeded) && succeeded.ValueKind == JsonValueKind.True;
     }
 
+    private List<Uri> Members()
+    {
+        var first = _lastAnswered;
+        return [.. addresses.OrderBy(address => address != first)];
+    }
+
+    // A slow member does not keep the next one from being asked. A read precedes each write and so chooses its member.
+    private async Task<JsonElement> RangeAsync(object body, CancellationToken cancellationToken)
+    {
+        using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var reads = Members().Select(ReadMemberAsync).ToList();
+        PublishException? failure = null;
+        try
+        {
+            await foreach (var read in Task.WhenEach(reads))
+            {
+                try
+                {
+                    (_lastAnswered, var json) = await read;
+                    return json;
+                }
+                catch (PublishException exception) when (!exception.ConcernsOneKey)
+                {
+                    failure = MoreTelling(failure, exception);
+                }
+            }
+        }
+        finally
+        {
+            await race.CancelAsync();
+        }
+
+        throw failure!;
+
+        async Task<(Uri Member, JsonElement Json)> ReadMemberAsync(Uri member, int position)
+        {
+            var stop = race.Token;
+            await Task.Delay(HeadStart * position, stop);
+            return (member, await PostAsync(member, "/v3/kv/range", body, stop));
+        }
+    }
+
+    // A member's own answer explains more than another member's network error.
+    private static PublishException MoreTelling(PublishException? first, PublishException second) =>
+        first is { InnerException: null } ? first : second;
+
     private async Task<JsonElement> PostAsync(string path, object body, CancellationToken cancellationToken)
     {
-        PublishException? last = null;
-        foreach (var address in addresses)
+        PublishException? failure = null;
+        foreach (var address in Members())
         {
             try
             {
                 return await PostAsync(address, path, body, cancellationToken);
             }
-            catch (PublishException exception)
+            catch (PublishException exception) when (!exception.ConcernsOneKey)
             {
-                last = exception;
+                failure = MoreTelling(failure, exception);
             }
         }
 
-        throw last!;
+        throw failure!;
     }
 
     private async Task<JsonElement> PostAsync(
@@ -109,7 +158,12 @@ internal sealed class EtcdTarget(HttpJson http, IReadOnlyList<Uri> addresses, st
             // A token lives for minutes.
             if (user.Length == 0 || attempt == 2)
             {
-                throw new PublishException($"etcd {address.Authority} answered {(int)status}");
+                throw new PublishException(
+                    $"etcd {address.Authority} answered {(int)status}{HttpJson.Reason(json, _token)}"
+                )
+                {
+                    ConcernsOneKey = status == HttpStatusCode.Forbidden,
+                };
             }
             _token = null;
         }
@@ -124,10 +178,13 @@ internal sealed class EtcdTarget(HttpJson http, IReadOnlyList<Uri> addresses, st
             default,
             cancellationToken
         );
-        return status == HttpStatusCode.OK && json.TryGetProperty("token", out var token)
+        return
+            status == HttpStatusCode.OK
+            && json.ValueKind == JsonValueKind.Object
+            && json.TryGetProperty("token", out var token)
             ? token.GetString()!
             : throw new PublishException(
-                $"etcd {address.Authority} does not accept EtcdUser and EtcdPassword ({(int)status})"
+                $"etcd {address.Authority} does not accept EtcdUser and EtcdPassword ({(int)status}){HttpJson.Reason(json, password)}"
             );
     }
 }

@@ -12,6 +12,7 @@ namespace Ham4Db.Functions.ServiceDiscovery.Targets;
 internal sealed class HttpJson(Func<ClientTls>? tls = null) : IDisposable
 {
     private const int MaxAnswer = 4 * 1024 * 1024;
+    private const int MaxReason = 200;
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(3);
 
@@ -25,7 +26,7 @@ internal sealed class HttpJson(Func<ClientTls>? tls = null) : IDisposable
     /// <param name="body">The body; null for none.</param>
     /// <param name="header">A header with a credential; a null value for none.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>The status, and the body; undefined where it is no JSON.</returns>
+    /// <returns>The status, and the body; a string if it is not JSON.</returns>
     /// <exception cref="PublishException">No answer came.</exception>
     public async Task<(HttpStatusCode Status, JsonElement Json)> SendAsync(
         HttpMethod method,
@@ -51,7 +52,8 @@ internal sealed class HttpJson(Func<ClientTls>? tls = null) : IDisposable
         try
         {
             using var response = await Client().SendAsync(request, cancellationToken);
-            return (response.StatusCode, Parse(await response.Content.ReadAsStringAsync(cancellationToken)));
+            var bytes = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+            return (response.StatusCode, Parse(Encoding.UTF8.GetString(bytes)));
         }
         catch (CryptographicException exception)
         {
@@ -71,6 +73,22 @@ internal sealed class HttpJson(Func<ClientTls>? tls = null) : IDisposable
         {
             throw new PublishException($"{url.Authority} did not answer within {Limit.TotalSeconds:F0} s", exception);
         }
+    }
+
+    /// <summary>The store's explanation of an error, after a colon and without the credential; empty for none.</summary>
+    public static string Reason(JsonElement answer, string? credential)
+    {
+        var message =
+            answer.ValueKind == JsonValueKind.Object && answer.TryGetProperty("message", out var member)
+                ? member
+                : answer;
+        var text = message.ValueKind == JsonValueKind.String ? message.GetString()!.Trim() : "";
+        if (!string.IsNullOrEmpty(credential))
+        {
+            text = text.Replace(credential, "***", StringComparison.Ordinal);
+        }
+
+        return text.Length == 0 ? "" : $": {VisibleText.Of(string.Concat(text.EnumerateRunes().Take(MaxReason)))}";
     }
 
     /// <summary>A text as these interfaces want it.</summary>
@@ -122,7 +140,7 @@ internal sealed class HttpJson(Func<ClientTls>? tls = null) : IDisposable
         }
         catch (JsonException)
         {
-            return default;
+            return JsonSerializer.SerializeToElement(text);
         }
     }
 }

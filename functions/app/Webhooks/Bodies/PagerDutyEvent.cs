@@ -56,5 +56,9 @@ internal static class PagerDutyEvent
 
     private static bool Resolves(HookEvent hook) =>
         HookText.Mood(hook) is HookSeverity.Good
-        || hook.Point is HookPoint.PostPrimaryFailover or HookPoint.PostIntermediateFailover or HookPoint.PostFailover;
+        || hook.Point
+            is HookPoint.PostPrimaryFailover
+                or HookPoint.PostIntermediateFailover
+                or HookPoint.PostGracefulTakeover
+                or HookPoint.PostFailover;
 }

@@ -19,12 +19,10 @@ internal static class DeliveryLanes
                 .Where(d => !throttled.Contains(d.Endpoint))
                 .GroupBy(KeyOf)
                 .Where(lane => lane.Any(d => d.DueAt <= now) && !lane.Any(d => d.IsLeased && d.DueAt > now))
-                .Select(lane =>
-                    lane.OrderBy(d => d.Event.Fields.Epoch)
-                        .ThenBy(d => d.Event.At)
-                        .ThenBy(d => d.Id, StringComparer.Ordinal)
-                        .ToList()
-                ),
+                .Select(InOrder),
         ];
     }
+
+    public static List<WebhookDelivery> InOrder(IEnumerable<WebhookDelivery> lane) =>
+        [.. lane.OrderBy(d => d.Event.Fields.Epoch).ThenBy(d => d.Event.At).ThenBy(d => d.Id, StringComparer.Ordinal)];
 }

@@ -11,4 +11,7 @@ public sealed record WebhookAnswer(int? Status, string Problem, string Text)
 
     /// <summary>The pause that the receiver asks for; null for none.</summary>
     public TimeSpan? RetryAfter { get; init; }
+
+    /// <summary>The body was too long, or did not arrive completely.</summary>
+    public bool IsPartial { get; init; }
 }

@@ -5,10 +5,7 @@ using Ham4Db.Functions.Webhooks.Bodies;
 
 namespace Ham4Db.Functions.Webhooks.Delivery;
 
-/// <summary>
-/// Delivers what is due, in the order of <see cref="DeliveryLanes"/>. Before a request its row is moved to the time at which the request is given up as lost, so that no other process sends it too,
-/// and a process that dies in it leaves it to the next.
-/// </summary>
+/// <summary>Delivers what is due, in the order of <see cref="DeliveryLanes"/> and under a <see cref="DeliveryLease"/>.</summary>
 public sealed class WebhookDispatcher(
     FleetStore store,
     WebhookQueue queue,
@@ -17,7 +14,7 @@ public sealed class WebhookDispatcher(
     ServiceMetrics metrics,
     TimeProvider time,
     ILogger<WebhookDispatcher> logger
-)
+) : IDisposable
 {
     private const int AtOncePerEndpoint = 4;
     private const int Gone = 410;
@@ -25,9 +22,12 @@ public sealed class WebhookDispatcher(
     // A slow receiver must not keep the others waiting for the next round.
     private static readonly TimeSpan MaxRound = TimeSpan.FromMilliseconds(800);
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FlushPoll = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ReleaseWait = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<(string Endpoint, string Subject)> _running = [];
     private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _stopping = new();
     private (DateTimeOffset Clock, DateTimeOffset Steady)? _last;
 
     /// <summary>Begins what is due and waits a moment for it. What takes longer goes on meanwhile.</summary>
@@ -45,12 +45,7 @@ public sealed class WebhookDispatcher(
         }
 
         // The rows of a running lane move while the queue is read, so that the listing can miss one.
-        HashSet<(string, string)> busy;
-        lock (_lock)
-        {
-            busy = [.. _running];
-        }
-
+        var busy = Running();
         var queued = await store.Deliveries.ListQueuedAsync(cancellationToken).ToListAsync(cancellationToken);
         var begun = DeliveryLanes
             .Ready(queued, time.GetUtcNow())
@@ -60,6 +55,58 @@ public sealed class WebhookDispatcher(
         if (begun.Count > 0)
         {
             await Task.WhenAny(Task.WhenAll(begun), Task.Delay(MaxRound, time, cancellationToken));
+        }
+    }
+
+    /// <summary>Cancels the running requests, and gives them a moment to release their leases.</summary>
+    public void Dispose()
+    {
+        _stopping.Cancel();
+        SpinWait.SpinUntil(() => Running().Count == 0, ReleaseWait);
+    }
+
+    /// <summary>Sends a lane now, and waits until the events of earlier recoveries have arrived or have failed again.</summary>
+    internal async Task FlushAsync(
+        (string Endpoint, string Subject) key,
+        TimeSpan patience,
+        CancellationToken cancellationToken
+    )
+    {
+        var started = time.GetTimestamp();
+        var wasTried = false;
+        while (time.GetElapsedTime(started) < patience)
+        {
+            var isRunning = Running().Contains(key);
+            var queued = await store.Deliveries.ListQueuedAsync(cancellationToken).ToListAsync(cancellationToken);
+            var lane = DeliveryLanes.InOrder(queued.Where(d => DeliveryLanes.KeyOf(d) == key));
+            var now = time.GetUtcNow();
+            var pause = queued.Where(d => d.Endpoint == key.Endpoint).Max(d => d.NotBefore) - now;
+            if (pause > patience || lane.TrueForAll(d => d.Event.Fields.RecoveryUID.Length == 0))
+            {
+                return;
+            }
+
+            var mustWait = isRunning || pause > TimeSpan.Zero || lane.Exists(d => d.IsLeased && d.DueAt > now);
+            if (!mustWait)
+            {
+                if (wasTried && lane[0].Problem.Length > 0)
+                {
+                    return;
+                }
+
+                wasTried = true;
+                _ = RunAsync(lane);
+            }
+
+            await Task.Delay(FlushPoll, time, cancellationToken);
+        }
+    }
+
+    private HashSet<(string Endpoint, string Subject)> Running()
+    {
+        lock (_lock)
+        {
+            return [.. _running];
         }
     }
 
@@ -135,15 +182,23 @@ public sealed class WebhookDispatcher(
         }
 
         var now = time.GetUtcNow();
-        var leased = idle with { IsLeased = true, DueAt = now + TimeSpan.FromSeconds(endpoint.TimeoutSeconds) + Grace };
-        var isOurs = await store.Deliveries.TryMoveAsync(delivery, leased, cancellationToken);
+        var lease = new DeliveryLease(store.Deliveries, delivery, time);
+        var isOurs = await lease.TryExtendAsync();
         if (!isOurs)
         {
             return false;
         }
 
         var started = time.GetTimestamp();
-        var answer = await sender.SendAsync(endpoint, delivery.Event, cancellationToken);
+        var request = sender.SendAsync(endpoint, delivery.Event, _stopping.Token);
+        var isStillOurs = await lease.KeepDuringAsync(request);
+        if (!isStillOurs)
+        {
+            return false;
+        }
+
+        var leased = lease.Row;
+        var answer = await request;
         metrics.Called(endpoint.Name, answer.IsTaken, time.GetElapsedTime(started));
 
         // A request that a later event has brought forward does not use up an attempt.

@@ -34,7 +34,9 @@ public sealed class WebhookQueue(FleetStore store, HookEvents hooks, TimeProvide
     /// <returns>False when it is not among those given up any more.</returns>
     public async Task<bool> ReplayAsync(WebhookDelivery dead, CancellationToken cancellationToken)
     {
-        var again = dead with { Attempts = 0, DueAt = time.GetUtcNow(), Problem = "" };
+        var now = time.GetUtcNow();
+        var replayed = dead.Event with { Fields = dead.Event.Fields with { ReplayedAt = now } };
+        var again = dead with { Event = replayed, Attempts = 0, DueAt = now, Problem = "" };
         if (!await store.Deliveries.TryReplayAsync(dead, again, cancellationToken))
         {
             return false;
@@ -63,10 +65,11 @@ public sealed class WebhookQueue(FleetStore store, HookEvents hooks, TimeProvide
             var many => $" ({many} attempts)",
         };
         var waiting = endedAt is null && delivery.Problem.Length > 0 ? $"; the latest: {delivery.Problem}" : "";
+        var suffix = hook.Point == HookPoint.PrimaryChanged ? $"-{hook.Point}" : "";
         return store.Steps.SaveAsync(
             new RecoveryStepRecord(
                 hook.Fields.RecoveryUID,
-                RecoveryStepRecord.DeliveryPrefix + delivery.Endpoint,
+                RecoveryStepRecord.DeliveryPrefix + delivery.Endpoint + suffix,
                 Target: null,
                 $"Tell {delivery.Endpoint}: {hook.Point}{how}{waiting}.",
                 hook.At,

@@ -16,8 +16,7 @@ namespace Ham4Db.Functions.Webhooks.Delivery;
 /// </summary>
 public sealed class WebhookSender(TimeProvider time) : IDisposable
 {
-    private const int MaxAnswer = 64 * 1024;
-
+    private static readonly TimeSpan NotificationBodyWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromHours(1);
 
@@ -37,12 +36,21 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
             var key = (endpoint.AllowLinkLocal, endpoint.Proxy, new ClientTls(endpoint.CAFile).Stamp);
             var client = _clients.GetOrAdd(key, static (_, settings) => Create(settings), endpoint);
             using var request = Request(endpoint, hook);
-            using var response = await client.SendAsync(request, HttpCompletionOption.ResponseContentRead, limit.Token);
-            var text = await response.Content.ReadAsStringAsync(limit.Token);
+            using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token);
+            if (response.IsSuccessStatusCode && !HookPoint.Asks(hook.Point))
+            {
+                limit.CancelAfter(NotificationBodyWait);
+            }
+
+            var (text, isPartial) = await AnswerBody.ReadAsync(response.Content, limit.Token);
             var problem = response.IsSuccessStatusCode
                 ? ""
                 : $"it answered {(int)response.StatusCode}{(IsRedirect(response) ? ", which is not followed" : "")}";
-            return new WebhookAnswer((int)response.StatusCode, problem, text) { RetryAfter = RetryAfter(response) };
+            return new WebhookAnswer((int)response.StatusCode, problem, text)
+            {
+                RetryAfter = RetryAfter(response),
+                IsPartial = isPartial,
+            };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -55,6 +63,10 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         catch (HttpRequestException exception)
         {
             return new WebhookAnswer(null, Explain(exception), "");
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            return new WebhookAnswer(null, $"it cannot be called: {exception.GetType().Name}", "");
         }
     }
 
@@ -134,7 +146,6 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         )
         {
             Timeout = Timeout.InfiniteTimeSpan,
-            MaxResponseContentBufferSize = MaxAnswer,
         };
 
     private static async ValueTask<Stream> ConnectAsync(
@@ -177,7 +188,8 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         exception switch
         {
             { InnerException: HttpRequestException refused } => refused.Message,
-            { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => "its answer is longer than 64 KiB",
+            { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } =>
+                "the headers of its answer are too long",
             { HttpRequestError: HttpRequestError.ProxyTunnelError } =>
                 $"its proxy answered {(int?)exception.StatusCode}",
             { InnerException: SocketException socket } => $"it cannot be reached: {socket.Message}",

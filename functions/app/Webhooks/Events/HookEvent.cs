@@ -7,6 +7,9 @@ namespace Ham4Db.Functions.Webhooks.Events;
 /// <param name="Fields">What is told of it.</param>
 public sealed record HookEvent(string Id, string Point, DateTimeOffset At, HookFields Fields) : StoredRecord
 {
+    /// <summary>The quiet period of detections hides this event, except from endpoints that track incidents.</summary>
+    public bool IsQuiet { get; init; }
+
     /// <summary>Address of the instance that it is about; empty for none.</summary>
     public string Subject => Address(Fields.FailedHost, Fields.FailedPort);
 

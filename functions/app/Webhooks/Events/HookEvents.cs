@@ -34,6 +34,7 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
         [
             .. options.Webhooks.Where(endpoint =>
                 Wants(endpoint, hook.Point, hook.Fields.FailureCluster, hook.Fields.FailureClusterAlias)
+                && Concerns(endpoint, hook)
             ),
         ];
 
@@ -305,6 +306,21 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
                 : "",
             SuccessorAlias = member?.Snapshot.InstanceAlias ?? "",
         };
+    }
+
+    private static bool Concerns(WebhookEndpoint endpoint, HookEvent hook)
+    {
+        if (endpoint.Format != "pagerduty")
+        {
+            return !hook.IsQuiet;
+        }
+
+        // No event would resolve a failed switchover. If it leaves an outage, the detection opens the incident.
+        var isFailedSwitchover =
+            hook is
+            { Point: HookPoint.PostUnsuccessfulFailover, Fields.RecoveryKind: nameof(RecoveryKind.PlannedTakeover) };
+        var getsDetections = endpoint.Events.Count == 0 || endpoint.Events.Contains(HookPoint.Detection);
+        return !(isFailedSwitchover && getsDetections);
     }
 
     private static IReadOnlyList<string> Texts(IReadOnlyList<InstanceKey> keys) =>

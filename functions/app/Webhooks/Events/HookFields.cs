@@ -113,4 +113,7 @@ public sealed record HookFields
 
     /// <summary>What went wrong, a sentence each.</summary>
     public IReadOnlyList<string> Errors { get; init; } = [];
+
+    /// <summary>When an operator last replayed the event; null if none did.</summary>
+    public DateTimeOffset? ReplayedAt { get; init; }
 }

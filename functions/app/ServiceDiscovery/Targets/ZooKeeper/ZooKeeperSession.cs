@@ -138,7 +138,7 @@ internal sealed class ZooKeeperSession(string user, string password) : IDisposab
         {
             var reason =
                 error == NoAuth ? "the node's ACL does not allow it; check ZkUser and ZkPassword" : $"error {error}";
-            throw new PublishException($"ZooKeeper refused {what}: {reason}");
+            throw new PublishException($"ZooKeeper refused {what}: {reason}") { ConcernsOneKey = true };
         }
     }
 
