@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Grpc.Core;
+using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.OpenGaussAgent.Protocol;
 
@@ -54,14 +55,20 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
-    /// <summary>Tests whether the instance could start with its current files; null if the agent cannot tell.</summary>
+    /// <summary>Tests whether the instance could start with its current files and log in to a source; null if the agent cannot tell.</summary>
     public async Task<NextStart?> CheckStartAsync(
         AgentAddress agent,
+        InstanceKey source,
         TimeSpan timeout,
         CancellationToken cancellationToken
     )
     {
-        var request = new DescribeRequest { CheckStart = true };
+        var request = new DescribeRequest
+        {
+            CheckStart = true,
+            SourceHost = source.Host,
+            SourcePort = source.Port,
+        };
         var instance = await CallAsync(
             agent,
             timeout,

@@ -49,12 +49,14 @@ internal static partial class RequestCheck
                 $"'value' is '{Short(request.Value)}'; synchronous_standby_names may hold letters, digits, and _ - . , * ( ) \" and blanks."
             );
         }
-        if (request.SourceHost.Length > 0 && !HostPattern.IsMatch(request.SourceHost))
-        {
-            return Invalid($"'source_host' is '{Short(request.SourceHost)}'; it must be a host name or an IP address.");
-        }
-        return null;
+        return CheckSource(request.SourceHost);
     }
+
+    /// <returns>Null if the host is empty or valid.</returns>
+    public static Refusal? CheckSource(string host) =>
+        host.Length > 0 && !HostPattern.IsMatch(host)
+            ? Invalid($"'source_host' is '{Short(host)}'; it must be a host name or an IP address.")
+            : null;
 
     private static Refusal Invalid(string message) => new(StatusCode.InvalidArgument, message);
 

@@ -16,7 +16,9 @@ internal sealed class InstanceAgentService(
 ) : InstanceAgent.InstanceAgentBase
 {
     public override Task<Instance> Describe(DescribeRequest request, ServerCallContext context) =>
-        describer.DescribeAsync(request, context.CancellationToken);
+        RequestCheck.CheckSource(request.SourceHost) is var (code, message)
+            ? throw new RpcException(new Status(code, message))
+            : describer.DescribeAsync(request, context.CancellationToken);
 
     public override Task<LeaseState> Lease(LeaseRequest request, ServerCallContext context)
     {

@@ -26,7 +26,7 @@ internal sealed class InstanceDescriber(AgentOptions options, IDatabase database
         var instance = request.Members
             ? await database.DescribeAsync(members: true, cancellationToken)
             : await ShareAsync(TimeSpan.FromMilliseconds(request.PatienceMs), cancellationToken);
-        instance.NextStart = request.CheckStart ? await database.CheckStartAsync(cancellationToken) : null;
+        instance.NextStart = request.CheckStart ? await database.CheckStartAsync(request, cancellationToken) : null;
         var state = desk.State;
         instance.Epoch = state.Epoch;
         instance.CanDemote = database.CanDemote;

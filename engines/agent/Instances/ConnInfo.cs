@@ -5,6 +5,9 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 /// <summary>Connection strings of libpq: <c>host=... port=...</c>, with values in quotes.</summary>
 internal static class ConnInfo
 {
+    /// <summary>The options of every PostgreSQL session. A standby refuses serializable transactions.</summary>
+    public const string SessionOptions = @"-c default_transaction_isolation=read\ committed";
+
     public static string Build(params IReadOnlyList<(string Key, string Value)> parts)
     {
         var text = new StringBuilder();

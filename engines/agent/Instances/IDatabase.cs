@@ -12,7 +12,8 @@ internal interface IDatabase
     Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken);
 
     /// <summary>Tests whether the server could start with its current files; null if that is unknown.</summary>
-    Task<NextStart?> CheckStartAsync(CancellationToken cancellationToken) => Task.FromResult<NextStart?>(null);
+    Task<NextStart?> CheckStartAsync(DescribeRequest request, CancellationToken cancellationToken) =>
+        Task.FromResult<NextStart?>(null);
 
     /// <summary>Why a request cannot be taken, without looking at the database; null when it can.</summary>
     Refusal? Check(ActRequest request);

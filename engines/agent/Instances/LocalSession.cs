@@ -105,6 +105,7 @@ internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, I
             Database = "postgres",
             Passfile = options.PassFile.Length > 0 ? options.PassFile : null,
             ApplicationName = "ham4db-agent",
+            Options = options.Engine == Protocol.Engine.Postgresql ? ConnInfo.SessionOptions : null,
             Pooling = false,
             Timeout = Seconds,
             CommandTimeout = Seconds,

@@ -72,8 +72,18 @@ internal sealed class PostgreSqlDatabase(
         return instance;
     }
 
-    public Task<NextStart?> CheckStartAsync(CancellationToken cancellationToken) =>
-        new TrialStart(programs, new(options.Database, options.StateFolder)).RunAsync(cancellationToken);
+    public async Task<NextStart?> CheckStartAsync(DescribeRequest request, CancellationToken cancellationToken)
+    {
+        var configuration = new ServerConfiguration(options.Database, options.StateFolder);
+        var start = await new TrialStart(programs, configuration).RunAsync(cancellationToken);
+        if (start is { Problem: "" } && request.SourceHost.Length > 0)
+        {
+            var rejoin = new ActRequest { SourceHost = request.SourceHost, SourcePort = request.SourcePort };
+            start.Logins = await new TrialLogin(options, programs, configuration).RunAsync(rejoin, cancellationToken);
+        }
+
+        return start;
+    }
 
     public Refusal? Check(ActRequest request) =>
         request.Action switch

@@ -52,7 +52,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
 
         var ownConnection = _server.ReadSettingAsync("primary_conninfo", cancellationToken);
         var ownSlot = _server.ReadSettingAsync("primary_slot_name", cancellationToken);
-        var facts = await source.ReadAsync(progress, cancellationToken);
+        var facts = await source.ReadAsync(progress.Warn, cancellationToken);
         var connection = StandbySettings.Connection(options, request, await ownConnection, facts?.ConnInfo ?? "");
         source = new(options.Database, programs, request, connection);
         var wantedSlot = request.Slot.Length > 0 ? request.Slot : StandbySettings.Slot(options, await ownSlot, facts);
@@ -205,7 +205,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         }
 
         progress.Say("waiting for the archiver");
-        var facts = await source.ReadAsync(progress, cancellationToken);
+        var facts = await source.ReadAsync(progress.Warn, cancellationToken);
         var commitsWait = facts is { CommitsWait: true };
         var patience = commitsWait ? ArchiverPatienceWhileCommitsWait : ArchiverPatience;
         var since = time.GetTimestamp();

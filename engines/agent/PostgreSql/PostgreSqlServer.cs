@@ -38,6 +38,7 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
                 ("dbname", "postgres"),
                 ("passfile", _database.PassFile),
                 ("application_name", "ham4db-agent"),
+                ("options", ConnInfo.SessionOptions),
                 ("connect_timeout", "5")
             ),
             sql

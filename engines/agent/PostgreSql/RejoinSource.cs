@@ -23,17 +23,18 @@ internal sealed class RejoinSource(
             ("user", options.ManagerUser),
             ("dbname", "postgres"),
             ("passfile", options.PassFile),
+            ("options", ConnInfo.SessionOptions),
             ("connect_timeout", "5"),
             .. Verification(standbyConnection, options.DataFolder),
         ]);
 
     /// <returns>Null if the source does not answer this account; a base backup may still work.</returns>
-    public async Task<SourceFacts?> ReadAsync(IActionProgress progress, CancellationToken cancellationToken)
+    public async Task<SourceFacts?> ReadAsync(Action<string> warn, CancellationToken cancellationToken)
     {
         var result = await RunAsync(SourceFacts.Sql, cancellationToken);
         if (!result.Succeeded)
         {
-            progress.Warn($"The source does not answer Database:ManagerUser: {result.Error.Trim()}");
+            warn($"The source does not answer Database:ManagerUser: {result.Error.Trim()}");
             return null;
         }
 

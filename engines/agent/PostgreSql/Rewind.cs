@@ -94,7 +94,7 @@ internal sealed class Rewind(DatabasePrograms programs, ServerConfiguration conf
         CancellationToken cancellationToken
     )
     {
-        var facts = await source.ReadAsync(progress, cancellationToken);
+        var facts = await source.ReadAsync(progress.Warn, cancellationToken);
         return needed is { } position && facts?.HasRemoved(position) == true
             ? $"The server cannot catch up after pg_rewind: the source has removed the WAL at {WalPosition.Text(position)}."
             : "";

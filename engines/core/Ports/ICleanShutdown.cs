@@ -12,8 +12,8 @@ public interface ICleanShutdown
     /// <exception cref="InstanceUnreachableException">The agent sends heartbeats but did not answer in time.</exception>
     Task<bool> IsAvailableAsync(InstanceKey key, CancellationToken cancellationToken);
 
-    /// <summary>Tests whether the server could start again; null if the agent cannot tell. Changes nothing.</summary>
-    Task<StartCheck?> CheckStartAsync(InstanceKey key, CancellationToken cancellationToken);
+    /// <summary>Tests whether the server could start again and log in to a source; null if the agent cannot tell. Changes nothing.</summary>
+    Task<StartCheck?> CheckStartAsync(InstanceKey key, InstanceKey source, CancellationToken cancellationToken);
 
     /// <summary>Shortens the shutdown with a checkpoint. A checkpoint that the server refuses is not an error.</summary>
     Task PrepareAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken);

@@ -151,4 +151,14 @@ public partial interface IInstanceSession : IAsyncDisposable
 
     /// <summary>The position at which the server's oldest WAL segment begins; null if the engine cannot tell.</summary>
     Task<long?> ReadOldestWalAsync(CancellationToken cancellationToken) => Task.FromResult<long?>(null);
+
+    /// <summary>The server's slots, WAL senders and standby settings; null if the engine has none.</summary>
+    Task<StreamingSetup?> ReadStreamingSetupAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<StreamingSetup?>(null);
+
+    /// <summary>Why the server would ignore a reload of its configuration; null if no reason is visible. Changes nothing.</summary>
+    Task<string?> FindReloadProblemAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
+    /// <summary>Reloads the server's configuration files, and throws unless the server applies them.</summary>
+    Task ProveReloadAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

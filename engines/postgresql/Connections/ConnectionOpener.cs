@@ -179,8 +179,8 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
             CommandTimeout = 0,
             // A server that hangs does not answer a request to cancel either.
             CancellationTimeout = -1,
-            // Literals are quoted by doubling the quote alone.
-            Options = "-c standard_conforming_strings=on",
+            // Literals are quoted by doubling the quote alone. A standby refuses serializable transactions.
+            Options = @"-c standard_conforming_strings=on -c default_transaction_isolation=read\ committed",
         };
         if (options.RootCertificateFile.Length > 0)
         {

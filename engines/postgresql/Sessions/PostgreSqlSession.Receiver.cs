@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.PostgreSql.Access;
 using Ham4Db.Engines.PostgreSql.Connections;
@@ -20,6 +21,7 @@ internal sealed partial class PostgreSqlSession
     private static readonly TimeSpan SlotRefusal = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan BacklogPatience = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SenderPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SourceCheckInterval = TimeSpan.FromMilliseconds(300);
 
     /// <inheritdoc/>
     public Task StopReplicationAsync(CancellationToken cancellationToken) => StopStreamingAsync(cancellationToken);
@@ -83,6 +85,12 @@ internal sealed partial class PostgreSqlSession
             throw new InstanceOperationException($"{key} is detached; reattach it first.");
         }
 
+        if (!facts.IsStreaming && !facts.PrimaryConnInfo.IsStopped)
+        {
+            // Unchanged settings cause no reload, and the standby would sleep for wal_retrieve_retry_interval.
+            await AskAsync("SELECT pg_reload_conf()::text", cancellationToken);
+        }
+
         var settings = await new ReplicationPassword(opener, options).RenewAsync(
             facts.PrimaryConnInfo.Started(),
             cancellationToken
@@ -118,6 +126,7 @@ internal sealed partial class PostgreSqlSession
     {
         var source = facts.PrimaryConnInfo.Source;
         var (isStreaming, hasTried, startup) = (false, false, facts.Startup);
+        var idleSince = Stopwatch.GetTimestamp();
         var isSettled = await UntilAsync(LookAsync, SlotPatience, Pause, cancellationToken);
         if (!isSettled)
         {
@@ -164,7 +173,37 @@ internal sealed partial class PostgreSqlSession
             // Between two attempts the startup process asks the archive, so only without one does an earlier look count.
             hasTried = startup.AwaitsWal() || (hasTried && !facts.HasArchive && startup == StartupState.Working);
             isStreaming = progress.IsStreaming && await KeepsStreamingAsync(facts, progress, cancellationToken);
+
+            // From the manager's host the address can lead elsewhere, so the standby must have failed to connect too.
+            if (!hasTried || progress.ReceiverProcess is not null)
+            {
+                idleSince = Stopwatch.GetTimestamp();
+            }
+            else if (Stopwatch.GetElapsedTime(idleSince) > SourceCheckInterval)
+            {
+                await ThrowIfDownAsync(source, cancellationToken);
+                idleSince = Stopwatch.GetTimestamp();
+            }
+
             return isStreaming || startup == StartupState.Delayed;
+        }
+    }
+
+    // Waiting for a dead source would delay the failover that replaces it.
+    private async Task ThrowIfDownAsync(InstanceKey source, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var there = await opener.OpenAsync(source, SourceCheckInterval, cancellationToken);
+        }
+        catch (InstanceUnreachableException exception)
+        {
+            if (exception.Failure is { Kind: ProbeFailureKind.Refused, IsRestarting: false })
+            {
+                throw new InstanceOperationException(
+                    $"{key} does not stream from {source}, which refuses connections."
+                );
+            }
         }
     }
 

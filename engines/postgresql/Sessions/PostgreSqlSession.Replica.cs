@@ -155,6 +155,12 @@ internal sealed partial class PostgreSqlSession
         using var there = await opener.OpenAsync(source, options.ConnectTimeout, cancellationToken);
         try
         {
+            // An invalidated slot retains no WAL, and from version 18 a standby cannot use it.
+            await there.AskAsync(
+                $"SELECT pg_drop_replication_slot(slot_name)::text FROM pg_replication_slots WHERE slot_name = {SqlText.Literal(slot)} AND slot_type = 'physical' AND NOT active AND wal_status = 'lost'",
+                options.OperationTimeout,
+                cancellationToken
+            );
             await there.AskAsync(
                 $"SELECT pg_create_physical_replication_slot({SqlText.Literal(slot)}, true)::text WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = {SqlText.Literal(slot)})",
                 options.OperationTimeout,

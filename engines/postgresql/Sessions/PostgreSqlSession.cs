@@ -88,7 +88,7 @@ internal sealed partial class PostgreSqlSession(
         )
         {
             throw new InstanceOperationException(
-                $"{key} did not take over {name}: a file that is read after postgresql.auto.conf, or the command line, sets it."
+                $"{key} did not apply {name}. Either a configuration file has an error, which its server log shows, or the command line overrides the setting."
             );
         }
     }

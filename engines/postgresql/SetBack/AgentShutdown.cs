@@ -13,7 +13,7 @@ internal sealed class AgentShutdown(AgentClient client, IAgentDirectory director
 {
     private static readonly TimeSpan DatabasePatience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan TrialTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan TrialTimeout = TimeSpan.FromSeconds(25);
     private static readonly TimeSpan ActionTimeout = TimeSpan.FromMinutes(5);
 
     /// <inheritdoc/>
@@ -42,10 +42,22 @@ internal sealed class AgentShutdown(AgentClient client, IAgentDirectory director
     }
 
     /// <inheritdoc/>
-    public async Task<StartCheck?> CheckStartAsync(InstanceKey key, CancellationToken cancellationToken)
+    public async Task<StartCheck?> CheckStartAsync(
+        InstanceKey key,
+        InstanceKey source,
+        CancellationToken cancellationToken
+    )
     {
-        var start = await client.CheckStartAsync(directory.Require(key), TrialTimeout, cancellationToken);
-        return start is null ? null : new(FailureClassifier.Clean(start.Problem), start.StandbyLimits);
+        var start = await client.CheckStartAsync(directory.Require(key), source, TrialTimeout, cancellationToken);
+        return start is null
+            ? null
+            : new(FailureClassifier.Clean(start.Problem), start.StandbyLimits)
+            {
+                ReplicationLoginProblem = start.Logins is { } logins
+                    ? FailureClassifier.Clean(logins.ReplicationProblem)
+                    : null,
+                ManagerLoginProblem = FailureClassifier.Clean(start.Logins?.ManagerProblem ?? ""),
+            };
     }
 
     /// <inheritdoc/>

@@ -130,17 +130,22 @@ public static class RecoverCluster
         }
 
         var rejoins = step.Plan!.Steps.Any(s => s.Kind == PlanStepKind.RejoinOldPrimary);
-        return rejoins ? await RejoinAsync(run, step, outcome) : outcome;
+        return rejoins ? await RejoinAsync(run, step, outcome, promotion.Rejoined) : outcome;
     }
 
     private static async Task<RecoveryOutcome> RejoinAsync(
         RecoveryRun run,
         RecoveryStepInput step,
-        RecoveryOutcome outcome
+        RecoveryOutcome outcome,
+        RejoinReport? report
     )
     {
-        var (result, report) = await run.StepAsync<RejoinReport>(DurableNames.RejoinOldPrimary, step);
-        report ??= new RejoinReport(step.Plan!.OldPrimary, result.Reason, ErrantGtidSet: null);
+        if (report is null)
+        {
+            (var result, report) = await run.StepAsync<RejoinReport>(DurableNames.RejoinOldPrimary, step);
+            report ??= new RejoinReport(step.Plan!.OldPrimary, result.Reason, ErrantGtidSet: null);
+        }
+
         await run.Cluster.CallAsync(ClusterOperations.ReportRejoin, report);
         return report.Problem.Length == 0 ? outcome : outcome.With(report.Problem);
     }

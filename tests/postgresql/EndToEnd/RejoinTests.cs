@@ -345,7 +345,7 @@ public sealed class RejoinTests
         return PostgreSqlFleet.StartAsync(topology, options => options with { AgentToken = NodeAgent.Token });
     }
 
-    private static async Task<AgentBeside> BesideAsync(PostgreSqlFleet fleet, int node)
+    internal static async Task<AgentBeside> BesideAsync(PostgreSqlFleet fleet, int node)
     {
         var agent = await AgentBeside.StartAsync(fleet, node);
         await fleet.WaitForAsync(

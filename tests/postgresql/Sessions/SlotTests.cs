@@ -81,7 +81,28 @@ public sealed class SlotTests
         await session.StopReceiverAsync(Cancelled);
         lab.Topology.Primary.Kill();
         var told = await Assert.ThrowsAsync<InstanceOperationException>(() => session.StartReplicationAsync(Cancelled));
-        Assert.Contains($"does not stream from {lab.Key(0)}", told.Message, StringComparison.Ordinal);
+        Assert.Contains($"does not stream from {lab.Key(0)}, which refuses", told.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_invalidated_slot_on_the_new_source_is_replaced()
+    {
+        await using var lab = await EngineLab.StartAsync(Siblings with { Layout = new TopologyLayout([-1, 0, 1]) });
+        var primary = lab.Topology.Primary;
+        await primary.RunAsync("SELECT pg_create_physical_replication_slot('n3', true)");
+        await primary.ReconfigureAsync("wal_keep_size", "0");
+        await primary.ReconfigureAsync("max_slot_wal_keep_size", "2MB");
+        const string IsLost = "SELECT wal_status = 'lost' FROM pg_replication_slots WHERE slot_name = 'n3'";
+        await EngineLab.EventuallyAsync("the slot is invalidated", async () =>
+        {
+            await primary.RunAsync("SELECT pg_switch_wal(); CHECKPOINT");
+            return await primary.QueryAsync<bool>(IsLost, Cancelled);
+        });
+
+        await using var session = await lab.OpenAsync(2);
+        await session.RepointAsync(lab.Key(0), new RepointOptions(), Cancelled);
+
+        Assert.False(await primary.QueryAsync<bool>(IsLost, Cancelled));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery.Replicas;
 
 namespace Ham4Db.Functions.Recovery.Failover;
@@ -13,6 +14,9 @@ public sealed record PromotionResult(string Error, bool MayTryAnother, bool MayB
 
     /// <summary>How the replicas fared that moved meanwhile; null when they have not moved yet.</summary>
     public RepointResult? Repointed { get; init; }
+
+    /// <summary>How the old primary fared if it rejoined meanwhile; otherwise null.</summary>
+    public RejoinReport? Rejoined { get; init; }
 
     /// <summary>Why the recovery may have lost commits although its plan ruled that out; otherwise null.</summary>
     public string? PossibleLoss { get; init; }

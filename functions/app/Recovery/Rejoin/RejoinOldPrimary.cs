@@ -39,12 +39,16 @@ public sealed class RejoinOldPrimary(
 
     /// <summary>Runs the activity within a planned takeover.</summary>
     [Function(DurableNames.RejoinOldPrimary)]
-    public async Task<RejoinReport> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
+    public Task<RejoinReport> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context) =>
+        AfterSwitchoverAsync(input, context.CancellationToken);
+
+    /// <summary>Rejoins the old primary of a switchover whose candidate has been promoted.</summary>
+    public async Task<RejoinReport> AfterSwitchoverAsync(RecoveryStepInput input, CancellationToken cancellationToken)
     {
         var old = input.Plan!.OldPrimary;
         if (old.Engine == DatabaseEngine.OpenGauss)
         {
-            await UntilItFollowsAsync(old, context.CancellationToken);
+            await UntilItFollowsAsync(old, cancellationToken);
         }
         return await RejoinAsync(
             input.Ticket,
@@ -52,7 +56,7 @@ public sealed class RejoinOldPrimary(
             input.Plan.Candidate!.Value,
             input.Request.StartOldPrimary || SwitchoverRules.NeedsOldPrimary(input.Plan),
             ShortSetBackWait,
-            context.CancellationToken
+            cancellationToken
         );
     }
 

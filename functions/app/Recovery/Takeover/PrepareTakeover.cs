@@ -7,13 +7,14 @@ namespace Ham4Db.Functions.Recovery.Takeover;
 
 /// <summary>Plans a planned takeover on a fresh look at every instance, and checks everything that can be checked before anything is made read-only.</summary>
 public sealed class PrepareTakeover(
+    EngineRegistry engines,
     TopologyReader reader,
     FencedSessionFactory guard,
     ReplicationCredentialSource credentials,
     SwitchoverPreflight preflight
 )
 {
-    /// <summary>Runs the activity; it changes nothing.</summary>
+    /// <summary>Runs the activity. It changes no setting, but PostgreSQL servers reload their files.</summary>
     [Function(DurableNames.PrepareTakeover)]
     public async Task<PreparedRecovery> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
@@ -37,6 +38,12 @@ public sealed class PrepareTakeover(
                 serverId,
                 $"The takeover was asked for while {input.Request.Primary} was the primary; now {plan.OldPrimary} is. Nothing was changed."
             );
+        }
+
+        if (plan is { IsExecutable: true, OldPrimary.Engine: DatabaseEngine.PostgreSql })
+        {
+            var streaming = new StreamingPreflight(engines.For(plan.OldPrimary), plan);
+            plan = await streaming.ProveReloadsAsync(cancellationToken);
         }
 
         if (!plan.IsExecutable)

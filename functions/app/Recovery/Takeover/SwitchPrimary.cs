@@ -1,7 +1,9 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Store;
@@ -20,6 +22,7 @@ public sealed class SwitchPrimary(
     WriteFence fence,
     OldPrimaryFence oldPrimaries,
     AbsentReplicas absent,
+    RejoinOldPrimary rejoin,
     RecoveryTimeline timeline,
     PromotionOutcomes promotions,
     PrimaryAnnouncer announcer,
@@ -28,6 +31,8 @@ public sealed class SwitchPrimary(
     TimeProvider time
 )
 {
+    private static readonly TimeSpan SiblingPatience = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Runs the activity. A second run continues where the first one stopped, or undoes it.</summary>
     [Function(DurableNames.SwitchPrimary)]
     public async Task<PromotionResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
@@ -117,6 +122,8 @@ public sealed class SwitchPrimary(
             {
                 result = await HandOverAsync(switchover, begun.Contains(RecoveryTimeline.Demote), cancellationToken);
             }
+
+            result = result with { Rejoined = await RejoinEarlyAsync(switchover, cancellationToken) };
         }
         finally
         {
@@ -126,6 +133,33 @@ public sealed class SwitchPrimary(
 
         var problems = await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
         return result with { Repointed = moved with { Errors = [.. moved.Errors, .. problems] } };
+    }
+
+    /// <summary>Rejoins the old primary while a slow sibling still moves, because commits may be waiting for either.</summary>
+    /// <returns>Null if the rejoin is left to its own activity, which follows the hooks.</returns>
+    private async Task<RejoinReport?> RejoinEarlyAsync(Switchover switchover, CancellationToken cancellationToken)
+    {
+        var plan = switchover.Plan;
+        var canAcknowledge =
+            plan.Commits is { Outcome: CommitOutcome.Acknowledged }
+            && plan.Steps.Any(step => step.Kind == PlanStepKind.RejoinOldPrimary)
+            && (switchover.ShutsDown || plan.OldPrimary.Engine == DatabaseEngine.MySql);
+        if (!canAcknowledge)
+        {
+            return null;
+        }
+
+        var moving = switchover.Siblings.EndAsync();
+        await Task.WhenAny(moving, Task.Delay(SiblingPatience, time, cancellationToken));
+        try
+        {
+            return moving.IsCompleted ? null : await rejoin.AfterSwitchoverAsync(switchover.Input, cancellationToken);
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            // The promotion stands and must not be undone. The activity tries again, and reports the failure.
+            return null;
+        }
     }
 
     private async Task<PromotionResult> HandOverAsync(

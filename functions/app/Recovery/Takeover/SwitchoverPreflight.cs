@@ -52,6 +52,12 @@ public sealed class SwitchoverPreflight(
             UsesArchive = topology.Members.Values.Any(member => member.Snapshot.Replication is { UsesArchive: true }),
         };
         var logins = CheckAccountsAsync(topology, plan, cancellationToken);
+        if (shutsDown)
+        {
+            // These logins and the agent's must not compete for the candidate's last WAL sender.
+            await logins;
+        }
+
         var (lines, findings) = await InspectAsync(topology, plan, terms, cancellationToken);
         lines.AddRange(await RouterFindings.BeforeSwitchoverAsync(store, options, plan, cancellationToken));
         if (silence is not null)
@@ -64,6 +70,8 @@ public sealed class SwitchoverPreflight(
             var standbys = new StandbyPreflight(engines.For(plan.OldPrimary), topology, plan);
             (plan, var checks) = await standbys.RunAsync(cancellationToken);
             lines.AddRange(checks);
+            var streaming = new StreamingPreflight(engines.For(plan.OldPrimary), plan);
+            lines.AddRange(await streaming.RunAsync(topology, !staysPrimary, findings.Start, cancellationToken));
         }
 
         terms = terms with { Preflight = [.. lines, .. await logins] };
@@ -139,7 +147,7 @@ public sealed class SwitchoverPreflight(
             work = await old.FindUnreplicatedWorkAsync(cancellationToken);
             if (terms.ShutsDown)
             {
-                start = await engine.CleanShutdown!.CheckStartAsync(old.Key, cancellationToken);
+                start = await engine.CleanShutdown!.CheckStartAsync(old.Key, candidate.Key, cancellationToken);
             }
 
             // Where commits are stuck, a probe is too. The write stop then frees them.

@@ -92,9 +92,11 @@ public sealed class SwitchoverUndo(
             cause = $"{cause} This could not be undone: {exception.Message}";
         }
 
-        // The old primary's commits may need the acknowledgments of either.
+        // The old primary's commits may need the acknowledgments of any of them.
+        var waking = WakeStandbysAsync(input, steps);
         var movingBack = MoveBackAsync(input, cause);
         var problems = await ResumeCandidateAsync(input.Ticket, key);
+        await waking;
         return PromotionResult.Of(StepResult.NotDone(string.Join(' ', [await movingBack, .. problems])));
     }
 
@@ -170,6 +172,38 @@ public sealed class SwitchoverUndo(
         catch (Exception exception) when (IsExpected(exception))
         {
             return [$"Replication on {key} could not be restarted: {exception.Message}"];
+        }
+    }
+
+    // A standby whose source was shut down sleeps for wal_retrieve_retry_interval, and a reload wakes it. Those that
+    // were stopped or moved are restarted anyway.
+    private Task WakeStandbysAsync(RecoveryStepInput input, List<RecoveryStepRecord> steps)
+    {
+        if (input.Plan is not { Switchover.ShutsDown: true } plan)
+        {
+            return Task.CompletedTask;
+        }
+
+        var changed = steps.FindAll(step => step.Step is RecoveryTimeline.StopReceiver or RecoveryTimeline.Repoint);
+        var sleeping = plan
+            .Steps.Where(step => step.Kind == PlanStepKind.Repoint)
+            .Select(step => step.Target)
+            .Union(plan.LostReplicas.Select(lost => lost.Instance))
+            .Where(key => key != plan.OldPrimary && !changed.Exists(step => step.Target == key));
+        return Task.WhenAll(sleeping.Select(key => WakeAsync(input.Ticket, key)));
+    }
+
+    private async Task WakeAsync(FencingToken ticket, InstanceKey key)
+    {
+        try
+        {
+            await using var standby = await sessions.OpenAsync(ticket, key, CancellationToken.None);
+            await standby.EnsureInChargeAsync(CancellationToken.None);
+            await standby.Session.ProveReloadAsync(CancellationToken.None);
+        }
+        catch (Exception exception) when (IsExpected(exception))
+        {
+            // The standby reconnects by itself after its interval.
         }
     }
 
