@@ -1187,6 +1187,11 @@ export interface components {
             runbookUrl?: string;
             /** @description What went wrong, a sentence each. */
             errors?: string[];
+            /**
+             * Format: date-time
+             * @description When an operator last replayed the event; null if none did.
+             */
+            replayedAt?: string | null;
         };
         /** @description An alert because of which nothing was probed. */
         IgnoredAlert: {
