@@ -170,7 +170,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham
                 LastCheckError = outcome.Failure.Message,
                 IsKnownDown = outcome.Failure.IsDown,
                 RefusesConnections = outcome.Failure.Kind == ProbeFailureKind.Refused,
-                IsSilent = outcome.Failure.Kind == ProbeFailureKind.Timeout,
+                IsSilent = outcome.Failure.Kind is ProbeFailureKind.Timeout or ProbeFailureKind.UnknownHost,
             };
 
     // The process that gave it another for a while may have died, or be another than this.

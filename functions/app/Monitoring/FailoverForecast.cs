@@ -20,6 +20,9 @@ public sealed class FailoverForecast(
     // Planning grows with the square of a cluster: of very large ones the outlook may be some seconds old, so that it takes no more than this part of the time.
     private const int Share = 20;
 
+    // Smaller clusters are always planned afresh: their first plan is slow only because its code is being compiled.
+    private const int LargeCluster = 50;
+
     private (InstanceKey Primary, RecoveryPlan Plan, long At, TimeSpan Took)? _planned;
 
     /// <summary>Foretells it.</summary>
@@ -58,7 +61,7 @@ public sealed class FailoverForecast(
 
     private RecoveryPlan Plan(ClusterTopology topology, InstanceKey primary)
     {
-        if (_planned is { } last && last.Primary == primary && time.GetElapsedTime(last.At) < last.Took * Share)
+        if (topology.Members.Count >= LargeCluster && _planned is { } last && last.Primary == primary && time.GetElapsedTime(last.At) < last.Took * Share)
         {
             return last.Plan;
         }
