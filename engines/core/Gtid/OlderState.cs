@@ -42,21 +42,26 @@ public static class OlderState
     /// <summary>Whether a primary is known to lack transactions of its own that it had before or that a replica has.</summary>
     /// <param name="topology">The cluster.</param>
     /// <param name="primary">The primary.</param>
-    /// <param name="failedStart">During a failover, the start time of the server process that failed.</param>
+    /// <param name="failed">During a failover, the server process that failed.</param>
     public static bool HasLostTransactions(
         ClusterTopology topology,
         ClusterMember primary,
-        DateTimeOffset? failedStart = null
+        FailedProcess? failed = null
     )
     {
         var now = primary.Snapshot;
         var replicas = topology.DescendantsOf(primary.Key).Select(m => m.Snapshot).ToList();
-        var hasRestarted = failedStart is not null && now.StartedAt != failedStart;
+
+        // A standby can stream from a quickly restarted primary before it is cut off, so its position now proves nothing.
+        var startedBehind =
+            failed is not null
+            && now.StartedAt != failed.StartedAt
+            && failed.Sent > now.StartPosition.Position + (long)ShutdownRecord;
 
         // The replicas of a writable primary can have transactions that it is still committing.
         return primary.LostAtRestart.Length > 0
             || (now.IsReadOnly && Lost(now, replicas.SelectMany(SetsOf)).Length > 0)
-            || replicas.Exists(replica => IsBehind(now, replica, hasRestarted && IsCutOff(replica)));
+            || replicas.Exists(replica => IsBehind(now, replica, startedBehind && IsCutOff(replica)));
 
         static bool IsCutOff(InstanceSnapshot replica) =>
             replica.Replication?.Receiver == ReplicationThreadState.Stopped;

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 
@@ -31,8 +32,8 @@ public sealed record RecoveryRequest : StoredRecord
     /// <summary>The instance that it is about: the primary that loses its role, the source that is lost, or the primary whose settings change.</summary>
     public required InstanceKey Primary { get; init; }
 
-    /// <summary>When its server process had started, by its own clock; null if unknown.</summary>
-    public DateTimeOffset? PrimaryStartedAt { get; init; }
+    /// <summary>Its server process; null if unknown.</summary>
+    public FailedProcess? Process { get; init; }
 
     /// <summary>Its replicas now.</summary>
     public IReadOnlyList<InstanceKey> Replicas { get; init; } = [];

@@ -102,4 +102,30 @@ public class OlderStateTests
     [Fact]
     public void Nothing_is_said_where_there_are_no_gtids() =>
         Assert.Equal("", OlderState.Lost(TestFleet.Base()[22293].Snapshot with { GtidKind = GtidKind.None }, ["x"]));
+
+    [Theory]
+    [InlineData(0x1000, false)]
+    [InlineData(0x3000, true)]
+    public void WAL_that_a_standby_received_after_the_restart_proves_no_loss(long sentBeforeFailure, bool isLost)
+    {
+        var fleet = PhysicalFleet.Of(DatabaseEngine.PostgreSql);
+        var restarted = fleet[1].Snapshot with
+        {
+            StartedAt = TestFleet.Now,
+            XidMark = new XidMark(50, TestFleet.Now),
+            StartPosition = new BinlogCoordinates("00000001", 0x1000),
+            ExecutedGtidSet = "1:0/0-0/4000",
+        };
+        var cutOff = fleet[2].Snapshot.Replication! with
+        {
+            Receiver = ReplicationThreadState.Stopped,
+            Read = new BinlogCoordinates("00000001", 0x3000),
+            RetrievedGtidSet = "1:0/0-0/3000",
+        };
+        fleet = fleet.Snapshot([1], _ => restarted).Snapshot([2], s => s with { Replication = cutOff });
+        var topology = new ClusterTopology("c", [fleet[1], fleet[2]]);
+        var failed = new FailedProcess(TestFleet.Now.AddHours(-1), sentBeforeFailure);
+
+        Assert.Equal(isLost, OlderState.HasLostTransactions(topology, fleet[1], failed));
+    }
 }

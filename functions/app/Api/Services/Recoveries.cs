@@ -1,4 +1,5 @@
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Clusters;
@@ -188,7 +189,7 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
             ClusterName = view.Record.Name,
             ClusterAlias = view.Record.Alias,
             Primary = primary,
-            PrimaryStartedAt = view.Topology.Members.GetValueOrDefault(primary)?.Snapshot.StartedAt,
+            Process = FailedProcess.Of(view.Topology, primary),
             Replicas = [.. view.Topology.ReplicasOf(primary).Select(r => r.Key)],
             IsForced = true,
             Actor = caller.Actor,

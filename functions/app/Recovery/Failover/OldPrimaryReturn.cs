@@ -67,7 +67,7 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
             return ReturnedState.Unknown;
         }
 
-        if (OlderState.HasLostTransactions(topology, old, input.Request.PrimaryStartedAt))
+        if (OlderState.HasLostTransactions(topology, old, input.Request.Process))
         {
             return ReturnedState.Outdated;
         }

@@ -68,8 +68,7 @@ public sealed class UndoFailover(
             problems.Add($"The cluster has no writable instance: {old} cannot be reached and no other was promoted.");
         }
         else if (
-            !input.Request.ReplacesLiving
-            && OlderState.HasLostTransactions(topology, primary, input.Request.PrimaryStartedAt)
+            !input.Request.ReplacesLiving && OlderState.HasLostTransactions(topology, primary, input.Request.Process)
         )
         {
             // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Clusters;
@@ -146,7 +147,7 @@ public sealed class RecoveryTrigger(
             Kind = kind,
             Code = finding.Code,
             Primary = finding.Instance,
-            PrimaryStartedAt = topology.Members[finding.Instance].Snapshot.StartedAt,
+            Process = FailedProcess.Of(topology, finding.Instance),
             Replicas = [.. topology.ReplicasOf(finding.Instance).Select(r => r.Key)],
             Witnesses = [.. topology.ReplicasOf(finding.Instance).Where(Witnesses.CannotConnect).Select(r => r.Key)],
             SeenBy = Evidence.ThisProcess,
