@@ -65,6 +65,15 @@ internal abstract class LabServer(int index, IDatabaseServer server)
         (IsWell, IsRunning) = (true, true);
     }
 
+    /// <summary>Counts a killed server as running again if its agent has started it, so that its rows are compared.</summary>
+    public void NoticeRestart()
+    {
+        if (!IsRunning && server.Listens)
+        {
+            (IsWell, IsRunning) = (true, true);
+        }
+    }
+
     /// <summary>A connection of somebody who may see everything; it does not go over the network.</summary>
     public Task<DbConnection> ConnectAsync(CancellationToken cancellationToken = default) =>
         server.ConnectAsync(cancellationToken);
