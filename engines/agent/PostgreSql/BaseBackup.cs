@@ -6,7 +6,7 @@ namespace Ham4Db.OpenGaussAgent.PostgreSql;
 /// Replaces a server's data with a base backup. The copy is made next to the old data, on the same disks, and the old data
 /// is kept until the new standby streams.
 /// </summary>
-internal sealed class BaseBackup(DatabasePrograms programs)
+internal sealed class BaseBackup(DatabasePrograms programs, PostgreSqlServer server)
 {
     private const string New = ".ham4db-new";
     private const string Old = ".ham4db-old";
@@ -60,6 +60,7 @@ internal sealed class BaseBackup(DatabasePrograms programs)
         }
 
         new SettingFiles(Data + New, mainFile: null).MarkStandby();
+        await server.EnsureStoppedAsync(cancellationToken);
         foreach (var (name, target) in links)
         {
             ReplaceContent(name, target);

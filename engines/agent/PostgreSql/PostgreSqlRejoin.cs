@@ -18,8 +18,13 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
 
     private readonly PostgreSqlServer _server = new(options, programs);
     private readonly KeptFiles _kept = new(options.Database, options.StateFolder);
-    private readonly BaseBackup _backup = new(programs);
-    private readonly Rewind _rewind = new(programs, new(options.Database, options.StateFolder), time);
+    private readonly BaseBackup _backup = new(programs, new(options, programs));
+    private readonly Rewind _rewind = new(
+        programs,
+        new(options, programs),
+        new(options.Database, options.StateFolder),
+        time
+    );
 
     /// <summary>Streams from another source from now on, without a restart.</summary>
     public async Task FollowAsync(ActRequest request, CancellationToken cancellationToken)
@@ -62,6 +67,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             // The start command depends on files that a rewind or a backup removes.
             var start = _server.HowToStart();
             await PrepareDataAsync(request.BuildMode, source, facts, connection, progress, cancellationToken);
+            await _server.EnsureStoppedAsync(cancellationToken);
             DropOwnSlots(kept: facts?.AwaitedSlots?.Where(name => name != wantedSlot) ?? []);
             _server.Settings.Set(
                 new Dictionary<string, string>(StringComparer.Ordinal)

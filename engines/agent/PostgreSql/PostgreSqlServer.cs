@@ -100,6 +100,10 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
         );
     }
 
+    /// <summary>Stops a server that a service manager or an operator has started in the middle of a rebuild.</summary>
+    public Task EnsureStoppedAsync(CancellationToken cancellationToken) =>
+        IsRunning ? StopHardAsync(cancellationToken) : Task.CompletedTask;
+
     public Task StopHardAsync(CancellationToken cancellationToken) =>
         HardStop.RunAsync(
             programs.DataFolder,

@@ -4,7 +4,12 @@ using Ham4Db.OpenGaussAgent.Parsing;
 namespace Ham4Db.OpenGaussAgent.PostgreSql;
 
 /// <summary>Runs pg_rewind, and finds out whether the result can catch up with the source.</summary>
-internal sealed class Rewind(DatabasePrograms programs, ServerConfiguration configuration, TimeProvider time)
+internal sealed class Rewind(
+    DatabasePrograms programs,
+    PostgreSqlServer server,
+    ServerConfiguration configuration,
+    TimeProvider time
+)
 {
     private const string StartLabel = "START WAL LOCATION: ";
 
@@ -39,6 +44,7 @@ internal sealed class Rewind(DatabasePrograms programs, ServerConfiguration conf
 
         try
         {
+            await server.EnsureStoppedAsync(cancellationToken);
             await FinishCrashRecoveryAsync(progress, cancellationToken);
             var control = ControlFile.Read(Folder);
             var fork = facts?.ForkFrom(control);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.OpenGaussAgent.Tests.Support;
 using Ham4Db.Topologies.PostgreSql;
@@ -114,6 +115,43 @@ public sealed class WholeRejoinTests
         Assert.Equal(space, await standby.QueryAsync<string>($"SELECT pg_tablespace_location({oid})", Token));
         Assert.Equal("n2", await standby.QueryAsync<string>("SHOW primary_slot_name", Token));
         Assert.Empty(Directory.GetFileSystemEntries(standby.Folder, "*.ham4db-*", SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public async Task A_server_that_is_started_during_its_base_backup_is_stopped_before_its_data_is_replaced()
+    {
+        await using var topology = await PostgreSqlTopology.StartAsync(Pair, Token);
+        var (primary, standby) = (topology.Nodes[0], topology.Nodes[1]);
+        await using var agent = await RunningAgent.StartAsync(NodeAgents.OptionsFor(topology, standby));
+        var checkpointer = await primary.QueryAsync<int>(
+            "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'",
+            Token
+        );
+
+        // The backup waits for a checkpoint.
+        await SignalAsync("STOP");
+        var building = agent.SucceedAsync(new(Build(primary)) { BuildMode = BuildMode.BuildFull });
+        try
+        {
+            await RunningAgent.EventuallyAsync("the backup has begun", async () =>
+                await primary.QueryAsync<long>("SELECT count(*) FROM pg_stat_progress_basebackup", Token) == 1
+            );
+            await standby.StartAsync(cancellationToken: Token);
+        }
+        finally
+        {
+            await SignalAsync("CONT");
+        }
+
+        await building;
+        await primary.ExecuteAsync("INSERT INTO writes VALUES (1, 'after')", Token);
+        await WaitForRowsAsync(standby, 1);
+
+        async Task SignalAsync(string signal)
+        {
+            using var kill = Process.Start("sh", ["-c", $"kill -{signal} {checkpointer}"]);
+            await kill.WaitForExitAsync(CancellationToken.None);
+        }
     }
 
     private static ActRequest Build(PostgreSqlNode source) =>
