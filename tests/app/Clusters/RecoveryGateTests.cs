@@ -203,4 +203,21 @@ public sealed class RecoveryGateTests
             Kind = kind,
             Primary = One,
         };
+
+    [Theory]
+    [InlineData(RecoveryStatus.Failed, -1, false)]
+    [InlineData(RecoveryStatus.Failed, -6, true)]
+    [InlineData(RecoveryStatus.Succeeded, -1, true)]
+    public void A_failed_attempt_delays_its_retry_but_not_a_new_failure(
+        RecoveryStatus status,
+        int noticedAt,
+        bool isHeldBack
+    )
+    {
+        var state = State(RecoveryKind.DeadPrimary, status);
+        state = state with { RecentRecoveries = [state.RecentRecoveries[0] with { StartedAt = Now.AddSeconds(-5) }] };
+        var request = Request(RecoveryKind.DeadPrimary) with { NoticedAt = Now.AddSeconds(noticedAt) };
+
+        Assert.Equal(isHeldBack, RecoveryGate.Refuse(state, request, On, Hour, Now) is not null);
+    }
 }

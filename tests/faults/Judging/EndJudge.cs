@@ -21,7 +21,7 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
         await RestAsync();
         foreach (var server in Fleet.Servers)
         {
-            server.NoticeRestart();
+            await server.NoticeRestartAsync();
         }
 
         var primary = cluster.Primary;
@@ -83,7 +83,11 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
         // An old decision strikes at the first poll after the link or the manager is back.
         var mayStrikeLate = strikes.Any(strike =>
             strike.Cut is not null
-            || strike.Kind is FaultKind.ClockStep or FaultKind.ManagerKill or FaultKind.ManagerRestore or FaultKind.SqlFailback
+            || strike.Kind
+                is FaultKind.ClockStep
+                    or FaultKind.ManagerKill
+                    or FaultKind.ManagerRestore
+                    or FaultKind.SqlFailback
         );
         var calm = mayStrikeLate ? Rules.Notice(settings) : TimeSpan.FromSeconds(1.5);
         var limit = Rules.Rest + TimeSpan.FromMilliseconds(settings.ToleranceMilliseconds);

@@ -65,12 +65,24 @@ internal abstract class LabServer(int index, IDatabaseServer server)
         (IsWell, IsRunning) = (true, true);
     }
 
-    /// <summary>Counts a killed server as running again if its agent has started it, so that its rows are compared.</summary>
-    public void NoticeRestart()
+    /// <summary>Counts a killed server as running again if its agent has rejoined it, so that its rows are compared.</summary>
+    public async Task NoticeRestartAsync()
     {
-        if (!IsRunning && server.Listens)
+        if (IsRunning)
         {
-            (IsWell, IsRunning) = (true, true);
+            return;
+        }
+
+        try
+        {
+            await using var connection = await ConnectAsync();
+            var (_, source) = await LookAsync(connection);
+            IsRunning = source.Length > 0;
+            IsWell = IsRunning;
+        }
+        catch (DbException)
+        {
+            // It is still down.
         }
     }
 

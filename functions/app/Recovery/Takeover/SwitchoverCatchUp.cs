@@ -28,6 +28,8 @@ public sealed class SwitchoverCatchUp(EngineRegistry engines, Ham4DbOptions opti
     /// <exception cref="InstanceOperationException">It cannot.</exception>
     internal async Task RunAsync(Switchover switchover, IInstanceSession old, CancellationToken cancellationToken)
     {
+        // A ping starts the watch that tells a restart of the new primary from a kill.
+        await engines.For(old.Key).PingAsync(switchover.Candidate.Key, FailoverTimeouts.Probe, cancellationToken);
         if (switchover.ShutsDown)
         {
             await engines.For(old.Key).CleanShutdown!.PrepareAsync(old.Key, switchover.Order, cancellationToken);

@@ -155,6 +155,9 @@ public static class RecoveryGate
                 when request.Code == AnalysisCode.OutdatedPrimary
                     && earlier.Code != request.Code
                     && earlier.Status == RecoveryStatus.Failed => false,
+            // The primary has answered since that attempt, so this is a new failure and not a retry.
+            RecoveryKind.DeadPrimary
+                when earlier.Status == RecoveryStatus.Failed && request.NoticedAt > earlier.StartedAt => false,
             RecoveryKind.DeadPrimary => earlier.Kind == RecoveryKind.DeadPrimary,
             RecoveryKind.DeadIntermediate or RecoveryKind.DeadGroupMember => earlier.Kind == RecoveryKind.DeadPrimary
                 || earlier.Kind.ReplacesSource(),
