@@ -23,7 +23,7 @@ public sealed class DemotedPrimaryFencer(
 )
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan IdentityTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LockWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TimeToInstallServer = TimeSpan.FromMinutes(1);
