@@ -173,10 +173,69 @@ public sealed class RoutingTests
         await cluster.StartAsync("postgresql");
         await File.WriteAllTextAsync(Path.Combine(cluster.Router.Folder, "userlist.txt"), "", Cancellation);
         await cluster.Router.RestartAsync(Cancellation);
-        await UntilReportedAsync(cluster, "authentication failed");
+        await AssertRefusedAsync(cluster, "authentication failed");
+    }
 
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task A_switchover_is_refused_if_PgBouncer_could_not_follow()
+    {
+        await using var cluster = Create("pgbouncer");
+        var file = Path.Combine(cluster.Router.Folder, "pgbouncer.ini");
+        await cluster.StartAsync("postgresql", settings =>
+        {
+            var admin = settings["PgBouncerAdmins"]![0]!;
+            admin["ConfigFile"] = "";
+            admin["DatabasesFile"] = file;
+        });
+        File.Copy(file, file + ".included");
+        await File.WriteAllTextAsync(file, $"%include {file}.included\n", Cancellation);
+        await AssertRefusedAsync(cluster, "has no entry for database shop");
+
+        await ReconfigureAsync(cluster, "common.ini", "admin_users", "stats_users");
+        await AssertRefusedAsync(cluster, "admin_users");
+    }
+
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task A_switchover_is_refused_if_HAProxy_could_not_follow()
+    {
+        await using var cluster = Create("haproxy");
+        await cluster.StartAsync("mariadb");
+        await cluster.Router.AskAsync("set server shop-primary/db1 health down", Cancellation);
+        await UntilReportedAsync(cluster, "shop-primary/db1 is down");
+
+        await cluster.Router.AskAsync("set server shop-primary/db2 weight 0", Cancellation);
+        await AssertRefusedAsync(cluster, "shop-primary/db2 has weight 0");
+
+        await ReconfigureAsync(cluster, "haproxy.cfg", "level admin", "level operator");
+        await AssertRefusedAsync(cluster, "needs level admin");
+    }
+
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task A_global_pause_is_reported_and_ends_with_a_switchover()
+    {
+        await using var cluster = Create("pgbouncer");
+        await cluster.StartAsync("postgresql");
+        await using var application = cluster.StartApplication();
+        await cluster.UntilItCommitsAsync(application);
+        await cluster.Router.AskAsync("PAUSE", Cancellation);
+        await UntilReportedAsync(cluster, "it is paused");
+        await cluster.SwitchAsync(cluster.Servers[1], Budget);
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[1]);
+    }
+
+    private static async Task ReconfigureAsync(RoutedCluster cluster, string file, string before, string after)
+    {
+        var path = Path.Combine(cluster.Router.Folder, file);
+        var text = await File.ReadAllTextAsync(path, Cancellation);
+        await File.WriteAllTextAsync(path, text.Replace(before, after, StringComparison.Ordinal), Cancellation);
+        await cluster.Router.RestartAsync(Cancellation);
+    }
+
+    private static async Task AssertRefusedAsync(RoutedCluster cluster, string reason)
+    {
+        await UntilReportedAsync(cluster, reason);
         var answer = await cluster.SwitchAsync(cluster.Servers[1], Budget);
-        Assert.Contains("authentication failed", answer, StringComparison.Ordinal);
+        Assert.Contains(reason, answer, StringComparison.Ordinal);
         await using var primary = await cluster.Servers[0].ConnectAsync(Cancellation);
         Assert.True(await cluster.Servers[0].IsWritableAsync(primary));
     }

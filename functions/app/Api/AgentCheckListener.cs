@@ -90,21 +90,26 @@ internal sealed class AgentCheckListener(RoleChecks checks, Ham4DbOptions option
         }
     }
 
-    private async Task<RoleCheck?> AnswerAsync(string request, CancellationToken cancellationToken) =>
-        request.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) switch
+    private async Task<RoleCheck?> AnswerAsync(string request, CancellationToken cancellationToken)
+    {
+        var parts = request.Split(" cluster=", 2, StringSplitOptions.TrimEntries);
+        var cluster = parts.ElementAtOrDefault(1);
+        return parts[0].Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) switch
         {
-            ["primary", var address] => await checks.IsPrimaryAsync(address, engine: null, cancellationToken),
+            ["primary", var address] => await checks.IsPrimaryAsync(address, cluster, engine: null, cancellationToken),
             ["replica", var address] => await checks.IsReplicaAsync(
                 address,
+                cluster,
                 engine: null,
                 options.ReasonableReplicationLagSeconds,
                 cancellationToken
             ),
             ["replica", var address, var text]
                 when int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var lag) =>
-                await checks.IsReplicaAsync(address, engine: null, lag, cancellationToken),
+                await checks.IsReplicaAsync(address, cluster, engine: null, lag, cancellationToken),
             _ => null,
         };
+    }
 
     private static async Task<string> ReadLineAsync(Socket socket, CancellationToken cancellationToken)
     {

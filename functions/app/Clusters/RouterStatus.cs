@@ -8,7 +8,7 @@ public sealed record RouterStatus(string Id, long Revision) : StoredRecord
     /// <summary>What is wrong with it; empty for nothing.</summary>
     public string Problem { get; init; } = "";
 
-    /// <summary>The members that its configuration lacks, separated by spaces.</summary>
+    /// <summary>The members that its configuration lacks or makes unusable, separated by spaces.</summary>
     public string Missing { get; init; } = "";
 
     /// <summary>The last attempt to update it failed.</summary>

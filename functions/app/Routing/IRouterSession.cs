@@ -12,6 +12,9 @@ internal interface IRouterSession : IAsyncDisposable
     /// <summary>Whether the router's configuration lacks this server, so that it could not be pointed there.</summary>
     bool Lacks(InstanceKey server);
 
+    /// <summary>Why this server would get no writes although the router lists it; null if no reason is known.</summary>
+    string? FindFault(InstanceKey server) => null;
+
     /// <summary>Makes new work wait, and returns when open transactions have ended. Cancellation leaves the hold in place.</summary>
     Task HoldAsync(CancellationToken cancellationToken);
 

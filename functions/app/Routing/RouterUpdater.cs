@@ -188,8 +188,11 @@ public sealed class RouterUpdater(
                 Problem =
                     !isBehind && session.IsPaused
                         ? $"{router.Name}: it is paused, and applications wait until you resume it."
-                        : FindGap(router, session, view),
-                Missing = string.Join(' ', target.Readers.Keys.Where(session.Lacks).Order()),
+                        : FindGap(router, session, view, route.Primary),
+                Missing = string.Join(
+                    ' ',
+                    target.Readers.Keys.Where(key => session.Lacks(key) || session.FindFault(key) is not null).Order()
+                ),
                 Members = scope == UpdateScope.Everything ? string.Join(' ', members) : status.Members,
                 HasFailed = false,
                 RejectsManager = false,
@@ -271,16 +274,22 @@ public sealed class RouterUpdater(
             : $"it was left {where}, because {primary} is not known to accept writes";
     }
 
-    private static string FindGap(Router router, IRouterSession session, ClusterView view)
+    private static string FindGap(Router router, IRouterSession session, ClusterView view, InstanceKey primary)
     {
-        var missing = view
+        var candidates = view
             .Topology.Members.Values.Where(member =>
                 member.PromotionRule != PromotionRule.MustNot && view.Topology.CanonicalKey(member.Key) == member.Key
             )
             .Select(member => member.Key)
-            .Where(session.Lacks)
             .Order()
             .ToList();
+        var faults = candidates.Prepend(primary).Distinct().Select(session.FindFault).OfType<string>().ToList();
+        if (faults.Count > 0)
+        {
+            return $"{router.Name}: {string.Join(", ", faults)}.";
+        }
+
+        var missing = candidates.FindAll(session.Lacks);
         return missing.Count == 0
             ? ""
             : $"{router.Name}: {router.Part} has no server for {string.Join(", ", missing)}, which could be promoted.";

@@ -104,7 +104,7 @@ internal static class TrafficRoles
     private static RoleCheck ByReplication(ClusterView view, ClusterMember member, long age, int maxLagSeconds)
     {
         var channel = member.Snapshot.Replication;
-        var lag = member.Snapshot.LagSeconds;
+        var lag = LagOnPath(view.Topology, member);
         if (channel is { IsRunning: false } || ReplicationPath.IsInterrupted(view.Topology, member))
         {
             if (!IsOnlyWithoutPrimary(view, member))
@@ -126,21 +126,32 @@ internal static class TrafficRoles
             : RoleCheck.Yes(member.Key);
     }
 
+    // A server measures its lag against its own source. A standby forwards WAL before it replays it, so it adds none.
+    private static long? LagOnPath(ClusterTopology topology, ClusterMember member) =>
+        member.Snapshot.LagSeconds is { } own
+            ? IntermediatesOf(topology, member)
+                .Select(source => source.Snapshot)
+                .Where(source => source.Replication is { UsesWal: false })
+                .Select(source => Math.Max(source.LagSeconds ?? 0, source.Replication!.DelaySeconds))
+                .Append(own)
+                .Max()
+            : null;
+
+    private static IEnumerable<ClusterMember> IntermediatesOf(ClusterTopology topology, ClusterMember member) =>
+        topology.AncestorsOf(member.Key).TakeWhile(source => source.Key != topology.Primary?.Key);
+
     // A replica that has everything that its lost primary was last seen with is as current as any server.
     private static bool IsOnlyWithoutPrimary(ClusterView view, ClusterMember member)
     {
-        if (view.Topology.Primary is not { } primary || (primary.IsLastCheckValid && !IsInFlux(view, member)))
+        if (
+            view.Topology.Primary is not { } primary
+            || (MayWriteWithout(view.Topology, primary, member) && !IsInFlux(view, member))
+        )
         {
             return false;
         }
 
-        var kind = primary.Snapshot.GtidKind;
-        if (
-            kind != GtidKind.None
-            && GtidSet.TryParse(kind, primary.Snapshot.ExecutedGtidSet, out var written)
-            && GtidSet.TryParse(kind, member.Snapshot.ExecutedGtidSet, out var applied)
-            && applied.Contains(written)
-        )
+        if (HasAllOf(member, primary))
         {
             return true;
         }
@@ -150,6 +161,41 @@ internal static class TrafficRoles
             && channel.Executed == channel.Read
             && view.Topology.ReplicasOf(primary.Key)
                 .All(other => other.Snapshot.Replication?.Read.CompareTo(channel.Read) <= 0);
+    }
+
+    // A primary that the manager cannot probe may still commit transactions that never reach this replica.
+    private static bool MayWriteWithout(ClusterTopology topology, ClusterMember primary, ClusterMember member)
+    {
+        if (primary.IsLastCheckValid)
+        {
+            return true;
+        }
+
+        var streaming = topology
+            .ReplicasOf(primary.Key)
+            .Where(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true })
+            .ToList();
+        if (IntermediatesOf(topology, member).Append(member).Any(IsStopped))
+        {
+            return streaming.Count > 0 || !(primary.RefusesConnections || primary.IsKnownDown);
+        }
+
+        // Replicas notice a lost primary at different times, so a connection counts only if it has delivered more.
+        return streaming.Exists(replica => !HasAllOf(member, replica));
+    }
+
+    private static bool IsStopped(ClusterMember member) =>
+        member.Snapshot.Replication
+            is { Receiver: ReplicationThreadState.Stopped }
+                or { Applier: ReplicationThreadState.Stopped };
+
+    private static bool HasAllOf(ClusterMember member, ClusterMember other)
+    {
+        var kind = other.Snapshot.GtidKind;
+        return kind != GtidKind.None
+            && GtidSet.TryParse(kind, other.Snapshot.ExecutedGtidSet, out var written)
+            && GtidSet.TryParse(kind, member.Snapshot.ExecutedGtidSet, out var applied)
+            && applied.Contains(written);
     }
 
     // A probe from during a change of the primary shows that change's work in progress.

@@ -103,6 +103,7 @@ public sealed class RoleCheckTests
             }
         );
         await host.AddClusterAsync("db", alias: "shop");
+        await host.AddClusterAsync("other", alias: "reports");
         _ = (await host.GetAsync("/api/v2/instances/b1:3306/primary")).Problem(HttpStatusCode.NotFound);
         _ = (await host.GetAsync("/api/v2/clusters/b1:3306/primary")).Problem(HttpStatusCode.NotFound);
         (string Request, string Answer)[] exchanges =
@@ -111,6 +112,11 @@ public sealed class RoleCheckTests
             ("primary db2:3306", "down\n"),
             ("replica db2:3306 5\r", "up\n"),
             ("replica db1:3306", "down\n"),
+            ("primary db1:3306 cluster=shop", "up\n"),
+            ("primary db1:3306 cluster=reports\r", "down\n"),
+            ("primary db1:3306 cluster=unknown", "up\n"),
+            ("replica db2:3306 5 cluster=shop", "up\n"),
+            ("replica db2:3306 cluster=reports", "down\n"),
             ("primary b1:3306", ""),
             ("replica db2:3306 -1", ""),
             ("primary :::", ""),
@@ -155,6 +161,57 @@ public sealed class RoleCheckTests
         _ = (await host.GetAsync("/api/v2/instances/db2:3306/replica?max-lag=-1")).Problem(HttpStatusCode.BadRequest);
         _ = (await host.GetAsync("/api/v2/instances/nobody:3306/replica")).Problem(HttpStatusCode.NotFound);
         _ = (await host.GetAsync("/api/v2/clusters/nobody/primary")).Problem(HttpStatusCode.NotFound);
+    }
+
+    [Theory, InlineData("reports"), InlineData("shop")]
+    public async Task A_member_of_another_cluster_has_no_role(string alias)
+    {
+        await using var host = await ApiHost.StartAsync();
+        var first = await host.AddClusterAsync("127.0.0.", alias: "shop");
+        var record = new ClusterRecord
+        {
+            ClusterId = await DeliveryTests.ClusterAsync(host),
+            Name = $"{first[0]}",
+            Alias = "shop",
+            Primary = first[0],
+        };
+        await host.Store.Clusters.SaveAsync(record, ApiHost.Cancellation);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores")).Ok;
+        await host.AddClusterAsync("db", alias: alias);
+        Assert.Equal("503 503 503", await StatusesAsync(host, "primary?cluster=shop"));
+        Assert.Equal("503 503 503", await StatusesAsync(host, "replica?cluster=shop"));
+        Assert.Equal("200 503 503", await StatusesAsync(host, "primary?cluster=unknown"));
+        var own = await host.GetAsync($"/api/v2/instances/{first[0]}/primary?cluster=shop");
+        Assert.Equal(HttpStatusCode.OK, own.Status);
+    }
+
+    [Fact]
+    public async Task A_stopped_replica_is_unreadable_while_an_unseen_primary_streams()
+    {
+        await using var host = await ApiHost.StartAsync(options => options with { InstancePollSeconds = 60 });
+        var keys = await host.AddClusterAsync("db");
+        host.Fleet[keys[2]].IsApplying = false;
+        await host.ProbeAsync();
+        var cluster = await DeliveryTests.ClusterAsync(host);
+        var members = await host.Store.Members.ListAsync(cluster, ApiHost.Cancellation);
+        await host.Store.Members.SaveAsync(
+            cluster,
+            members.Select(member => member with { IsLastCheckValid = member.Key != keys[0] }),
+            ApiHost.Cancellation
+        );
+        Assert.Equal("503 200 503", await StatusesAsync(host, "replica"));
+    }
+
+    [Fact]
+    public async Task A_replica_lags_as_much_as_its_source()
+    {
+        await using var host = await ApiHost.StartAsync();
+        var keys = await host.AddClusterAsync("db");
+        host.Fleet[keys[2]].Source = keys[1];
+        host.Fleet[keys[1]].LagSeconds = 100;
+        await host.ProbeAsync();
+        Assert.Equal("503 503 503", await StatusesAsync(host, "replica"));
+        Assert.Equal("503 200 200", await StatusesAsync(host, "replica?max-lag=200"));
     }
 
     [Theory, InlineData(false, HttpStatusCode.Unauthorized), InlineData(true, HttpStatusCode.OK)]

@@ -47,6 +47,7 @@ public sealed class HookShellTests
     [InlineData("echo $(({failedPort} + 1)); cat", "Output: 3307")]
     [InlineData("echo hunter2 >&2; exit 3", "exit status 3. Output: (hidden)")]
     [InlineData("echo pooler", "Output: (hidden)")]
+    [InlineData("while :; do echo ready; sleep .1; done | grep -q ready", "succeeded.")]
     [InlineData("seq 200000", "199999 | 200000")]
     public async Task The_result_has_the_status_and_the_end_of_the_output(string command, string ending)
     {

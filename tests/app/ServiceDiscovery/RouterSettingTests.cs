@@ -23,6 +23,18 @@ public sealed class RouterSettingTests
     }
 
     [Fact]
+    public void A_file_that_cannot_be_replaced_is_an_obstacle()
+    {
+        using var folder = new ConfigurationFolder();
+        var path = folder.Write("databases.ini", "shop = host=old");
+        Assert.Null(DatabasesFile.FindObstacle(path, ["shop"]));
+
+        // Permissions do not stop root, but a directory in the draft's place does.
+        Directory.CreateDirectory($"{path}.{Environment.ProcessId}.new");
+        Assert.Contains("cannot replace", DatabasesFile.FindObstacle(path, ["shop"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Only_the_host_and_port_of_the_named_databases_are_rewritten()
     {
         string[] rest = ["pay = host=old", ";shop = host=old", "[users]", "shop = pool_mode=session"];

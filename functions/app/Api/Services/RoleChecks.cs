@@ -4,12 +4,13 @@ using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Takeover;
 using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Api.Services;
 
 /// <summary>Answers the checks of load balancers, over HTTP and as HAProxy's agent.</summary>
-internal sealed class RoleChecks(FleetLookup lookup, FleetStore store, ProbeRequests probes)
+internal sealed class RoleChecks(FleetLookup lookup, FleetReader reader, FleetStore store, ProbeRequests probes)
 {
     public async Task<RoleCheck> FindPrimaryAsync(ClusterView view, CancellationToken cancellationToken)
     {
@@ -42,11 +43,17 @@ internal sealed class RoleChecks(FleetLookup lookup, FleetStore store, ProbeRequ
 
     public async Task<RoleCheck> IsPrimaryAsync(
         string address,
+        string? cluster,
         DatabaseEngine? engine,
         CancellationToken cancellationToken
     )
     {
         var instance = await lookup.ReadNamedAsync(address, engine, cancellationToken);
+        if (await IsOutsideAsync(instance.Cluster, cluster, cancellationToken))
+        {
+            return Outsider(instance);
+        }
+
         var check = await FindPrimaryAsync(instance.Cluster, cancellationToken);
         var isOther =
             check.Instance is { } primary && primary != instance.Cluster.Topology.CanonicalKey(instance.Member.Key);
@@ -55,12 +62,18 @@ internal sealed class RoleChecks(FleetLookup lookup, FleetStore store, ProbeRequ
 
     public async Task<RoleCheck> IsReplicaAsync(
         string address,
+        string? cluster,
         DatabaseEngine? engine,
         int maxLagSeconds,
         CancellationToken cancellationToken
     )
     {
         var instance = await lookup.ReadNamedAsync(address, engine, cancellationToken);
+        if (await IsOutsideAsync(instance.Cluster, cluster, cancellationToken))
+        {
+            return Outsider(instance);
+        }
+
         var (view, member) = (instance.Cluster, instance.Member);
 
         // The regular probes cannot enforce a limit below the polling period.
@@ -73,5 +86,33 @@ internal sealed class RoleChecks(FleetLookup lookup, FleetStore store, ProbeRequ
         // Without the shared store, this manager does not know which downtimes have begun or ended.
         var check = TrafficRoles.Replica(view, member, maxLagSeconds);
         return view.DetachedSince is null ? check : check with { IsGuess = true };
+    }
+
+    private static RoleCheck Outsider(KnownInstance instance) =>
+        RoleCheck.No($"{instance.Member.Key} belongs to another cluster, {instance.Cluster.Record.ClusterId}.");
+
+    // A name that no cluster has excludes nothing, so that a changed alias does not stop an application.
+    private async Task<bool> IsOutsideAsync(ClusterView own, string? name, CancellationToken cancellationToken)
+    {
+        var id = own.Record.ClusterId;
+        if (string.IsNullOrEmpty(name) || name == id)
+        {
+            return false;
+        }
+
+        var clusters = await reader.ListAsync(engine: null, cancellationToken);
+        var named = clusters.Where(cluster => cluster.ClusterId == name || cluster.Alias == name).ToList();
+        if (named.Count > 1)
+        {
+            // A detached replica can inherit the alias with its data. The first cluster keeps it, as in the keys.
+            var (key, _) = await store.PrimaryEndpoints.FindAsync(
+                PrimaryEndpoint.Of(named[0], own.Options.KVClusterMasterPrefix),
+                cancellationToken
+            );
+            var owner = named.Find(cluster => cluster.ClusterId == key?.ClusterId);
+            named = owner is null ? named : [owner];
+        }
+
+        return named.Count > 0 && !named.Exists(cluster => cluster.ClusterId == id);
     }
 }

@@ -44,9 +44,10 @@ public sealed class HookShell(Ham4DbOptions options, TimeProvider time, ILogger<
         var seconds = options.ProcessesTimeoutSeconds;
         var shell = ShellOf(options);
         var template = new ShellTemplate(shell, command.Script);
+        var prefix = await PipeSignal.GetPrefixAsync();
         var started = time.GetTimestamp();
         using var process = new Process();
-        process.StartInfo = Prepare(shell, template, hook, seconds);
+        process.StartInfo = Prepare([.. prefix, shell], template, hook, seconds);
         try
         {
             process.Start();
@@ -97,12 +98,12 @@ public sealed class HookShell(Ham4DbOptions options, TimeProvider time, ILogger<
     }
 
     // timeout(1) kills the whole process group, and does so even if the manager has died in the meantime.
-    private static ProcessStartInfo Prepare(string shell, ShellTemplate template, HookEvent hook, int seconds)
+    private static ProcessStartInfo Prepare(string[] shell, ShellTemplate template, HookEvent hook, int seconds)
     {
         var values = HookValues.Of(hook.Fields);
         var start = new ProcessStartInfo(
             "timeout",
-            ["-s", "KILL", $"{seconds}", shell, "-c", template.Fill(values), "hook"]
+            ["-s", "KILL", $"{seconds}", .. shell, "-c", template.Fill(values), "hook"]
         )
         {
             UseShellExecute = false,

@@ -12,6 +12,20 @@ internal sealed record HAProxyServer(string Backend, string Name, string Address
     /// <summary>The member of the cluster that it stands for; null if it is none.</summary>
     public InstanceKey? Member { get; init; }
 
+    /// <summary>Its operational state is "stopped", because of maintenance or a failed health check.</summary>
+    public bool IsStopped { get; init; }
+
+    public bool HasZeroWeight { get; init; }
+
+    /// <summary>Why it gets no connections even when it is enabled; null if no reason is known.</summary>
+    public string? Fault =>
+        this switch
+        {
+            { HasZeroWeight: true } => $"server {Path} has weight 0",
+            { IsStopped: true, IsDisabled: false } => $"server {Path} is down",
+            _ => null,
+        };
+
     public string Path => $"{Backend}/{Name}";
 
     public bool IsDisabled => (AdminState & ForcedMaintenance) != 0;
@@ -37,7 +51,11 @@ internal sealed record HAProxyServer(string Backend, string Name, string Address
                     row["srv_fqdn"],
                     int.Parse(row["srv_port"], CultureInfo.InvariantCulture),
                     int.Parse(row["srv_admin_state"], CultureInfo.InvariantCulture)
-                ))
+                )
+                {
+                    IsStopped = row["srv_op_state"] == "0",
+                    HasZeroWeight = row["srv_uweight"] == "0",
+                })
                 .Where(server => RouterText.IsPlain(server.Name)),
         ];
     }

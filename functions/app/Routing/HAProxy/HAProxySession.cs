@@ -19,16 +19,24 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
         CancellationToken cancellationToken
     )
     {
-        var backends = await Task.WhenAll(
+        var reading = Task.WhenAll(
             ReadAsync(admin, admin.WriterBackend, members, cancellationToken),
             ReadAsync(admin, admin.ReaderBackend, members, cancellationToken)
         );
+        await Task.WhenAll(EnsureAdminAsync(admin, cancellationToken), reading);
+        var backends = await reading;
         return new HAProxySession(admin, backends[0], backends[1]);
     }
 
     public bool WritesTo(InstanceKey server) => writers.Exists(writer => writer.Member == server && !writer.IsDisabled);
 
     public bool Lacks(InstanceKey server) => !writers.Exists(writer => writer.Member == server);
+
+    public string? FindFault(InstanceKey server)
+    {
+        var faults = writers.Where(writer => writer.Member == server).Select(writer => writer.Fault).ToList();
+        return faults.Contains(null) ? null : faults.FirstOrDefault();
+    }
 
     // HAProxy knows nothing of transactions, so there is nothing to wait for.
     public Task HoldAsync(CancellationToken cancellationToken) =>
@@ -79,6 +87,16 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
 
     private static string[] Disable(HAProxyServer server) =>
         server.IsDisabled ? [] : [$"set server {server.Path} state maint", $"shutdown sessions server {server.Path}"];
+
+    // Lower levels can read the state, so they would otherwise fail only at the first change.
+    private static async Task EnsureAdminAsync(HAProxyAdmin admin, CancellationToken cancellationToken)
+    {
+        var level = (await SendAsync(admin, "show cli level", cancellationToken)).Trim();
+        if (level is "user" or "operator")
+        {
+            throw new RouterException($"its socket has level {level}, and needs level admin");
+        }
+    }
 
     private static async Task<List<HAProxyServer>> ReadAsync(
         HAProxyAdmin admin,

@@ -27,6 +27,9 @@ internal sealed class PgBouncerConsole(Stream stream) : IAsyncDisposable
     /// <summary>The last command was answered in full, so the connection can be used again.</summary>
     public bool IsIdle { get; private set; }
 
+    /// <summary>The last <see cref="ProbeAsync"/> found all of PgBouncer paused or suspended.</summary>
+    public bool IsAllPaused { get; private set; }
+
     public static async Task<PgBouncerConsole> ConnectAsync(
         PgBouncerAdmin admin,
         CancellationToken cancellationToken
@@ -97,6 +100,26 @@ internal sealed class PgBouncerConsole(Stream stream) : IAsyncDisposable
 
         IsIdle = true;
         return error is null ? rows : throw new RouterException(error) { IsRejection = error == "admin access needed" };
+    }
+
+    /// <summary>
+    /// Verifies the admin rights and looks for a global pause, which version 1.18 cannot show. PgBouncer checks both before
+    /// it refuses to pause its own console, so the command changes nothing. It does leave an error in PgBouncer's log.
+    /// </summary>
+    public async Task ProbeAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RunAsync(["PAUSE pgbouncer"], cancellationToken);
+        }
+        catch (RouterException exception) when (exception.IsRejection)
+        {
+            throw new RouterException("the manager's account is not in its admin_users") { IsRejection = true };
+        }
+        catch (RouterException exception) when (IsIdle)
+        {
+            IsAllPaused = exception.Message == "already suspended/paused";
+        }
     }
 
     public async ValueTask DisposeAsync()

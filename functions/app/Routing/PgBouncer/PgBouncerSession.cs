@@ -11,7 +11,7 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
 
     private List<Dictionary<string, string>> _databases = [];
 
-    public bool IsPaused => _databases.Exists(database => database["paused"] == "1");
+    public bool IsPaused => console.IsAllPaused || _databases.Exists(database => database["paused"] == "1");
 
     public static async Task<IRouterSession> OpenAsync(PgBouncerAdmin admin, CancellationToken cancellationToken)
     {
@@ -40,13 +40,22 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
     {
         try
         {
-            if (!console.IsIdle)
+            var isNew = !console.IsIdle;
+            if (isNew)
             {
                 await console.LogInAsync(admin.User, admin.Password, cancellationToken);
             }
 
             var session = new PgBouncerSession(admin, console);
             await session.ReadAsync(cancellationToken);
+
+            // The rights are fixed at the login, and a probe each second would fill PgBouncer's log.
+            var isProbeDue = isNew || console.IsAllPaused || await session.AreClientsStuckAsync(cancellationToken);
+            if (isProbeDue)
+            {
+                await console.ProbeAsync(cancellationToken);
+            }
+
             return session;
         }
         catch
@@ -96,21 +105,26 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
         {
             await CloseObsoleteAsync(cancellationToken);
         }
+
+        var obstacle =
+            admin.DatabasesFile.Length > 0 ? DatabasesFile.FindObstacle(admin.DatabasesFile, admin.Databases) : null;
+        if (obstacle is not null)
+        {
+            throw new RouterException(obstacle) { IsRejection = true };
+        }
     }
 
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         foreach (var database in _databases.Where(database => database["paused"] == "1"))
         {
-            try
-            {
-                await console.RunAsync([$"RESUME \"{database["name"]}\""], cancellationToken);
-            }
-            catch (RouterException exception)
-                when (exception.Message.EndsWith("is not paused", StringComparison.Ordinal))
-            {
-                // Another manager was faster.
-            }
+            await ResumeAsync($"RESUME \"{database["name"]}\"", cancellationToken);
+        }
+
+        await console.ProbeAsync(cancellationToken);
+        if (console.IsAllPaused)
+        {
+            await ResumeAsync("RESUME", cancellationToken);
         }
     }
 
@@ -137,6 +151,26 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
         await using var other = await PgBouncerConsole.ConnectAsync(admin, cancellationToken);
         await other.LogInAsync(admin.User, admin.Password, cancellationToken);
         await other.RunAsync([$"PAUSE \"{name}\""], cancellationToken);
+    }
+
+    private async Task ResumeAsync(string command, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await console.RunAsync([command], cancellationToken);
+        }
+        catch (RouterException exception) when (exception.Message.Contains("is not paused", StringComparison.Ordinal))
+        {
+            // Another manager was faster.
+        }
+    }
+
+    private async Task<bool> AreClientsStuckAsync(CancellationToken cancellationToken)
+    {
+        var pools = IsPaused ? [] : await console.RunAsync(["SHOW POOLS"], cancellationToken);
+        return pools.Exists(pool =>
+            admin.Databases.Contains(pool["database"]) && pool["cl_waiting"] != "0" && pool["sv_active"] == "0"
+        );
     }
 
     private async Task ReadAsync(CancellationToken cancellationToken)

@@ -103,7 +103,11 @@ internal static class SwitchoverCommand
     {
         var detail = answer.Read<RecoveryDetailModel>();
         var recovery = detail.Recovery;
-        await run.ShowAsync(answer, _ => ShowSuccessor(run.Screen, recovery));
+        await run.ShowAsync(answer, _ =>
+        {
+            ShowSuccessor(run.Screen, recovery);
+            ShowFailedRouters(run.Screen, detail);
+        });
         var errors = string.Join(' ', recovery.Errors);
         if (recovery.Successor is null)
         {
@@ -118,6 +122,20 @@ internal static class SwitchoverCommand
             throw new CliException(
                 ExitCodes.Degraded,
                 string.Join(' ', ["The cluster is degraded.", .. recovery.Errors, .. left])
+            );
+        }
+    }
+
+    private static void ShowFailedRouters(Screen screen, RecoveryDetailModel detail)
+    {
+        var failures = detail
+            .Steps.Where(step => step.Step == "point-router")
+            .GroupBy(step => step.Message, (_, attempts) => attempts.Last().Error)
+            .Where(error => error.Length > 0);
+        foreach (var error in failures)
+        {
+            screen.Line(
+                SafeText.Markup($"A router has not followed, so applications may be unable to write. {error}", "yellow")
             );
         }
     }

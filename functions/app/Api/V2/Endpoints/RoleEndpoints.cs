@@ -15,6 +15,7 @@ namespace Ham4Db.Functions.Api.V2.Endpoints;
 internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, RoleChecks checks, Ham4DbOptions options)
     : IEndpointGroup
 {
+    private const string Cluster = "cluster";
     private const string MaxLag = "max-lag";
     private const int MaxMaxLag = 86_400;
 
@@ -35,8 +36,8 @@ internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Role
             .WithMetadata(LoadBalancerCheck.Mark)
             .Named(
                 "IsPrimary",
-                "200 where the instance (host:port) is that primary, else 503.",
-                new() { Answer = typeof(RoleView) }
+                "200 where the instance (host:port) is that primary, else 503. ?cluster= takes an id or alias.",
+                new() { Answer = typeof(RoleView), Query = [Cluster] }
             );
         group
             .MapMethods("/instances/{instance}/replica", Methods, IsReplicaAsync)
@@ -44,7 +45,7 @@ internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Role
             .Named(
                 "IsReplica",
                 "200 where the instance (host:port) replicates and lags by no more than ?max-lag= seconds, else 503.",
-                new() { Answer = typeof(RoleView), Query = [MaxLag] }
+                new() { Answer = typeof(RoleView), Query = [MaxLag, Cluster] }
             );
     }
 
@@ -58,7 +59,12 @@ internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Role
     private async Task IsPrimaryAsync(string instance, HttpContext context, CancellationToken cancellationToken) =>
         await AnswerAsync(
             context,
-            await checks.IsPrimaryAsync(instance, EngineSegment.Of(context), cancellationToken),
+            await checks.IsPrimaryAsync(
+                instance,
+                context.Request.Query[Cluster],
+                EngineSegment.Of(context),
+                cancellationToken
+            ),
             cancellationToken
         );
 
@@ -73,7 +79,13 @@ internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Role
         );
         await AnswerAsync(
             context,
-            await checks.IsReplicaAsync(instance, EngineSegment.Of(context), maxLag, cancellationToken),
+            await checks.IsReplicaAsync(
+                instance,
+                context.Request.Query[Cluster],
+                EngineSegment.Of(context),
+                maxLag,
+                cancellationToken
+            ),
             cancellationToken
         );
     }
