@@ -79,7 +79,14 @@ public sealed class PrepareFailover(
     }
 
     /// <summary>What forbids a plan, in words.</summary>
-    internal static string Explain(RecoveryPlan plan) => string.Join(' ', plan.Blockers.Select(b => b.Reason));
+    internal static string Explain(RecoveryPlan plan)
+    {
+        var hasNoCandidate =
+            plan.Kind == RecoveryKind.DeadPrimary
+            && plan.Blockers.Any(blocker => blocker.Code == BlockerCode.NoCandidate);
+        var verdicts = hasNoCandidate ? plan.Verdicts.Select(verdict => $"{verdict.Instance}: {verdict.Reason}") : [];
+        return string.Join(' ', plan.Blockers.Select(blocker => blocker.Reason).Concat(verdicts));
+    }
 
     /// <summary>
     /// A pre-hook may power the primary off, so it runs only after the gate has passed and under the lock. The primary
