@@ -18,7 +18,7 @@ internal sealed partial class Statement
         _answer = Read(text.Trim());
         if (SleepPattern().Match(text) is { Success: true } sleep)
         {
-            Duration = TimeSpan.FromSeconds(int.Parse(sleep.Groups[1].Value, CultureInfo.InvariantCulture));
+            Duration = TimeSpan.FromSeconds(int.Parse(sleep.Groups["seconds"].Value, CultureInfo.InvariantCulture));
         }
     }
 
@@ -306,6 +306,6 @@ internal sealed partial class Statement
     )]
     private static partial Regex ReadOnlyPattern();
 
-    [GeneratedRegex(@"WHERE SLEEP\((\d+)\)")]
+    [GeneratedRegex(@"WHERE SLEEP\((?<seconds>\d+)\)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex SleepPattern();
 }

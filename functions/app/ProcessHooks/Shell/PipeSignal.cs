@@ -21,7 +21,7 @@ internal static class PipeSignal
         try
         {
             using var process = Process.Start(
-                new ProcessStartInfo("env", [Option, "true"]) { RedirectStandardError = true }
+                new ProcessStartInfo("env", [Option, "true"]) { UseShellExecute = false, RedirectStandardError = true }
             )!;
             await process.WaitForExitAsync();
             return process.ExitCode == 0 ? ["env", Option] : [];
