@@ -59,7 +59,7 @@ public sealed class HangCheck(
                 source.NextHangCheck is null
                 && cluster.Topology.IsPrimary(source.Key)
                 && first.Count == connected.Count
-                && AreHeartbeatsQuicker(connected, first);
+                && AreHeartbeatsQuicker(connected, first, tolerated - time.GetSteadyNow());
             var end = byHeartbeats
                 ? Later(tolerated, time.GetSteadyNow() + first.Max(p => p.HeartbeatPeriod!.Value) + Overdue)
                 : tolerated - ReconnectTime;
@@ -175,14 +175,25 @@ public sealed class HangCheck(
     private static bool SaysFarewell(InstanceSnapshot replica) =>
         replica is { Flavor: ServerFlavor.MariaDb, SemiSync.ReplicaActive: true };
 
-    // A failover has to wait for the farewell anyway.
     private static bool AreHeartbeatsQuicker(
         List<InstanceProbeState> connected,
-        IReadOnlyList<ReceiverProgress> heard
-    ) =>
-        heard.Count > 0
-        && heard.All(p => p.HeartbeatPeriod <= LongestHeartbeatPeriod)
-        && !connected.Exists(r => SaysFarewell(r.Member.Snapshot));
+        IReadOnlyList<ReceiverProgress> heard,
+        TimeSpan toleranceLeft
+    )
+    {
+        // A failover has to wait for the farewell anyway.
+        if (heard.Count == 0 || connected.Exists(r => SaysFarewell(r.Member.Snapshot)))
+        {
+            return false;
+        }
+
+        // An asynchronous MariaDB replica reconnects quickly, so a heartbeat is not awaited beyond the tolerance.
+        var reconnectsQuickly = connected.TrueForAll(r => r.Member.Snapshot.Flavor == ServerFlavor.MariaDb);
+        return heard.All(p =>
+            p.HeartbeatPeriod <= LongestHeartbeatPeriod
+            && (!reconnectsQuickly || p.HeartbeatPeriod + Overdue <= toleranceLeft)
+        );
+    }
 
     private static DateTimeOffset Later(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;
 

@@ -149,6 +149,7 @@ public sealed class ProxySqlPublisherTests
         Assert.Equal(
             [
                 "INSERT OR IGNORE INTO mysql_servers (hostgroup_id, hostname, port, comment) VALUES (1, 'p', 3306, 'ham4db')",
+                "UPDATE mysql_servers SET status = 'ONLINE' WHERE hostgroup_id = 1 AND hostname = 'p' AND port = 3306",
                 "DELETE FROM mysql_servers WHERE hostgroup_id = 1 AND hostname = 'o''; DROP TABLE x;--' AND port = 3306",
                 "INSERT OR IGNORE INTO mysql_servers (hostgroup_id, hostname, port, comment) VALUES (2, 'o''; DROP TABLE x;--', 3306, 'ham4db')",
                 "DELETE FROM mysql_servers WHERE hostgroup_id = 2 AND hostname = 'p' AND port = 3306",
@@ -254,6 +255,22 @@ public sealed class ProxySqlPublisherTests
         var route = (await host.Store.Routes.ListAsync(ApiHost.Cancellation))[0];
         await host.Service<RouteDecisions>().ObserveAsync(route.ClusterId, keys[1], route.Epoch, ApiHost.Cancellation);
         await UntilAsync(() => proxy.Runtime == "10:127.0.0.2 20:127.0.0.2 20:127.0.0.3-off");
+    }
+
+    [Theory, InlineData("OFFLINE_HARD"), InlineData("OFFLINE_SOFT")]
+    public async Task A_primary_that_is_parked_in_the_writer_hostgroup_goes_online(string status)
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        proxy.Add(10, "127.0.0.1");
+        proxy.Add(10, "127.0.0.2");
+        proxy.Answer($"UPDATE mysql_servers SET status = '{status}' WHERE hostname = '127.0.0.1'");
+        proxy.Answer("LOAD MYSQL SERVERS TO RUNTIME");
+        await using var host = await HostAsync(proxy.Key);
+        await AddAsync(host);
+
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+
+        Assert.Equal("10:127.0.0.1 20:127.0.0.2 20:127.0.0.3", proxy.Runtime);
     }
 
     private static InstanceKey Key(string host) => new(DatabaseEngine.MySql, host, 3306);

@@ -47,6 +47,17 @@ internal static class ProxySqlPlan
                 )
             );
         }
+
+        // A successor may be parked offline in the writer hostgroup. An OFFLINE_HARD row is not among the present ones.
+        var isParked =
+            present.Any(server => server.Is(writer, primary) && server.IsOffline)
+            && present.Count(server => server.Hostgroup == writer) > 1;
+        if (isParked || !Has(writer, primary))
+        {
+            var row = Row(new ProxySqlServer(writer, primary.Host, primary.Port));
+            statements.Add($"UPDATE mysql_servers SET status = 'ONLINE' WHERE {row}");
+        }
+
         statements.AddRange(
             present
                 .Where(server =>
