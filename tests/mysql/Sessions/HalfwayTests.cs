@@ -119,10 +119,12 @@ public sealed class HalfwayTests
         await lab.Primary.ExecuteAsync($"GRANT SYSTEM_USER ON *.* TO '{lab.Topology.ManagerUser}'@'%'", Token);
         await using var source = await DieHalfwayAsync(lab, lab.Replica, lab.OtherReplica);
         await using var promoted = await lab.SessionAsync(lab.OtherReplica);
+        Assert.True(await promoted.WaitForRelayLogAppliedAsync(Quick, Token));
         await promoted.ResetReplicationAsync(Token);
         await promoted.SetReadOnlyAsync(readOnly: false, Token);
         var how = new RepointOptions { Position = (await promoted.ProbeAsync(Token)).BinlogPosition };
         await using var follower = await lab.SessionAsync(lab.Replica);
+        Assert.True(await follower.WaitForRelayLogAppliedAsync(Quick, Token));
 
         var watch = Stopwatch.StartNew();
         await follower.StopReplicationAsync(Token);
