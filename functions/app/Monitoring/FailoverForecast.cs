@@ -61,7 +61,12 @@ public sealed class FailoverForecast(
 
     private RecoveryPlan Plan(ClusterTopology topology, InstanceKey primary)
     {
-        if (topology.Members.Count >= LargeCluster && _planned is { } last && last.Primary == primary && time.GetElapsedTime(last.At) < last.Took * Share)
+        if (
+            topology.Members.Count >= LargeCluster
+            && _planned is { } last
+            && last.Primary == primary
+            && time.GetElapsedTime(last.At) < last.Took * Share
+        )
         {
             return last.Plan;
         }
