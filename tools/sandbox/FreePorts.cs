@@ -12,17 +12,35 @@ public static class FreePorts
     private const int First = 20_000;
     private const int End = 32_000;
 
+    private const int Remembered = 2_000;
+
+    // A caller may choose several ports before it listens on any.
+    private static readonly Queue<int> Recent = [];
+
     /// <summary>One that nobody listens on now.</summary>
     /// <param name="inARow">How many are free from it on.</param>
     public static int Choose(int inARow = 1)
     {
-        while (true)
+        lock (Recent)
         {
-            var port = Random.Shared.Next(First, End);
-            if (Enumerable.Range(port, inARow).All(IsFree))
+            while (true)
             {
-                return port;
+                var ports = Enumerable.Range(Random.Shared.Next(First, End), inARow).ToList();
+                if (ports.TrueForAll(port => !Recent.Contains(port) && IsFree(port)))
+                {
+                    ports.ForEach(Remember);
+                    return ports[0];
+                }
             }
+        }
+    }
+
+    private static void Remember(int port)
+    {
+        Recent.Enqueue(port);
+        if (Recent.Count > Remembered)
+        {
+            Recent.Dequeue();
         }
     }
 

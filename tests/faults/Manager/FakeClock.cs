@@ -23,6 +23,13 @@ internal sealed class FakeClock
             "FAKETIME_FORCE_MONOTONIC_FIX=0",
         ];
 
+    /// <summary>Removes what the library leaves after SIGKILL, which would stop a later process with the same id.</summary>
+    public static void CleanUpAfter(int processId)
+    {
+        File.Delete($"/dev/shm/faketime_shm_{processId}");
+        File.Delete($"/dev/shm/sem.faketime_sem_{processId}");
+    }
+
     public void Step(int seconds)
     {
         _offsetSeconds += seconds;

@@ -102,6 +102,11 @@ internal sealed class ServiceProcess : IAsyncDisposable
         }
         _process.Kill();
         _process.WaitForExit();
+        if (Clock is not null)
+        {
+            FakeClock.CleanUpAfter(_process.Id);
+        }
+
         _process.Dispose();
         _process = null;
     }

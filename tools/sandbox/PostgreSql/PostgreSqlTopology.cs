@@ -9,10 +9,14 @@ namespace Ham4Db.Topologies.PostgreSql;
 public sealed class PostgreSqlTopology : IAsyncDisposable
 {
     // Whoever started a server (an agent, a program of the stand-in): its data folder is its working directory.
+    // A killed server leaves the shared memory segment that its lock file names, and a machine has only 4,096 of them.
     internal const string KillServers = """
         for f in "$1"/*/data/postmaster.pid; do
           p=$(head -n 1 "$f" 2>/dev/null) || continue
           case $(readlink "/proc/$p/cwd") in "$1"/*) kill -9 "$p" $(cat "/proc/$p/task/$p/children");; esac
+          sed -n 7p "$f" | {
+            read -r key id && grep -q "^ *$key  *$id " /proc/sysvipc/shm && ipcrm -m "$id"
+          }
         done 2>/dev/null
         """;
 
