@@ -17,4 +17,11 @@ internal static partial class RoutingLog
 
     [LoggerMessage(1554, LogLevel.Debug, "An agent check was not answered")]
     public static partial void NotAnswered(ILogger logger, Exception exception);
+
+    [LoggerMessage(
+        1555,
+        LogLevel.Warning,
+        "A load balancer check for a member of {ClusterId} names the unknown cluster '{Name}'; the name is ignored"
+    )]
+    public static partial void UnknownCluster(ILogger logger, string clusterId, string name);
 }

@@ -57,6 +57,11 @@ public sealed class RouterProgram : IAsyncDisposable
     )
     {
         var program = await FindProgramAsync(IsPgBouncer ? "PgBouncer" : "HAProxy", progress, cancellationToken);
+        if (IsPgBouncer)
+        {
+            _values["application-secret"] = await ReadSecretAsync(servers[0], cancellationToken);
+        }
+
         string[] arguments = IsPgBouncer ? [WritePgBouncer(servers)] : ["-db", "-f", WriteHAProxy(servers)];
 
         // PgBouncer refuses to run as root, and a change of user clears the parent-death signal.
@@ -130,6 +135,14 @@ public sealed class RouterProgram : IAsyncDisposable
             _process.Dispose();
             _process = null;
         }
+    }
+
+    private static async Task<string> ReadSecretAsync(IDatabaseServer server, CancellationToken cancellationToken)
+    {
+        await using var connection = await server.ConnectAsync(cancellationToken);
+        await using var command = connection.CreateCommand();
+        command.CommandText = "SELECT rolpassword FROM pg_authid WHERE rolname = 'application'";
+        return (string)(await command.ExecuteScalarAsync(cancellationToken))!;
     }
 
     private string WriteHAProxy(IReadOnlyList<IDatabaseServer> servers)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Monitoring;
@@ -10,8 +11,16 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Api.Services;
 
 /// <summary>Answers the checks of load balancers, over HTTP and as HAProxy's agent.</summary>
-internal sealed class RoleChecks(FleetLookup lookup, FleetReader reader, FleetStore store, ProbeRequests probes)
+internal sealed class RoleChecks(
+    FleetLookup lookup,
+    FleetReader reader,
+    FleetStore store,
+    ProbeRequests probes,
+    ILogger<RoleChecks> logger
+)
 {
+    private readonly ConcurrentDictionary<string, bool> _warnedClusters = new(StringComparer.Ordinal);
+
     public async Task<RoleCheck> FindPrimaryAsync(ClusterView view, CancellationToken cancellationToken)
     {
         var areWritesStopped = false;
@@ -102,7 +111,11 @@ internal sealed class RoleChecks(FleetLookup lookup, FleetReader reader, FleetSt
 
         var clusters = await reader.ListAsync(engine: null, cancellationToken);
         var named = clusters.Where(cluster => cluster.ClusterId == name || cluster.Alias == name).ToList();
-        if (named.Count > 1)
+        if (named.Count == 0)
+        {
+            WarnOnce(id, name);
+        }
+        else if (named.Count > 1)
         {
             // A detached replica can inherit the alias with its data. The first cluster keeps it, as in the keys.
             var (key, _) = await store.PrimaryEndpoints.FindAsync(
@@ -114,5 +127,14 @@ internal sealed class RoleChecks(FleetLookup lookup, FleetReader reader, FleetSt
         }
 
         return named.Count > 0 && !named.Exists(cluster => cluster.ClusterId == id);
+    }
+
+    private void WarnOnce(string clusterId, string name)
+    {
+        var isFirst = _warnedClusters.TryAdd(clusterId, true);
+        if (isFirst)
+        {
+            RoutingLog.UnknownCluster(logger, clusterId, VisibleText.Of(name));
+        }
     }
 }
