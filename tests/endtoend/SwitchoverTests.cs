@@ -57,6 +57,23 @@ public sealed class SwitchoverTests
     }
 
     [Fact]
+    public async Task A_backup_that_starts_on_the_candidate_after_the_preflight_leaves_the_primary_serving()
+    {
+        await using var fleet = await StartAsync(ServerFlavor.MariaDb, semiSync: false);
+        await using var backup = await fleet.Server(1).OpenAsync(Cancelled);
+        await using var application = await ConnectAsync(fleet.Server(0));
+        await RunAsync(application, $"BEGIN; {Insert}");
+
+        var switching = fleet.TakeOverAsync(1);
+        await fleet.WaitForAsync("the switchover is planned", async () => (await fleet.StateAsync()).Demoted.Count > 0);
+        await RunAsync(backup, "FLUSH TABLES WITH READ LOCK");
+        await RunAsync(application, "ROLLBACK");
+
+        Assert.Matches("global read lock.*Writes were not stopped", Assert.Single((await switching).Errors));
+        await RunAsync(application, Insert);
+    }
+
+    [Fact]
     public async Task An_old_primary_without_the_replica_plugin_is_no_acknowledger()
     {
         await using var fleet = await StartAsync(ServerFlavor.MySql);

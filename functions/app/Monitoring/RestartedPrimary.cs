@@ -66,7 +66,7 @@ public static class RestartedPrimary
     }
 
     /// <summary>Asks the replicas how far they have read, which needs no memory of the time before the restart.</summary>
-    /// <returns>A position that the primary's binary log lacks; empty for none; null if the primary does not tell.</returns>
+    /// <returns>A position that the primary's binary log lacks; empty for none; null if a server does not tell.</returns>
     public static async Task<string?> FindLostPositionAsync(
         IDatabaseEngine engine,
         InstanceSnapshot before,
@@ -81,34 +81,42 @@ public static class RestartedPrimary
         }
 
         var positions = await Task.WhenAll(
-            replicas.Select(replica => ReadPositionAsync(engine, replica.Snapshot, cancellationToken))
+            replicas.Select(replica => ReadPositionAsync(engine, replica, cancellationToken))
         );
 
         // A replica that was stopped long ago may have a position from before the logs were reset.
         var recent = positions
+            .OfType<BinlogCoordinates>()
             .Where(position => !position.IsEmpty && position.FileNumber - before.BinlogPosition.FileNumber is 0 or 1)
             .ToList();
+        var nothingFound = positions.Contains(null) ? null : "";
         if (recent.Count == 0)
         {
-            return "";
+            return nothingFound;
         }
 
         return await BinlogComparison.FindMissingAsync(engine, now.Key, recent, cancellationToken) switch
         {
             null => null,
-            [] => "",
+            [] => nothingFound,
             var missing => missing.Max().ToString(),
         };
     }
 
-    private static async Task<BinlogCoordinates> ReadPositionAsync(
+    /// <returns>Null if a replica that is not known to be down did not answer, so that it is asked again.</returns>
+    private static async Task<BinlogCoordinates?> ReadPositionAsync(
         IDatabaseEngine engine,
-        InstanceSnapshot replica,
+        ClusterMember replica,
         CancellationToken cancellationToken
     )
     {
         var outcome = await engine.ProbeAsync(replica.Key, Timeout, cancellationToken);
-        if (outcome.Snapshot?.Replication is not { } status || status.Source != replica.Replication?.Source)
+        if (!outcome.Succeeded && replica.IsLastCheckValid)
+        {
+            return null;
+        }
+
+        if (outcome.Snapshot?.Replication is not { } status || status.Source != replica.Snapshot.Replication?.Source)
         {
             return BinlogCoordinates.None;
         }

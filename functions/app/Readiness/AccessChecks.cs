@@ -63,22 +63,23 @@ public sealed class AccessChecks(EngineRegistry engines)
         }
     }
 
-    /// <summary>Describes a lock that blocks every commit on a server; null if none was found.</summary>
-    public async Task<string?> FindCommitLockAsync(InstanceKey key, CancellationToken cancellationToken)
+    /// <summary>Looks for a lock that blocks every commit on a server.</summary>
+    /// <returns>A failure for a lock, a warning if the server did not tell, or null if there is no lock.</returns>
+    public async Task<CheckLine?> CheckCommitLockAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         try
         {
             var isLocked =
                 engines.For(key).Access is { } access
                 && await access.IsCommitLockedAsync(key, Timeout, cancellationToken);
-            return isLocked
-                ? $"A client of {key} blocks every commit with a global read lock, as a backup does. Wait for it, or kill it."
-                : null;
+            var held =
+                $"A client of {key} blocks every commit with a global read lock, as a backup does. Wait for it, or kill it.";
+            return isLocked ? new(CheckTopic.Transactions, CheckStatus.Fail, held, "", key) : null;
         }
-        catch (InstanceUnreachableException)
+        catch (InstanceUnreachableException exception)
         {
-            // The check of the privileges reports a server that accepts no connection.
-            return null;
+            var unknown = $"The locks on {key} are unknown: {exception.Message}.";
+            return new(CheckTopic.Transactions, CheckStatus.Warn, unknown, "", key);
         }
     }
 

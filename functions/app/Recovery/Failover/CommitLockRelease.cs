@@ -1,3 +1,4 @@
+using Ham4Db.Core.Health;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -10,8 +11,8 @@ public sealed class CommitLockRelease(AccessChecks access, FencedSessionFactory 
     /// <summary>Runs after the promotion. The verification reports a lock that remains.</summary>
     public async Task RunAsync(FencingToken ticket, InstanceKey primary, CancellationToken cancellationToken)
     {
-        var held = await access.FindCommitLockAsync(primary, cancellationToken);
-        if (held is null)
+        var held = await access.CheckCommitLockAsync(primary, cancellationToken);
+        if (held is not { Status: CheckStatus.Fail })
         {
             return;
         }

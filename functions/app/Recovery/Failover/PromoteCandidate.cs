@@ -123,7 +123,12 @@ public sealed class PromoteCandidate(
         }
         else
         {
+            // A ping starts the watch that tells a restart of the new primary from a kill.
+            var watching = engines
+                .For(candidate.Key)
+                .PingAsync(candidate.Key, FailoverTimeouts.Probe, cancellationToken);
             await claim.TakenAsync();
+            await watching;
             await GetReadyAsync(input, candidate, claim, wasBegun, cancellationToken);
             var returned = await CheckOldPrimaryAsync(input, wasBegun, cancellationToken);
             xid = await CheckReplayAsync(input, candidate, returned, cancellationToken);

@@ -2,12 +2,18 @@ using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Recovery.Failover;
 
 namespace Ham4Db.Functions.Recovery.Takeover;
 
 /// <summary>Everything that a switchover can wait for while clients still write. None of it uses the budget.</summary>
-public sealed class SwitchoverCatchUp(EngineRegistry engines, Ham4DbOptions options, TimeProvider time)
+public sealed class SwitchoverCatchUp(
+    EngineRegistry engines,
+    AccessChecks access,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     // InnoDB refreshes its list of transactions only if nobody has read it for 100 ms.
     private static readonly TimeSpan ActivityPause = TimeSpan.FromMilliseconds(120);
@@ -46,7 +52,13 @@ public sealed class SwitchoverCatchUp(EngineRegistry engines, Ham4DbOptions opti
             await switchover.Siblings.MoveAheadAsync(() => CatchUpAsync(switchover, old, cancellationToken));
         }
 
-        // A long write may have begun since the preflight, which a webhook's approval can precede by minutes.
+        // A backup or a long write may have begun since the preflight: a webhook's approval can take minutes.
+        var locked = await access.CheckCommitLockAsync(switchover.Candidate.Key, cancellationToken);
+        if (locked is not null)
+        {
+            throw new InstanceOperationException($"{locked.Description} Writes were not stopped.");
+        }
+
         var activity = await old.ReadActivityAsync(cancellationToken);
         var lines = activity is null ? [] : ActivityRules.OfPrimary(old.Key, activity, switchover.Budget);
         if (lines.FirstOrDefault(line => line.Status == CheckStatus.Fail) is { } harm)

@@ -217,9 +217,9 @@ public sealed class SwitchoverPreflight(
             lines.Add(privileges);
         }
 
-        if (await access.FindCommitLockAsync(candidate, cancellationToken) is { } locked)
+        if (await access.CheckCommitLockAsync(candidate, cancellationToken) is { } locked)
         {
-            lines.Add(new(CheckTopic.Transactions, CheckStatus.Fail, locked, "", candidate));
+            lines.Add(locked);
         }
 
         if (CommitCheck.FindBarrier(topology.Members[candidate].Snapshot) is { } barrier)

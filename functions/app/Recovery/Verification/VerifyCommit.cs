@@ -36,10 +36,11 @@ public sealed class VerifyCommit(
         var startedAt = time.GetUtcNow();
         var desired = (await store.States.GetAsync(plan.ClusterId, cancellationToken)).Desired.Durability;
         var connecting = access.CheckPrivilegesAsync(primary, cancellationToken);
-        var locking = access.FindCommitLockAsync(primary, cancellationToken);
+        var locking = access.CheckCommitLockAsync(primary, cancellationToken);
         var commits = await WaitForCommitsAsync(primary, plan, desired, cancellationToken);
         var connection = await connecting is { Topic: CheckTopic.Connection } refused ? refused.Description : null;
-        List<string> missing = [.. new[] { connection, commits, await locking }.OfType<string>()];
+        var locked = (await locking)?.Description;
+        List<string> missing = [.. new[] { connection ?? locked, commits }.OfType<string>()];
 
         var message = $"Verify that {primary} accepts a new connection and would acknowledge a commit.";
         await timeline.RecordAsync(input.Ticket, Step, primary, message, string.Join(' ', missing), startedAt);
