@@ -52,6 +52,30 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
         );
     }
 
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<DiskUsage>> ReadDisksAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        if (directory.Find(key) is not { } agent)
+        {
+            return [];
+        }
+        // A server whose disk is full may not answer.
+        var instance = await client.DescribeAsync(
+            agent,
+            patience: TimeSpan.FromSeconds(1),
+            LookTime,
+            cancellationToken
+        );
+        return
+        [
+            .. instance.Disks.Select(disk => new DiskUsage(
+                AgentFailures.Clean(disk.Path),
+                disk.TotalBytes,
+                disk.FreeBytes
+            )),
+        ];
+    }
+
     private ActRequest RequestFor(InstanceCommand command, ControlOrder order)
     {
         var role = order.Role switch

@@ -51,6 +51,9 @@ public sealed class DatabaseServer : IDatabaseServer
     /// <summary>The process is there; it may be hung.</summary>
     public bool IsRunning => _process is { HasExited: false };
 
+    /// <summary>Holds its configuration, its logs and the directory <c>data</c>.</summary>
+    public string Folder => _folder;
+
     public string ErrorLogPath => Path.Combine(_folder, "error.log");
 
     /// <summary>Unix socket that root logs in at without a password.</summary>

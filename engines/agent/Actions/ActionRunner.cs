@@ -86,7 +86,7 @@ internal sealed class ActionRunner(
     }
 
     private Refusal? CheckEngine(ActRequest request) =>
-        request.Action is Action.Fence or Action.Unfence ? null : database.Check(request);
+        database.CanFence && request.Action is Action.Fence or Action.Unfence ? null : database.Check(request);
 
     private Refusal? CheckState(ActRequest request)
     {

@@ -47,10 +47,26 @@ internal static class AgentOptionsCheck
         {
             errors.Add("Database:ManagerUser and Database:ReplicationUser are needed for PostgreSQL.");
         }
+        if (options.Database.Engine == Engine.Mysql)
+        {
+            CheckMySql(options, errors);
+        }
         CheckAdvertised(options, errors);
         CheckAccess(options.Access, listen, errors);
         CheckOriginal(options.Original, options.Port, errors);
         CheckFencing(options, errors);
+    }
+
+    private static void CheckMySql(AgentOptions options, List<string> errors)
+    {
+        if (options.Database.MySql is { StartCommand: [] } or { StopCommand: [] })
+        {
+            errors.Add("Database:StartCommand and Database:StopCommand must each name a program.");
+        }
+        if (options.Fencing.Enabled || options.Original.Port != 0)
+        {
+            errors.Add("Fencing:Enabled and Original:Port are not supported for MySQL and MariaDB.");
+        }
     }
 
     private static void CheckAdvertised(AgentOptions options, List<string> errors)

@@ -74,16 +74,19 @@ internal static class AgentOptionsReader
             "Database:Engine",
             Engine.Opengauss,
             ("opengauss", Engine.Opengauss),
-            ("postgresql", Engine.Postgresql)
+            ("postgresql", Engine.Postgresql),
+            ("mysql", Engine.Mysql),
+            ("mariadb", Engine.Mysql)
         );
         return new()
         {
             Engine = engine,
+            MySql = engine == Engine.Mysql ? ReadMySql(reader) : preset.MySql,
             DataFolder = reader
                 .Text("Database:DataFolder", Environment.GetEnvironmentVariable("PGDATA") ?? "")
                 .TrimEnd('/'),
             BinFolder = reader.Text("Database:BinFolder"),
-            Port = reader.Number("Database:Port", 5432, 1, 65535),
+            Port = reader.Number("Database:Port", engine == Engine.Mysql ? 3306 : 5432, 1, 65535),
             SocketFolder = reader.Text("Database:SocketFolder"),
             ManagerUser = reader.Text("Database:ManagerUser"),
             ReplicationUser = reader.Text("Database:ReplicationUser"),
@@ -101,6 +104,22 @@ internal static class AgentOptionsReader
             QueryTimeout = reader.Seconds("Database:QueryTimeoutSeconds", preset.QueryTimeout, 0.1, 60),
             ActionTimeout = reader.Seconds("Database:ActionTimeoutSeconds", preset.ActionTimeout, 1, 3600),
             BuildTimeout = reader.Seconds("Database:BuildTimeoutSeconds", preset.BuildTimeout, 1, 30 * 86400),
+        };
+    }
+
+    private static MySqlOptions ReadMySql(SettingReader reader)
+    {
+        var isMariaDb = reader.Text("Database:Engine").Equals("mariadb", StringComparison.OrdinalIgnoreCase);
+        var service = reader.Text("Database:Service", isMariaDb ? "mariadb" : "mysql");
+        var passwordFile = reader.Text("Database:PasswordFile");
+        return new()
+        {
+            IsMariaDb = isMariaDb,
+            Socket = reader.Text("Database:Socket", new MySqlOptions().Socket),
+            Password = passwordFile.Length > 0 ? FirstLine("Database:PasswordFile", passwordFile, reader.Errors) : "",
+            StartCommand = reader.List("Database:StartCommand", ["systemctl", "--no-ask-password", "start", service]),
+            StopCommand = reader.List("Database:StopCommand", ["systemctl", "--no-ask-password", "stop", service]),
+            RestartCommand = reader.List("Database:RestartCommand", []),
         };
     }
 

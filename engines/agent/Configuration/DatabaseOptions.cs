@@ -45,4 +45,6 @@ internal sealed record DatabaseOptions
     public TimeSpan ActionTimeout { get; init; } = TimeSpan.FromSeconds(90);
 
     public TimeSpan BuildTimeout { get; init; } = TimeSpan.FromHours(24);
+
+    public MySqlOptions MySql { get; init; } = new();
 }

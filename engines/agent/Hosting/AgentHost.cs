@@ -7,6 +7,7 @@ using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Fencing;
 using Ham4Db.OpenGaussAgent.Http;
 using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
 using Ham4Db.OpenGaussAgent.OpenGauss;
 using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
@@ -53,15 +54,18 @@ internal static class AgentHost
             .AddSingleton<AccessGate>()
             .AddSingleton<HttpAnswers>()
             .AddHostedService<FenceGuard>()
-            .AddHostedService<Heartbeat>()
-            .AddHostedService<LoginCheck>();
-        if (options.Database.Engine == Engine.Postgresql)
+            .AddHostedService<Heartbeat>();
+        if (options.Database.Engine == Engine.Mysql)
         {
-            builder.Services.AddSingleton<IDatabase, PostgreSqlDatabase>();
+            builder.Services.AddSingleton<MySqlServer>().AddSingleton<IDatabase, MySqlDatabase>();
+        }
+        else if (options.Database.Engine == Engine.Postgresql)
+        {
+            builder.Services.AddSingleton<IDatabase, PostgreSqlDatabase>().AddHostedService<LoginCheck>();
         }
         else
         {
-            builder.Services.AddSingleton<IDatabase, OpenGaussDatabase>();
+            builder.Services.AddSingleton<IDatabase, OpenGaussDatabase>().AddHostedService<LoginCheck>();
         }
         builder.Services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = LongestMessage);
         builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, options));

@@ -27,6 +27,7 @@ internal sealed class InstanceDescriber(AgentOptions options, IDatabase database
             ? await database.DescribeAsync(members: true, cancellationToken)
             : await ShareAsync(TimeSpan.FromMilliseconds(request.PatienceMs), cancellationToken);
         instance.NextStart = request.CheckStart ? await database.CheckStartAsync(request, cancellationToken) : null;
+        instance.Disks.AddRange(DiskSpace.Measure(options.Database.DataFolder, database.LogFolders));
         var state = desk.State;
         instance.Epoch = state.Epoch;
         instance.CanDemote = database.CanDemote;
@@ -60,7 +61,7 @@ internal sealed class InstanceDescriber(AgentOptions options, IDatabase database
         {
             var instance = InstanceDescription.Begin(
                 options,
-                Postmaster.Read(options.Database.DataFolder),
+                Postmaster.Read(options.Database),
                 options.Database.Engine,
                 time
             );

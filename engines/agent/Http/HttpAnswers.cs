@@ -76,6 +76,15 @@ internal sealed class HttpAnswers(AgentOptions options, InstanceDescriber descri
             "Seconds since the last contact with a manager.",
             contacts.SinceServer.TotalSeconds
         );
+        if (instance.Disks.Count > 0)
+        {
+            Gauge(
+                text,
+                "disk_free_bytes",
+                "Least free space among the data and log file systems.",
+                instance.Disks.Min(disk => disk.FreeBytes)
+            );
+        }
         return text.ToString();
     }
 

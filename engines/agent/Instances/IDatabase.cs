@@ -8,6 +8,12 @@ internal interface IDatabase
     /// <summary>Whether the data directory can be marked so that the server starts only as a standby.</summary>
     bool CanDemote => false;
 
+    /// <summary>Whether the agent can keep the server from running as a primary.</summary>
+    bool CanFence => true;
+
+    /// <summary>The directories of the transaction logs, absolute or relative to the data directory.</summary>
+    IReadOnlyList<string> LogFolders => ["pg_wal", "pg_xlog"];
+
     /// <summary>What can be known of it now; never throws for a database that is down or hung.</summary>
     Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken);
 

@@ -1,5 +1,7 @@
 using System.Globalization;
 using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.MySql;
 using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.OpenGaussAgent.Instances;
@@ -13,6 +15,12 @@ internal sealed record Postmaster(DatabaseProcess Process, long? StartedUnixSeco
 {
     /// <summary>Whether PostgreSQL reports that it accepts connections.</summary>
     public bool IsReady { get; init; }
+
+    /// <summary>The server process of any engine.</summary>
+    public static Postmaster Read(DatabaseOptions options) =>
+        options.Engine == Engine.Mysql
+            ? new(DataLock.FindHolder(options.DataFolder), null, null, null)
+            : Read(options.DataFolder);
 
     public static Postmaster Read(string dataFolder)
     {

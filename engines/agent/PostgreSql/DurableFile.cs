@@ -49,6 +49,14 @@ internal static partial class DurableFile
         RandomAccess.FlushToDisk(directory);
     }
 
+    /// <summary>The device of the file system that holds an absolute path; zeros if it cannot be read.</summary>
+    public static (uint Major, uint Minor) DeviceOf(string path)
+    {
+        var status = new uint[64];
+        _ = ReadStatus(directory: 0, path, flags: 0, mask: 0, status);
+        return (status[34], status[35]);
+    }
+
     // The server could not read a private file of root. Unlike stat, statx has one layout on all architectures.
     private static void GiveToOwnerOf(string folder, SafeFileHandle file)
     {

@@ -109,7 +109,7 @@ internal sealed class Heartbeat(
 
     private RegistrationBody Body() =>
         new(
-            options.Database.Engine == Engine.Opengauss ? "opengauss" : "postgresql",
+            options.Database.Engine.ToString().ToLowerInvariant(),
             options.AdvertisedAddress,
             options.Database.Port,
             ports.Grpc,

@@ -53,8 +53,8 @@ public static class EngineOperations
     /// <summary>Why an operation cannot be asked of an instance's engine, as a sentence; null when it can.</summary>
     public static string? WhyNot(string kind, InstanceKey key) =>
         key.Engine == DatabaseEngine.MySql
-            ? ByAgent.Contains(kind)
-                ? $"{kind} is done by an agent beside an openGauss or PostgreSQL server, and {key} is a MySQL or MariaDB server, which has none: use the service manager of its host."
+            ? kind is "build" or "switchover"
+                ? $"{kind} is not an operation on MySQL and MariaDB servers such as {key}."
                 : null
             : Of(key.Engine).Contains(kind)
                 ? null

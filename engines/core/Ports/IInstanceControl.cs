@@ -14,4 +14,7 @@ public interface IInstanceControl
     /// <param name="order">On whose behalf, and how.</param>
     /// <param name="cancellationToken">Gives up; what was begun goes on.</param>
     Task RunAsync(InstanceKey key, InstanceCommand command, ControlOrder order, CancellationToken cancellationToken);
+
+    /// <summary>The file systems of an instance's data and logs; empty if it has no agent that reports them.</summary>
+    Task<IReadOnlyList<DiskUsage>> ReadDisksAsync(InstanceKey key, CancellationToken cancellationToken);
 }

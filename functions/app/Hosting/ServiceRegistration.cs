@@ -61,7 +61,18 @@ public static class ServiceRegistration
                     provider.GetRequiredService<ClusterChannels>().ChooseAsync(key, channels, cancellationToken),
             }
         );
-        services.AddSingleton<IDatabaseEngine, MySqlEngine>();
+        services.AddSingleton<IDatabaseEngine>(provider => new MySqlEngine(
+            provider.GetRequiredService<MySqlEngineOptions>(),
+            provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<ILogger<MySqlEngine>>()
+        )
+        {
+            Control = new AgentControl(
+                OpenGaussAgent.Protocol.Engine.Mysql,
+                provider.GetRequiredService<AgentClient>(),
+                provider.GetRequiredService<IAgentDirectory>()
+            ),
+        });
         services.AddSingleton(provider =>
             PostgreSqlEngineSettings.From(options, provider.GetRequiredService<AllowList>())
         );

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Operations;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Failover;
@@ -11,6 +12,7 @@ public sealed class OperationPlanning(
     TopologyReader reader,
     OperationPrechecks facts,
     FleetStore store,
+    AgentDirectory agents,
     Ham4DbOptions options
 )
 {
@@ -27,12 +29,19 @@ public sealed class OperationPlanning(
             request,
             await facts.AddAsync(policy, topology, request, cancellationToken)
         );
-        return ObserveOnly.Explain(options, topology) is { } reason
-            ? plan with
-            {
-                Refusals = [reason, .. plan.Refusals],
-                Steps = [],
-            }
-            : plan;
+        var reason = ObserveOnly.Explain(options, topology) ?? await FindMissingAgentAsync(plan, cancellationToken);
+        return reason is not null ? plan with { Refusals = [reason, .. plan.Refusals], Steps = [] } : plan;
+    }
+
+    private async Task<string?> FindMissingAgentAsync(OperationPlan plan, CancellationToken cancellationToken)
+    {
+        if (plan.Steps is not [{ Action: StepAction.Control, Target: { Engine: DatabaseEngine.MySql } key }])
+        {
+            return null;
+        }
+        await agents.RefreshAsync(cancellationToken);
+        return agents.Find(key) is null
+            ? $"No agent is registered for {key}. Start ham4db-agent there, or use the service manager of its host."
+            : null;
     }
 }

@@ -46,15 +46,15 @@ public class ControlOperationTests
         Assert.Contains(expected, Text(DatabaseEngine.PostgreSql, operation, dead), StringComparison.Ordinal);
 
     [Fact]
-    public void MySql_has_no_agent_that_could() =>
+    public void MySql_has_no_build() =>
         Assert.Contains(
-            "use the service manager of its host",
+            "is not an operation on MySQL",
             OperationPlanner
                 .Plan(
                     TestFleet.Oracle().Topology,
                     new OperationRequest
                     {
-                        Kind = "stop",
+                        Kind = "build",
                         ClusterId = "c1",
                         Instance = TestFleet.Key(3),
                     },

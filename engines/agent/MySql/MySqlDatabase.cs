@@ -1,0 +1,79 @@
+using Grpc.Core;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Protocol;
+using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+
+namespace Ham4Db.OpenGaussAgent.MySql;
+
+/// <summary>A MySQL or MariaDB server. The manager handles its replication over SQL, so the agent does only what needs the host.</summary>
+internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, TimeProvider time) : IDatabase
+{
+    public bool CanFence => false;
+
+    public IReadOnlyList<string> LogFolders { get; private set; } = [];
+
+    public async Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        var instance = InstanceDescription.Begin(options, Postmaster.Read(options.Database), Engine.Mysql, time);
+        instance.Manager = ClusterManager.ManagerNone;
+        instance.State = instance.Process.Alive ? State.Unknown : State.Down;
+        try
+        {
+            await FillAsync(instance, cancellationToken);
+        }
+        catch (ActionFailedException e)
+        {
+            instance.Notes.Add(e.Message);
+            instance.LoginProblem = MySqlServer.IsLoginRefused(e)
+                ? $"{e.Message}. Check Database:ManagerUser and Database:PasswordFile."
+                : "";
+        }
+        instance.RoleText = instance.Role.ToString();
+        instance.StateText = instance.State.ToString();
+        instance.CollectionMs = (uint)time.GetElapsedTime(started).TotalMilliseconds;
+        return instance;
+    }
+
+    public Refusal? Check(ActRequest request) =>
+        request.Action is Action.Start or Action.Stop or Action.Restart
+            ? null
+            : new(StatusCode.Unimplemented, $"MySQL and MariaDB have no action {request.Action}.");
+
+    public Task ActAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
+        request.Action switch
+        {
+            Action.Start => server.StartAsync(cancellationToken),
+            Action.Stop => server.StopAsync(cancellationToken),
+            Action.Restart => server.RestartAsync(cancellationToken),
+            _ => throw new ActionFailedException($"MySQL and MariaDB have no action {request.Action}."),
+        };
+
+    public Task<LogPart?> ReadLogAsync(uint timeline, ulong from, CancellationToken cancellationToken) =>
+        Task.FromResult<LogPart?>(null);
+
+    // The service manager would restart a server that was killed.
+    public Task StopHardAsync(CancellationToken cancellationToken) => server.StopAsync(cancellationToken);
+
+    private async Task FillAsync(Instance instance, CancellationToken cancellationToken)
+    {
+        string[] logs = ["log_bin_basename", "relay_log_basename"];
+        var variables = await server.ReadVariablesAsync(["version", "read_only", .. logs], cancellationToken);
+        LogFolders =
+        [
+            .. logs.Select(name => Path.GetDirectoryName(variables.GetValueOrDefault(name))).OfType<string>(),
+        ];
+        instance.Answers = true;
+        instance.Version = variables["version"];
+        instance.ReadOnly = variables["read_only"] != "OFF";
+        instance.Role = instance.ReadOnly ? Role.Standby : Role.Primary;
+        instance.State = State.Normal;
+        instance.Healthy = instance.Process.Alive;
+        if (!instance.Process.Alive)
+        {
+            instance.Process.Alive = true;
+            instance.Notes.Add("The server answers but has not locked its files. Check Database:DataFolder.");
+        }
+    }
+}

@@ -1,0 +1,154 @@
+using System.Globalization;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.MySql;
+
+/// <summary>Starts, stops and queries the local MySQL or MariaDB server.</summary>
+internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner, TimeProvider time)
+{
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
+
+    public bool IsRunning => DataLock.FindHolder(options.DataFolder).Alive;
+
+    public string User => options.ManagerUser.Length > 0 ? options.ManagerUser : Environment.UserName;
+
+    public static bool IsLoginRefused(ActionFailedException failure) =>
+        failure.InnerException is MySqlException { SqlState: "28000" };
+
+    /// <summary>Returns when the server answers.</summary>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (!IsRunning)
+        {
+            await RunAsync(options.MySql.StartCommand, cancellationToken);
+        }
+        await WaitAsync("does not answer", () => AnswersAsync(cancellationToken), cancellationToken);
+    }
+
+    /// <summary>The command runs even if the server is down, because its service manager may be about to restart it.</summary>
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RunAsync(options.MySql.StopCommand, cancellationToken);
+        }
+        catch (ActionFailedException) when (!IsRunning)
+        {
+            // Some commands fail if there is nothing to stop.
+        }
+        await WaitAsync("is still running", () => Task.FromResult(!IsRunning), cancellationToken);
+    }
+
+    public async Task RestartAsync(CancellationToken cancellationToken)
+    {
+        if (options.MySql.RestartCommand.Count == 0)
+        {
+            await StopAsync(cancellationToken);
+            await StartAsync(cancellationToken);
+            return;
+        }
+        await RunAsync(options.MySql.RestartCommand, cancellationToken);
+        await WaitAsync("does not answer", () => AnswersAsync(cancellationToken), cancellationToken);
+    }
+
+    public async Task<Dictionary<string, string>> ReadVariablesAsync(
+        string[] names,
+        CancellationToken cancellationToken
+    )
+    {
+        var rows = await QueryAsync(
+            $"SHOW GLOBAL VARIABLES WHERE Variable_name IN ('{string.Join("', '", names)}')",
+            cancellationToken
+        );
+        return rows.ToDictionary(row => row[0], row => row[1], StringComparer.OrdinalIgnoreCase);
+    }
+
+    public Task<List<string[]>> QueryAsync(string sql, CancellationToken cancellationToken) =>
+        QueryAsync(sql, options.QueryTimeout, cancellationToken);
+
+    /// <exception cref="ActionFailedException">The server did not answer, or reported an error.</exception>
+    public async Task<List<string[]>> QueryAsync(string sql, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var settings = new MySqlConnectionStringBuilder
+        {
+            Server = options.MySql.Socket,
+            ConnectionProtocol = MySqlConnectionProtocol.UnixSocket,
+            UserID = User,
+            Password = options.MySql.Password,
+            SslMode = MySqlSslMode.Disabled,
+            AllowPublicKeyRetrieval = true,
+            Pooling = false,
+            ConnectionTimeout = (uint)Math.Ceiling(options.QueryTimeout.TotalSeconds),
+            DefaultCommandTimeout = (uint)Math.Ceiling(timeout.TotalSeconds),
+        };
+        try
+        {
+            await using var connection = new MySqlConnection(settings.ConnectionString);
+            await connection.OpenAsync(cancellationToken);
+            await using var command = new MySqlCommand(sql, connection);
+            await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+            var rows = new List<string[]>();
+            do
+            {
+                while (await reader.ReadAsync(cancellationToken))
+                {
+                    rows.Add([
+                        .. Enumerable
+                            .Range(0, reader.FieldCount)
+                            .Select(column => Convert.ToString(reader[column], CultureInfo.InvariantCulture) ?? ""),
+                    ]);
+                }
+            } while (await reader.NextResultAsync(cancellationToken));
+            return rows;
+        }
+        catch (Exception e) when (e is MySqlException or IOException or System.Net.Sockets.SocketException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new ActionFailedException(e.Message, e);
+        }
+    }
+
+    private async Task<bool> AnswersAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await QueryAsync("SELECT 1", cancellationToken);
+            return true;
+        }
+        catch (ActionFailedException e)
+        {
+            return IsLoginRefused(e);
+        }
+    }
+
+    private async Task RunAsync(IReadOnlyList<string> words, CancellationToken cancellationToken)
+    {
+        var command = new Command(words[0], [.. words.Skip(1)], options.ActionTimeout) { EndsChildren = false };
+        var result = await runner.RunAsync(command, cancellationToken);
+        if (!result.Succeeded)
+        {
+            throw new ActionFailedException(words[0], result) { MayStillHappen = result.TimedOut };
+        }
+    }
+
+    private async Task WaitAsync(string problem, Func<Task<bool>> isDone, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        while (!await isDone())
+        {
+            if (time.GetElapsedTime(started) > options.ActionTimeout)
+            {
+                throw new ActionFailedException(
+                    $"The server {problem} after {options.ActionTimeout.TotalSeconds:0} s. Check its error log."
+                )
+                {
+                    MayStillHappen = true,
+                };
+            }
+            await Task.Delay(Poll, time, cancellationToken);
+        }
+    }
+}
