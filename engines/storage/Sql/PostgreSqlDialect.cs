@@ -6,18 +6,24 @@ namespace Ham4Db.Storage;
 /// <summary>PostgreSQL from 13 on.</summary>
 internal sealed class PostgreSqlDialect : SqlDialect
 {
-    // Who is told that a write is durable relies on it. Every question goes by the primary key, also where no statistics say yet that this is quickest.
-    private static readonly string Session = $"""
-        SET lock_timeout = '{LockSeconds}s';
-        SET idle_in_transaction_session_timeout = '{LockSeconds}s';
-        SET enable_seqscan = off;
-        SET enable_bitmapscan = off;
-        SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off';
-        """;
+    // Every query goes by the primary key, even before statistics show that this is fastest.
+    private const string ByIndex =
+        "set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)";
 
     public override string ReadOnly => "current_setting('transaction_read_only')";
 
-    public override SqlText Begin => new("BEGIN ISOLATION LEVEL READ COMMITTED");
+    public override string BeforeRead => $"SELECT {ReadOnly}, {ByIndex}; ";
+
+    // All settings are local, because a pooler gives each transaction another session. The SELECT returns no columns.
+    public override SqlText Begin =>
+        new SqlText("BEGIN ISOLATION LEVEL READ COMMITTED")
+            .Then($"SET LOCAL lock_timeout = '{LockSeconds}s'")
+            .Then($"SET LOCAL idle_in_transaction_session_timeout = '{LockSeconds}s'")
+            .Then("SET LOCAL enable_seqscan = off")
+            .Then("SET LOCAL enable_bitmapscan = off")
+            .Then(
+                "SELECT FROM set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true)"
+            );
 
     public override SqlText AddCommit(SqlText sql) => sql.Then("COMMIT");
 
@@ -48,9 +54,7 @@ internal sealed class PostgreSqlDialect : SqlDialect
     {
         var settings = Settings(address, host);
         (settings.Database, settings.MaxPoolSize) = (address.Schema, connections);
-        return new NpgsqlDataSourceBuilder(settings.ConnectionString)
-            .UsePhysicalConnectionInitializer(Prepare, PrepareAsync)
-            .Build();
+        return new NpgsqlDataSourceBuilder(settings.ConnectionString).Build();
     }
 
     public override async Task MakeSchemaAsync(StoreAddress address, StoreHost host, CancellationToken ct)
@@ -149,23 +153,11 @@ internal sealed class PostgreSqlDialect : SqlDialect
             // The store itself says how long it waits.
             CommandTimeout = 0,
             CancellationTimeout = -1,
-            // Sessions keep what Prepare sets.
+            // Sessions have no state to reset.
             NoResetOnClose = true,
             ConnectionIdleLifetime = 60,
             TcpKeepAlive = true,
             Enlist = false,
             ApplicationName = "ham4db",
         };
-
-    private static void Prepare(NpgsqlConnection connection)
-    {
-        using var command = new NpgsqlCommand(Session, connection);
-        command.ExecuteNonQuery();
-    }
-
-    private static async Task PrepareAsync(NpgsqlConnection connection)
-    {
-        await using var command = new NpgsqlCommand(Session, connection);
-        await command.ExecuteNonQueryAsync();
-    }
 }

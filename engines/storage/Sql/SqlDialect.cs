@@ -17,6 +17,9 @@ internal abstract class SqlDialect
     /// <summary>Whether the server refuses writes: "0" or "off" if it takes them.</summary>
     public abstract string ReadOnly { get; }
 
+    /// <summary>Precedes each read in the same packet. Its first column is <see cref="ReadOnly"/>.</summary>
+    public virtual string BeforeRead => $"SELECT {ReadOnly}; ";
+
     /// <summary>Begins a transaction that waits for locks, and reads what others committed before it got them.</summary>
     public abstract SqlText Begin { get; }
 

@@ -51,7 +51,7 @@ internal sealed class SqlReader(SqlServers servers, SqlDialect dialect)
     private async Task<T> RunAsync<T>(DbConnection connection, SqlText sql, Func<DbDataReader, Task<T>> read)
     {
         // Whoever was the primary and follows another now would answer with what is old.
-        await using var command = sql.On(connection, $"SELECT {dialect.ReadOnly}; ");
+        await using var command = sql.On(connection, dialect.BeforeRead);
         await using var reader = await command.ExecuteReaderAsync();
         if (!await reader.ReadAsync() || !SqlDialect.IsOff(reader.GetValue(0)))
         {

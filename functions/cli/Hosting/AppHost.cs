@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Hosting;
@@ -21,6 +22,8 @@ namespace Ham4Db.Cli.Hosting;
 internal sealed class AppHost : IAsyncDisposable
 {
     private static readonly TimeSpan LongestLeave = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan SlowAttempt = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan StoreWait = TimeSpan.FromSeconds(30);
 
     private readonly IHost _host;
     private bool _isRunning;
@@ -74,7 +77,8 @@ internal sealed class AppHost : IAsyncDisposable
         try
         {
             // Before anybody is served: a file that is damaged is told now, and not by each request.
-            if (await StoreCopy.IsUnfinishedAsync(host.Services.GetRequiredService<ITableStore>(), cancellationToken))
+            var isUnfinished = await OpenStoreAsync(host.Services, cancellationToken);
+            if (isUnfinished)
             {
                 throw new CliException(
                     ExitCodes.DataFolder,
@@ -121,6 +125,28 @@ internal sealed class AppHost : IAsyncDisposable
             await _host.Services.GetRequiredService<ManagerHeartbeats>().LeaveAsync(limit.Token);
         }
         await DisposeAsync(_host);
+    }
+
+    /// <summary>
+    /// Opens the store. Its timeouts suit a running manager, and one that starts on a busy machine can use them up while
+    /// it loads the driver. A slow failure is therefore retried, and only a prompt refusal is final.
+    /// </summary>
+    /// <returns>Whether the store is an unfinished copy.</returns>
+    private static async Task<bool> OpenStoreAsync(IServiceProvider services, CancellationToken cancellationToken)
+    {
+        var total = Stopwatch.StartNew();
+        while (true)
+        {
+            var attempt = Stopwatch.StartNew();
+            try
+            {
+                return await StoreCopy.IsUnfinishedAsync(services.GetRequiredService<ITableStore>(), cancellationToken);
+            }
+            catch (StoreUnavailableException) when (attempt.Elapsed > SlowAttempt && total.Elapsed < StoreWait)
+            {
+                await Task.Delay(SlowAttempt, cancellationToken);
+            }
+        }
     }
 
     private static async ValueTask DisposeAsync(IHost host)
