@@ -17,6 +17,9 @@ builder.ConfigureFunctionsWebApplication();
 // The framework tells of each request and of each orchestration that is started.
 builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
 builder.Services.AddSingleton<IShardQueue, StorageShardQueue>();
+
+// Azure ends a silent request after 230 s.
+builder.Services.AddSingleton(new RequestLimit(TimeSpan.FromSeconds(200)));
 builder.Services.AddHam4Db(configuration).AddHostedService<RecoveryWarmup>();
 builder.Services.AddOpenTelemetryExport(builder.Configuration);
 builder.Services.AddAzureMonitorExport(builder.Configuration);

@@ -81,6 +81,9 @@ public sealed record InstanceSnapshot
     /// <summary>What its binary logs no longer hold.</summary>
     public string PurgedGtidSet { get; init; } = "";
 
+    /// <summary>The scheduled events of a MySQL or MariaDB primary; null if it has none.</summary>
+    public IReadOnlyList<KnownEvent>? ScheduledEvents { get; init; }
+
     /// <summary>Pseudo-GTID entries are written in its cluster: DetectPseudoGTIDQuery says so, or we write them ourselves.</summary>
     public bool UsesPseudoGtid { get; init; }
 

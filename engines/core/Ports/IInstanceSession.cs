@@ -99,6 +99,9 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// </summary>
     Task SetEventsAsync(bool enabled, CancellationToken cancellationToken) => Task.CompletedTask;
 
+    /// <summary>Gives <see cref="SetEventsAsync"/> the stored states of events, newest first.</summary>
+    void RecallEvents(IReadOnlyList<KnownEvent> events) { }
+
     /// <summary>Waits until the instance has executed <paramref name="gtidSet"/>.</summary>
     /// <returns>False when it has not within <paramref name="timeout"/>.</returns>
     Task<bool> WaitForGtidSetAsync(string gtidSet, TimeSpan timeout, CancellationToken cancellationToken);

@@ -79,6 +79,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
         {
             connection.Facts = Complete(connection.Facts!, answers) with
             {
+                Events = Events.Describe(events),
                 ChannelOptions = ChannelOptionReader.Read(
                     own?.Channel ?? channels.FirstOrDefault()?.Channel ?? "",
                     answers
@@ -87,6 +88,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
         }
         return _builder.Build(key, connection, first, (own, channels), answers, memory, timeProvider.GetUtcNow()) with
         {
+            ScheduledEvents = connection.Facts?.Events,
             ProbeDuration = Stopwatch.GetElapsedTime(started),
         };
     }

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Ham4Db.Engines.MySql.Probing;
 
 /// <summary>One event of a server's scheduler.</summary>
@@ -16,6 +19,9 @@ internal sealed record ScheduledEvent(
     string Altered
 )
 {
+    /// <summary>Identifies it on every server.</summary>
+    public string Id => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Quoted + Created)), 0, 8);
+
     /// <summary>It runs here.</summary>
     public bool IsOn => Status == "ENABLED";
 

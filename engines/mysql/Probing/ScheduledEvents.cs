@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Ham4Db.Core.Model;
 using Ham4Db.Engines.MySql.Connections;
 
 namespace Ham4Db.Engines.MySql.Probing;
@@ -17,6 +18,9 @@ internal sealed class ScheduledEvents
 
     /// <summary>Says what the scheduler is waiting for: whoever may not see events can see that there are some.</summary>
     public const string Scheduler = "SELECT STATE FROM information_schema.PROCESSLIST WHERE USER = 'event_scheduler'";
+
+    // The list is part of the member's row, whose size is limited.
+    private const int MaxStored = 1000;
 
     private readonly ConcurrentDictionary<
         (string Schema, string Name, string Created),
@@ -58,6 +62,10 @@ internal sealed class ScheduledEvents
             ? known.IsOn
             : null;
 
+    /// <summary>The states of a primary's events, for other processes; null if it has none.</summary>
+    public IReadOnlyList<KnownEvent>? Describe(ResultTable? events) =>
+        events is { Count: > 0 } ? [.. Read(events).Take(MaxStored).Select(Describe)] : null;
+
     /// <summary>Reads the answer to <see cref="List"/>.</summary>
     public static IEnumerable<ScheduledEvent> Read(ResultTable events) =>
         Enumerable
@@ -74,4 +82,12 @@ internal sealed class ScheduledEvents
                     Text("altered")
                 );
             });
+
+    // A fence alters an event on one server only, so the replicas still have the version that was learned.
+    private KnownEvent Describe(ScheduledEvent one) =>
+        one.IsFromSource
+        && _known.TryGetValue((one.Schema, one.Name, one.Created), out var known)
+        && WasOn(one) is not null
+            ? new(one.Id, known.Altered, known.IsOn)
+            : new(one.Id, one.Altered, one.IsFromSource ? null : one.IsOn);
 }

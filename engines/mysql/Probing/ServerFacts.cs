@@ -38,6 +38,9 @@ internal sealed record ServerFacts
     /// <summary>MariaDB: position before the oldest binary log.</summary>
     public string PurgedGtidSet { get; init; } = "";
 
+    /// <inheritdoc cref="InstanceSnapshot.ScheduledEvents"/>
+    public IReadOnlyList<KnownEvent>? Events { get; init; }
+
     /// <summary>The server runs scheduled events that our account may not see.</summary>
     public bool HasHiddenEvents { get; init; }
 

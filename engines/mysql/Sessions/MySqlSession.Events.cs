@@ -1,3 +1,4 @@
+using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.MySql.Connections;
 using Ham4Db.Engines.MySql.Probing;
@@ -11,6 +12,11 @@ namespace Ham4Db.Engines.MySql.Sessions;
 /// </content>
 internal sealed partial class MySqlSession
 {
+    private IReadOnlyList<KnownEvent> _storedEvents = [];
+
+    /// <inheritdoc/>
+    public void RecallEvents(IReadOnlyList<KnownEvent> events) => _storedEvents = events;
+
     /// <inheritdoc/>
     public async Task SetEventsAsync(bool enabled, CancellationToken cancellationToken)
     {
@@ -33,9 +39,13 @@ internal sealed partial class MySqlSession
     private async Task SwitchEventsOnAsync(IReadOnlyList<ScheduledEvent> events, CancellationToken cancellationToken)
     {
         List<string> problems = [];
+        var stored = _storedEvents
+            .Where(e => e.IsEnabled is not null)
+            .ToLookup(e => (e.Id, e.Altered), e => e.IsEnabled);
         foreach (var next in events.Where(e => e.IsFromSource))
         {
-            if (probe.Events.WasOn(next) is not { } wasOn)
+            var state = probe.Events.WasOn(next) ?? stored[(next.Id, next.Altered)].FirstOrDefault();
+            if (state is not { } wasOn)
             {
                 problems.Add(
                     $"{next.Quoted}: it was not seen on a primary since it was changed, so that nobody knows whether it was on"

@@ -18,6 +18,7 @@ public sealed class AgentDirectory(FleetStore store, Ham4DbOptions options, Time
     public const int MaxCount = 20_000;
 
     private static readonly TimeSpan ReadEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Outdated = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ReadHoldsEvery = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
@@ -90,6 +91,12 @@ public sealed class AgentDirectory(FleetStore store, Ham4DbOptions options, Time
             _reading.Release();
         }
     }
+
+    /// <summary>Reads the rows before a process that does not monitor these instances needs their agents.</summary>
+    public Task LoadForAsync(IEnumerable<InstanceKey> keys) =>
+        time.GetSteadyNow() - _readAt >= Outdated && keys.Any(key => key.Engine != DatabaseEngine.MySql)
+            ? RefreshQuietlyAsync()
+            : Task.CompletedTask;
 
     /// <summary>The known agent of an id; null for none.</summary>
     public AgentRecord? Find(string id) =>

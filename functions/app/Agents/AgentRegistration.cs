@@ -121,7 +121,7 @@ internal sealed class AgentRegistration(
             caller.Client,
             DurableNames.DiscoverLater,
             key,
-            $"discover-agent:{FleetTables.RowKey(key)}",
+            InstanceIds.Of("discover-agent", FleetTables.RowKey(key)),
             cancellationToken
         );
     }

@@ -127,6 +127,16 @@ public sealed class IncomingAlerts(
 
     private async Task<ProbedInstance> ProbeAsync(InstanceKey key, CancellationToken cancellationToken)
     {
+        // The monitor may run in another process.
+        if (options.SharesStorage() && store.DetachedSince is null)
+        {
+            await store.Directory.ChangeAsync(
+                key,
+                entry => entry with { ProbeRequest = Guid.NewGuid() },
+                cancellationToken
+            );
+        }
+
         var outcome = await limit.RunAsync(
             () => engines.For(key).ProbeAsync(key, ProbeTimeout, cancellationToken),
             cancellationToken

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Clusters;
@@ -19,7 +20,7 @@ public static class CallClusterEntity
     {
         var call = context.GetInput<EntityCall>()!;
         return context.Entities.CallEntityAsync<JsonElement?>(
-            new EntityInstanceId(DurableNames.ClusterEntity, call.ClusterId),
+            new DurableKey(call.ClusterId, call.Generation).Entity,
             call.Operation,
             call.Input
         );
@@ -27,6 +28,7 @@ public static class CallClusterEntity
 
     /// <summary>Has a cluster's entity run an operation and waits until it has.</summary>
     /// <typeparam name="T">Type of the result; a nullable one where the operation has none.</typeparam>
+    /// <param name="store">Names the current entity.</param>
     /// <param name="client">The durable client.</param>
     /// <param name="clusterId">The cluster.</param>
     /// <param name="operation">An operation of <see cref="ClusterEntity"/>.</param>
@@ -35,6 +37,7 @@ public static class CallClusterEntity
     /// <exception cref="InvalidOperationException">The operation failed; the message says why.</exception>
     /// <exception cref="StoreUnavailableException">Nobody can say yet whether it was done.</exception>
     public static async Task<T?> CallAsync<T>(
+        FleetStore store,
         DurableTaskClient client,
         string clusterId,
         string operation,
@@ -44,7 +47,7 @@ public static class CallClusterEntity
     {
         try
         {
-            return await RunAsync<T>(client, clusterId, operation, input, cancellationToken)
+            return await RunAsync<T>(store, client, clusterId, operation, input, cancellationToken)
                 .WaitAsync(Patience, cancellationToken);
         }
         catch (TimeoutException exception)
@@ -57,6 +60,7 @@ public static class CallClusterEntity
     }
 
     private static async Task<T?> RunAsync<T>(
+        FleetStore store,
         DurableTaskClient client,
         string clusterId,
         string operation,
@@ -64,7 +68,13 @@ public static class CallClusterEntity
         CancellationToken cancellationToken
     )
     {
-        var call = new EntityCall(clusterId, operation, JsonSerializer.SerializeToElement(input, Json));
+        var state = await store.States.GetAsync(clusterId, cancellationToken);
+        var call = new EntityCall(
+            clusterId,
+            operation,
+            JsonSerializer.SerializeToElement(input, Json),
+            state.Generation
+        );
         var id = await client.ScheduleNewOrchestrationInstanceAsync(
             DurableNames.Decide,
             call,
@@ -85,4 +95,5 @@ public static class CallClusterEntity
 /// <param name="ClusterId">The cluster.</param>
 /// <param name="Operation">An operation of <see cref="ClusterEntity"/>.</param>
 /// <param name="Input">The operation's input as JSON.</param>
-public sealed record EntityCall(string ClusterId, string Operation, JsonElement Input);
+/// <param name="Generation">The cluster's generation.</param>
+public sealed record EntityCall(string ClusterId, string Operation, JsonElement Input, int Generation = 0);

@@ -18,6 +18,12 @@ public sealed partial class ClusterEntity
         OperationRecord? abandoned = null;
         var state = await DecideAsync(state =>
         {
+            if (IsReplaced(state))
+            {
+                (refusal, abandoned) = (Replaced, null);
+                return state;
+            }
+
             (var opened, refusal, abandoned) = OperationTransitions.Open(state, open, Manager, now);
             return opened;
         });

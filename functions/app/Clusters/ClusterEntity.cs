@@ -26,6 +26,10 @@ public sealed partial class ClusterEntity(
     ILogger<ClusterEntity> logger
 ) : TaskEntity<ClusterEntityState>
 {
+    private const string Replaced = "The request stalled and was dropped. Submit it again.";
+
+    private DurableKey Key => DurableKey.Parse(Context.Id.Key);
+
     private DateTimeOffset Now => time.GetUtcNow();
 
     private DecidingManager Manager => new(managers.Name, managers.IsShared, store.DetachedSince is not null, State);
@@ -46,7 +50,9 @@ public sealed partial class ClusterEntity(
         OperationRecord? superseded = null;
         var state = await DecideAsync(async state =>
         {
-            var opened = RecoveryTransitions.Open(state, open, global, Manager, options, Now);
+            var opened = IsReplaced(state)
+                ? state
+                : RecoveryTransitions.Open(state, open, global, Manager, options, Now);
             superseded = opened.LastOperation?.Uid == state.LastOperation?.Uid ? null : opened.LastOperation;
             return opened.LastRecovery is { IsAbandoned: true } left && left.Uid == state.ActiveRecovery?.Uid
                 ? opened with
@@ -55,6 +61,12 @@ public sealed partial class ClusterEntity(
                 }
                 : opened;
         });
+        if (IsReplaced(state))
+        {
+            await RefuseAcceptedAsync(open.Uid, Replaced);
+            return new OpenRecoveryResult(IsAccepted: false, state.Epoch, Replaced);
+        }
+
         await SaveEndedAsync(superseded);
         if (state.LastRecovery is { IsAbandoned: true } abandoned)
         {
@@ -243,18 +255,18 @@ public sealed partial class ClusterEntity(
                 TimeSpan.FromMinutes(options.FailureDetectionPeriodBlockMinutes),
                 Now
             );
-            var (events, detections) = await outbox.AppendAsync(Context.Id.Key, state, detected.Detections, announced);
+            var (events, detections) = await outbox.AppendAsync(Key.ClusterId, state, detected.Detections, announced);
             return detected with { Outbox = events, Detections = detections };
         });
-        detectionHooks.Start(Context.Id.Key, decided, announced);
+        detectionHooks.Start(Key.ClusterId, decided, announced);
         foreach (var detection in announced)
         {
-            await store.Detections.SaveAsync(new DetectionRecord(Context.Id.Key, detection), CancellationToken.None);
+            await store.Detections.SaveAsync(new DetectionRecord(Key.ClusterId, detection), CancellationToken.None);
             await store.Audit.AddAsync(
                 new AuditRecord(
                     detection.At,
                     "failure-detected",
-                    Context.Id.Key,
+                    Key.ClusterId,
                     detection.Instance,
                     RecoveryRequest.AutomaticActor,
                     $"{detection.Code}: {detection.Description}"
@@ -276,7 +288,7 @@ public sealed partial class ClusterEntity(
                 acknowledge.Uid.Length == 0 || acknowledge.Uid == state.LastRecovery?.Uid
                     ? state.LastRecovery
                     : await store.Recoveries.FindAsync(acknowledge.Uid, CancellationToken.None);
-            if (meant is not { Acknowledgement: null, EndedAt: not null } || meant.ClusterId != Context.Id.Key)
+            if (meant is not { Acknowledgement: null, EndedAt: not null } || meant.ClusterId != Key.ClusterId)
             {
                 return state;
             }
@@ -474,7 +486,10 @@ public sealed partial class ClusterEntity(
         return isLast ? state with { LastRecovery = amended } : state;
     }
 
-    private bool IsOurs(ClusterState state, string uid) => RecoveryTransitions.IsRunBy(state, uid, managers.Name);
+    private bool IsOurs(ClusterState state, string uid) =>
+        !IsReplaced(state) && RecoveryTransitions.IsRunBy(state, uid, managers.Name);
+
+    private bool IsReplaced(ClusterState state) => Key.Generation < state.Generation;
 
     // Managers without their store can each open a recovery. When the store returns, the merged state keeps only one.
     private async Task<RecoveryRecord?> FindDisplacedAsync(ClusterState state, string uid)
@@ -494,7 +509,7 @@ public sealed partial class ClusterEntity(
         {
             { Refusal.Length: > 0 } refused => refused.Refusal,
             { OpenedAt: not null }
-                when active(await store.States.GetAsync(Context.Id.Key, CancellationToken.None)) != uid =>
+                when active(await store.States.GetAsync(Key.ClusterId, CancellationToken.None)) != uid =>
                 "It was begun before, and has ended.",
             _ => null,
         };
@@ -551,16 +566,16 @@ public sealed partial class ClusterEntity(
     {
         while (true)
         {
-            var (state, version) = await store.States.GetVersionedAsync(Context.Id.Key, CancellationToken.None);
+            var (state, version) = await store.States.GetVersionedAsync(Key.ClusterId, CancellationToken.None);
             var decided = await decide(state);
             if (
                 !ReferenceEquals(decided, state)
-                && !await store.States.TrySaveAsync(Context.Id.Key, decided, version, CancellationToken.None)
+                && !await store.States.TrySaveAsync(Key.ClusterId, decided, version, CancellationToken.None)
             )
             {
                 continue;
             }
-            await outbox.DispatchAsync(Context.Id.Key, decided, state);
+            await outbox.DispatchAsync(Key.ClusterId, decided, state);
             return decided;
         }
     }

@@ -5,16 +5,19 @@ using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.Clusters;
 
-/// <summary>All decisions about one cluster. <see cref="ClusterEntity"/> is its only writer.</summary>
+/// <summary>All decisions about one cluster. <see cref="ClusterEntity"/> is its only writer, until it stalls.</summary>
 public sealed record ClusterState : StoredRecord
 {
     /// <summary>Epoch of the latest recovery or operation.</summary>
     public long Epoch { get; init; }
 
+    /// <summary>Rises when stalled work is replaced. Each generation has its own entity and orchestrations.</summary>
+    public int Generation { get; init; }
+
     /// <summary>The recovery that runs.</summary>
     public RecoveryRecord? ActiveRecovery { get; init; }
 
-    /// <summary>Which manager works on the latest recovery or operation; null where managers are not told apart.</summary>
+    /// <summary>Which manager works on the latest recovery or operation; may be null where managers are not told apart.</summary>
     public ManagerWork? Work { get; init; }
 
     /// <summary>The latest recovery that ended.</summary>

@@ -8,4 +8,7 @@ public sealed partial record Ham4DbOptions
 
     /// <summary>Address under which the other managers, their clients and load balancers reach this one, such as <c>http://ham4db-1.example.com:3000</c>. Default: its host and port.</summary>
     public string HTTPAdvertise { get; init; } = "";
+
+    /// <summary>Whether other processes may use the store. The default store is in the data folder, which is locked.</summary>
+    public bool SharesStorage() => Storage != "sqlite";
 }

@@ -24,6 +24,7 @@ using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.Recovery.Repair;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Recovery.Takeover;
+using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Retention;
 using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.Store;
@@ -109,6 +110,7 @@ public static class ServiceRegistration
         services.AddSingleton<HousekeepingJob>();
         services.AddSingleton<Purge>();
         services.AddSingleton<ProbeMeasurements>();
+        services.AddSingleton<SharedMeasurements>();
         services.TryAddSingleton<INameService, SystemNameService>();
         services.AddSingleton<OwnMachine>();
         services.AddSingleton<HostNames>();
@@ -123,6 +125,8 @@ public static class ServiceRegistration
         services.AddSingleton<DiscoveryLimit>();
         services.AddSingleton<MembershipReconciler>();
         services.AddSingleton<GlobalSwitchCache>();
+        services.TryAddSingleton(new StallLimits());
+        services.TryAddSingleton(new RequestLimit(Longest: null));
         services.AddClusterMonitoring();
         services.AddSingleton(Shard.Whole);
         services.AddSingleton<Prober>();

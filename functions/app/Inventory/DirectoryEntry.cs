@@ -8,6 +8,12 @@ namespace Ham4Db.Functions.Inventory;
 public sealed record DirectoryEntry(InstanceKey Key, string ClusterId, string ServerId, DateTimeOffset FirstSeen)
     : StoredRecord
 {
+    /// <summary>A new value asks the monitor for a probe. Monitors read this row each second anyway.</summary>
+    public Guid? ProbeRequest { get; init; }
+
+    /// <summary>A new value asks the monitor to store its measurements of the instance.</summary>
+    public Guid? MeasurementRequest { get; init; }
+
     /// <summary>
     /// What tells a server from others, wherever it answers: its identity; of one that tells none (MariaDB), its server_id and the name that it gives itself. That is a hint only,
     /// since containers share names: whoever follows it has to make sure (<see cref="ServerComparison"/>).

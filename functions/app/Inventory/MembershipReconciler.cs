@@ -172,6 +172,7 @@ public sealed class MembershipReconciler(
             }
             if (
                 !await CallClusterEntity.CallAsync<bool>(
+                    store,
                     client,
                     clusterId,
                     ClusterOperations.MoveInstance,

@@ -2,6 +2,7 @@ using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Store;
@@ -9,7 +10,13 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Inventory;
 
 /// <summary>Makes topologies: from the rows of the store, or live by probing every instance at once.</summary>
-public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham4DbOptions options, TimeProvider time)
+public sealed class TopologyReader(
+    FleetStore store,
+    EngineRegistry engines,
+    AgentDirectory agents,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     /// <summary>The topology as last written, with the decisions of now.</summary>
     public async Task<ClusterTopology> ReadAsync(string clusterId, CancellationToken cancellationToken) =>
@@ -50,6 +57,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham
     {
         var known = await store.Members.ListAsync(clusterId, cancellationToken);
         var state = await store.States.GetAsync(clusterId, cancellationToken);
+        await agents.LoadForAsync(known.Select(member => member.Key));
         var demoted = isWithoutDemoted ? state.Demoted : [];
         var probed = await Task.WhenAll(
             known.Select(async member =>
@@ -82,6 +90,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham
         var asked = living.ToHashSet();
         var state = await store.States.GetAsync(clusterId, cancellationToken);
         var known = await store.Members.ListAsync(clusterId, cancellationToken);
+        await agents.LoadForAsync(asked);
         var seen = await Task.WhenAll(
             known.Select(async member =>
                 asked.Contains(member.Key)
@@ -137,6 +146,7 @@ public sealed class TopologyReader(FleetStore store, EngineRegistry engines, Ham
                 Snapshot = snapshot with
                 {
                     UsesPseudoGtid = snapshot.UsesPseudoGtid || member.Snapshot.UsesPseudoGtid,
+                    ScheduledEvents = KnownEvent.Merge(member.Snapshot.ScheduledEvents, snapshot.ScheduledEvents),
                     ServerNumber = OwnNumber(member.Snapshot, snapshot),
                 },
                 IsLastCheckValid = true,

@@ -43,4 +43,18 @@ internal static partial class ManagerLog
 
     [LoggerMessage(1076, LogLevel.Error, "The copy of the shared store could not be updated; copying it again")]
     public static partial void CopyFailed(ILogger logger, Exception exception);
+
+    [LoggerMessage(
+        1177,
+        LogLevel.Error,
+        "The work on cluster {Cluster} has not advanced for {Seconds} s; a new entity and new orchestrations replace it"
+    )]
+    public static partial void Stalled(ILogger logger, string cluster, int seconds);
+
+    [LoggerMessage(
+        1178,
+        LogLevel.Warning,
+        "Manager {Name} has closed its port; the other managers take over its shards"
+    )]
+    public static partial void Exited(ILogger logger, string name);
 }

@@ -16,6 +16,7 @@ public sealed class ClusterEvaluation(
     FullProbes probes,
     RecoveryTrigger trigger,
     OrphanedWork orphans,
+    StalledWork stalls,
     Reconciler reconciler,
     HealthAnnouncer health,
     PrimaryWatch primaries,
@@ -126,6 +127,7 @@ public sealed class ClusterEvaluation(
         await demotions.ReviewAsync(topology, client, cancellationToken);
         await reconciler.RunAsync(topology, client, cancellationToken);
         await health.RunAsync(record, topology, client, cancellationToken);
+        await stalls.CheckAsync(record, client, cancellationToken);
     }
 
     private ClusterTopology Compose(Func<ClusterMember, ClusterMember> change) =>

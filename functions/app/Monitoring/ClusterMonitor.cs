@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.PseudoGtid;
+using Ham4Db.Functions.Recovery.Fencing;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Monitoring;
@@ -11,6 +12,8 @@ public sealed class ClusterMonitor(
     RoundLimit rounds,
     LivenessChecks liveness,
     UnfencedPrimaryWatch unfenced,
+    FenceRelay relay,
+    MonitorInbox inbox,
     ClusterEvaluation evaluation,
     PseudoGtidInjector pseudoGtid,
     PeriodicAccessCheck access,
@@ -52,6 +55,8 @@ public sealed class ClusterMonitor(
         // A tick's work ends a second after its moment, and so after the next tick has begun: whether it has is asked at the moment.
         await Task.Delay(moment, time, cancellationToken);
         _ = LogFailureAsync(() => unfenced.RunAsync(client, end + moment, cancellationToken));
+        _ = LogFailureAsync(() => relay.RunAsync(end + moment, cancellationToken));
+        _ = LogFailureAsync(() => inbox.AnswerAsync(directory, cancellationToken));
         if (await TryRunAloneAsync(() => RunAsync(directory, client, end + moment, cancellationToken)))
         {
             _ = WatchUntilNextTickAsync(client, cancellationToken);

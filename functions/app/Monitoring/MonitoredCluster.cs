@@ -127,7 +127,7 @@ public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, T
         CancellationToken cancellationToken
     ) =>
         client.Entities.SignalEntityAsync(
-            new EntityInstanceId(DurableNames.ClusterEntity, Id),
+            new DurableKey(Id, State.Generation).Entity,
             operation,
             input,
             cancellation: cancellationToken

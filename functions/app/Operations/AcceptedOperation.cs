@@ -47,4 +47,7 @@ public sealed record AcceptedOperation : StoredRecord
 
     /// <summary>How many steps its plan has; null until there is one.</summary>
     public int? PlannedSteps { get; init; }
+
+    /// <summary>The cluster's generation when it was started.</summary>
+    public int Generation { get; init; }
 }

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Operations;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -10,7 +11,8 @@ namespace Ham4Db.Functions.Operations;
 public static class OperateCluster
 {
     /// <summary>Instance id of the operation of a cluster.</summary>
-    public static string InstanceId(string clusterId) => "operate:" + clusterId;
+    public static string InstanceId(string clusterId, int generation = 0) =>
+        "operate:" + new DurableKey(clusterId, generation);
 
     /// <summary>Opens the operation, plans, executes the plan, closes the operation.</summary>
     [Function(DurableNames.OperateCluster)]

@@ -119,7 +119,7 @@ public sealed class Reconciler(
         var name = ClusterNames.Of(options, topology).Name;
         var order = new OperationOrder(Guid.NewGuid().ToString("N"), request, name, RecoveryRequest.AutomaticActor);
         var isStarted = await starts.StartAsync(
-            OperateCluster.InstanceId(cluster.Id),
+            OperateCluster.InstanceId(cluster.Id, cluster.State.Generation),
             DurableNames.OperateCluster,
             order,
             client,

@@ -41,9 +41,13 @@ public sealed class Rejoins(
 
         var ticket = new FencingToken(cluster.Id, uid, cluster.State.Epoch);
         await starts.StartAsync(
-            RejoinInstance.InstanceId(cluster.Id, member.Key),
+            RejoinInstance.InstanceId(cluster.Id, member.Key, cluster.State.Generation),
             DurableNames.RejoinInstance,
-            new RejoinRequest(ticket, member.Key, topology.Primary!.Key) { IsReplica = isReplica },
+            new RejoinRequest(ticket, member.Key, topology.Primary!.Key)
+            {
+                IsReplica = isReplica,
+                Generation = cluster.State.Generation,
+            },
             client,
             cancellationToken,
             isReplica ? ReplicaAgain : null

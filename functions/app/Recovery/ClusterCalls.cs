@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Clusters;
+
 namespace Ham4Db.Functions.Recovery;
 
 /// <summary>
@@ -9,7 +11,10 @@ public sealed class ClusterCalls(TaskOrchestrationContext context, string cluste
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
-    private readonly EntityInstanceId _entity = new(DurableNames.ClusterEntity, clusterId);
+    private readonly EntityInstanceId _entity = new DurableKey(
+        clusterId,
+        DurableKey.Parse(context.InstanceId).Generation
+    ).Entity;
 
     /// <summary>Calls an operation that has no result.</summary>
     public Task CallAsync(string operation, object input) =>

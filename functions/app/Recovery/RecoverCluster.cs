@@ -13,7 +13,8 @@ namespace Ham4Db.Functions.Recovery;
 public static class RecoverCluster
 {
     /// <summary>Instance id of the recovery of a cluster.</summary>
-    public static string InstanceId(string clusterId) => "recover:" + clusterId;
+    public static string InstanceId(string clusterId, int generation = 0) =>
+        "recover:" + new DurableKey(clusterId, generation);
 
     /// <summary>Opens the recovery, executes the plan, closes the recovery.</summary>
     [Function(DurableNames.RecoverCluster)]

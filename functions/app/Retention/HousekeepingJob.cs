@@ -38,7 +38,7 @@ public sealed class HousekeepingJob(
                 continue;
             }
             await client.Entities.SignalEntityAsync(
-                new EntityInstanceId(DurableNames.ClusterEntity, clusterId),
+                new DurableKey(clusterId, state.Generation).Entity,
                 ClusterOperations.Expire,
                 cancellation: cancellationToken
             );

@@ -47,7 +47,8 @@ public sealed class FleetStore
         PrimaryEndpoints = new(store);
         PublishedKeys = new(store);
         Deliveries = new(store);
-        Directory = new(store, Members, changeFeed, polling);
+        Measurements = new(store);
+        Directory = new(store, Members, Measurements, changeFeed, polling);
         States = new(store, changeFeed, polling);
         Recoveries = new(store, Steps);
         Operations = new(store, Steps);
@@ -142,4 +143,7 @@ public sealed class FleetStore
 
     /// <inheritdoc cref="WebhookDeliveryRepository"/>
     public WebhookDeliveryRepository Deliveries { get; }
+
+    /// <inheritdoc cref="MeasurementRepository"/>
+    public MeasurementRepository Measurements { get; }
 }

@@ -133,6 +133,9 @@ public static class FleetTables
     /// <summary>Seeds that could not be discovered: partition <see cref="FailedSeeds"/>, row the instance.</summary>
     public const string FailedSeeds = "failedseeds";
 
+    /// <summary>Measurements for charts: partition <see cref="Measurements"/>, row the instance.</summary>
+    public const string Measurements = "measurements";
+
     /// <summary>Row of an instance: engine and address.</summary>
     public static string RowKey(InstanceKey key) => $"{key.Engine}:{key}";
 

@@ -37,7 +37,7 @@ public sealed class TopologyReaderTests
             Demoted = [new DemotedInstance { Key = old, RecoveryUid = "1" }],
         };
 
-        var topology = new TopologyReader(null!, null!, new(), TimeProvider.System).Compose("c", members, state);
+        var topology = new TopologyReader(null!, null!, null!, new(), TimeProvider.System).Compose("c", members, state);
 
         var findings = FailureAnalysis.Analyze(topology, new AnalysisPolicy(), DateTimeOffset.UnixEpoch);
         Assert.Equal(expected, findings.First(f => f.Instance == successor).Code);
@@ -70,7 +70,7 @@ public sealed class TopologyReaderTests
             },
         };
 
-        var topology = new TopologyReader(null!, null!, new(), TimeProvider.System).Compose(
+        var topology = new TopologyReader(null!, null!, null!, new(), TimeProvider.System).Compose(
             "c",
             [new ClusterMember { Snapshot = seen, IsLastCheckValid = false }],
             state

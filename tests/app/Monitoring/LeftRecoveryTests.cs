@@ -92,6 +92,7 @@ public sealed class LeftRecoveryTests
         );
 
         await CallClusterEntity.CallAsync<object?>(
+            host.Store,
             host.Service<DurableTaskClient>(),
             cluster,
             ClusterOperations.AbandonRecovery,
@@ -118,6 +119,7 @@ public sealed class LeftRecoveryTests
             Successor = hasPromoted ? keys[1] : null,
         };
         await CallClusterEntity.CallAsync<object?>(
+            host.Store,
             host.Service<DurableTaskClient>(),
             cluster,
             ClusterOperations.CloseRecovery,
@@ -153,6 +155,7 @@ public sealed class LeftRecoveryTests
         };
         var open = new OpenRecovery("left", request, DateTimeOffset.UtcNow.AddHours(-2));
         var opened = await CallClusterEntity.CallAsync<OpenRecoveryResult>(
+            host.Store,
             host.Service<DurableTaskClient>(),
             cluster,
             ClusterOperations.OpenRecovery,

@@ -35,7 +35,7 @@ public sealed class ReturnedReplicasTests
             Demoted =
                 how == "follows who lost the role with it" ? [demoted, demoted with { Key = keys[0] }] : [demoted],
         };
-        var topology = new TopologyReader(null!, null!, new(), TimeProvider.System).Compose(
+        var topology = new TopologyReader(null!, null!, null!, new(), TimeProvider.System).Compose(
             "c",
             [.. keys.Select(key => new ClusterMember { Snapshot = fleet[key].Snapshot(fleet) })],
             state

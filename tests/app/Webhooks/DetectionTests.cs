@@ -93,6 +93,7 @@ public sealed class DetectionTests
 
     private static Task<bool?> DetectAsync(ApiHost host, string cluster, IReadOnlyList<Detection> seen) =>
         CallClusterEntity.CallAsync<bool?>(
+            host.Store,
             host.Service<DurableTaskClient>(),
             cluster,
             ClusterOperations.Detect,

@@ -92,6 +92,8 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
     public Task<EndedClients> KillClientConnectionsAsync(CancellationToken cancellationToken) =>
         breakpoints.AroundAsync(Key, "server end clients", () => session.KillClientConnectionsAsync(cancellationToken));
 
+    public void RecallEvents(IReadOnlyList<KnownEvent> events) => session.RecallEvents(events);
+
     public Task SetEventsAsync(bool enabled, CancellationToken cancellationToken) =>
         session.SetEventsAsync(enabled, cancellationToken);
 

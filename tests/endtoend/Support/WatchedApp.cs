@@ -7,6 +7,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Retention;
 using Ham4Db.Functions.Store;
 using Ham4Db.Runtime.Worker.Builder;
 using Ham4Db.Topologies;
@@ -23,6 +24,7 @@ public abstract class WatchedApp : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-fleet-").FullName;
     private IHost? _host;
+    private IHost? _worker;
 
     /// <summary>Makes it; <paramref name="configure"/> completes the options, whose data folder and port are chosen.</summary>
     protected WatchedApp(Func<Ham4DbOptions, Ham4DbOptions> configure) =>
@@ -38,6 +40,9 @@ public abstract class WatchedApp : IAsyncDisposable
         );
 
     public Ham4DbOptions Options { get; protected set; }
+
+    /// <summary>Where the worker of <see cref="WithWorker"/> serves the API.</summary>
+    public string WorkerAddress { get; private set; } = "";
 
     public IServiceProvider Services => _host!.Services;
 
@@ -162,14 +167,44 @@ public abstract class WatchedApp : IAsyncDisposable
         return string.Join('\n', lines);
     }
 
+    /// <summary>
+    /// Splits the app as Flex Consumption does. A worker with its own connections and caches runs the orchestrations and
+    /// activities, and never monitors. HAM4DB_TEST_WORKER=1 does this in every test.
+    /// </summary>
+    public static Ham4DbOptions WithWorker(Ham4DbOptions options) =>
+        options with
+        {
+            Storage = "sqlite:" + Path.Combine(options.DataFolder, "shared-with-worker.db"),
+        };
+
     public async Task StartHostAsync(CancellationToken cancellationToken = default)
+    {
+        var functions = typeof(Prober).Assembly.GetTypes();
+        if (Environment.GetEnvironmentVariable("HAM4DB_TEST_WORKER") == "1")
+        {
+            Options = WithWorker(Options);
+        }
+
+        if (Options.Storage == WithWorker(Options).Storage)
+        {
+            WorkerAddress = $"127.0.0.1:{FreePorts.Choose()}";
+            var options = Options with { DataFolder = Path.Combine(_folder, "worker"), ListenAddress = WorkerAddress };
+            _worker = Build(options, functions.Except([typeof(ProbeTimer), typeof(UpkeepTimer)]));
+            await _worker.StartAsync(cancellationToken);
+        }
+
+        _host = Build(Options, functions, _worker?.Services.GetRequiredService<DurableTaskClient>());
+        await _host.StartAsync(cancellationToken);
+    }
+
+    private IHost Build(Ham4DbOptions options, IEnumerable<Type> functions, DurableTaskClient? client = null)
     {
         var builder = FunctionsApplication.CreateBuilder([]);
         builder.ConfigureFunctionsWebApplication();
-        builder.AddFunctions(typeof(Prober).Assembly);
-        builder.DataFolder = Options.DataFolder;
+        builder.AddFunctions([.. functions]);
+        builder.DataFolder = options.DataFolder;
         builder.Urls.Clear();
-        builder.Urls.Add($"http://{Options.ListenAddress}");
+        builder.Urls.Add($"http://{options.ListenAddress}");
         builder.Logging.ClearProviders();
         builder.Logging.AddProvider(Log);
         if (Environment.GetEnvironmentVariable("HAM4DB_TEST_LOG") is not null)
@@ -182,9 +217,13 @@ public abstract class WatchedApp : IAsyncDisposable
         }
         builder.Services.AddSingleton<TimeProvider>(new ProcessClock());
         Register?.Invoke(builder.Services);
-        builder.Services.AddHam4Db(Options);
-        _host = builder.Build();
-        await _host.StartAsync(cancellationToken);
+        builder.Services.AddHam4Db(options);
+        if (client is not null)
+        {
+            builder.Services.AddSingleton(client);
+        }
+
+        return builder.Build();
     }
 
     /// <summary>Starts the app again on the same data and at the same address.</summary>
@@ -214,7 +253,16 @@ public abstract class WatchedApp : IAsyncDisposable
     }
 
     /// <summary>Stops the app; its services can still be used.</summary>
-    public Task StopHostAsync() => _host!.StopAsync(CancellationToken.None);
+    public async Task StopHostAsync()
+    {
+        await _host!.StopAsync(CancellationToken.None);
+        if (_worker is not null)
+        {
+            await _worker.StopAsync(CancellationToken.None);
+            _worker.Dispose();
+            _worker = null;
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {

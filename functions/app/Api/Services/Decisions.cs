@@ -135,6 +135,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         foreach (var recovery in meant)
         {
             var count = await CallClusterEntity.CallAsync<int>(
+                store,
                 caller.Client,
                 recovery.ClusterId,
                 ClusterOperations.Acknowledge,
@@ -203,6 +204,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
     )
     {
         await CallClusterEntity.CallAsync<object>(
+            store,
             caller.Client,
             cluster.ClusterId,
             ClusterOperations.SetRecoveriesDisabled,
@@ -243,6 +245,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         var change = new ChangeSettings(settings, before);
         if (
             !await CallClusterEntity.CallAsync<bool>(
+                store,
                 caller.Client,
                 cluster.Record.ClusterId,
                 ClusterOperations.ChangeSettings,
@@ -269,7 +272,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
             $"{what} was changed by somebody else at the same time. Read it again and decide anew."
         );
 
-    private static Task<T?> CallEntityAsync<T>(
+    private Task<T?> CallEntityAsync<T>(
         KnownInstance instance,
         string operation,
         object input,
@@ -277,6 +280,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
         CancellationToken cancellationToken
     ) =>
         CallClusterEntity.CallAsync<T>(
+            store,
             caller.Client,
             instance.Cluster.Record.ClusterId,
             operation,

@@ -30,6 +30,7 @@ internal sealed class Maintenance(FleetStore store, Audit audit, Ham4DbOptions o
             now.AddMinutes(options.MaintenanceExpireMinutes)
         );
         var running = await CallClusterEntity.CallAsync<MaintenanceRecord>(
+            store,
             caller.Client,
             wanted.ClusterId,
             ClusterOperations.BeginMaintenance,
@@ -91,6 +92,7 @@ internal sealed class Maintenance(FleetStore store, Audit audit, Ham4DbOptions o
     private async Task<bool> EndAsync(MaintenanceRecord running, Caller caller, CancellationToken cancellationToken)
     {
         var ended = await CallClusterEntity.CallAsync<bool>(
+            store,
             caller.Client,
             running.ClusterId,
             ClusterOperations.EndMaintenance,

@@ -33,6 +33,7 @@ internal sealed class Naming(
         var id = cluster.Record.ClusterId;
         await CheckAliasAsync(id, alias, caller, cancellationToken);
         await CallClusterEntity.CallAsync<object>(
+            store,
             caller.Client,
             id,
             ClusterOperations.SetAlias,
@@ -214,13 +215,14 @@ internal sealed class Naming(
         }
     }
 
-    private static Task<bool> CallEntityAsync(
+    private Task<bool> CallEntityAsync(
         KnownInstance instance,
         string host,
         Caller caller,
         CancellationToken cancellationToken
     ) =>
         CallClusterEntity.CallAsync<bool>(
+            store,
             caller.Client,
             instance.Cluster.Record.ClusterId,
             ClusterOperations.RegisterVirtualName,

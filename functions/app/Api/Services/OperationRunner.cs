@@ -10,7 +10,7 @@ namespace Ham4Db.Functions.Api.Services;
 /// Starts operations and recoveries, and says what became of them. What is accepted is written before it is started, and the cluster's entity opens it once: a caller
 /// that does not know whether a start has come through starts it again with the same id, and changes nothing.
 /// </summary>
-internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvider time)
+internal sealed class OperationRunner(FleetStore store, Audit audit, RequestLimit requests, TimeProvider time)
 {
     // Longer than it takes to start an orchestration; after that it was not started.
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(30);
@@ -18,6 +18,8 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     private static readonly TimeSpan LettingGo = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan RepairTime = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan Recheck = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -39,7 +41,15 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
         CancellationToken cancellationToken
     )
     {
-        var accepted = await store.Accepted.AddAsync(wanted with { AcceptedAt = time.GetUtcNow() }, cancellationToken);
+        var state = await store.States.GetAsync(wanted.ClusterId, cancellationToken);
+        var accepted = await store.Accepted.AddAsync(
+            wanted with
+            {
+                AcceptedAt = time.GetUtcNow(),
+                Generation = state.Generation,
+            },
+            cancellationToken
+        );
         if (accepted is not { OpenedAt: null, RefusedAt: null })
         {
             return accepted;
@@ -114,7 +124,7 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
 
     /// <summary>Waits until something has ended, or for a while.</summary>
     /// <param name="uid">Its id.</param>
-    /// <param name="limit">How long; null until it has ended.</param>
+    /// <param name="limit">How long; null until it has ended. The host may set a shorter limit.</param>
     /// <param name="client">The durable client.</param>
     /// <param name="cancellationToken">Gives up; it goes on.</param>
     public async Task<OperationRun?> WaitAsync(
@@ -125,6 +135,11 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     )
     {
         var start = time.GetTimestamp();
+        if (limit is null || limit > requests.Longest)
+        {
+            limit = requests.Longest;
+        }
+
         while (true)
         {
             var run = await FindAsync(uid, client, cancellationToken);
@@ -139,6 +154,23 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
             }
             await WaitForEndAsync(run.Accepted, left, client, cancellationToken);
         }
+    }
+
+    /// <summary>Waits for the result, for callers that have no way to answer "still running".</summary>
+    /// <exception cref="OperationException">The host is about to end the request.</exception>
+    public async Task<OperationRun?> WaitForResultAsync(
+        string uid,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var run = await WaitAsync(uid, limit: null, client, cancellationToken);
+        return run is { HasEnded: false }
+            ? throw new OperationException(
+                OperationError.Conflict,
+                $"The operation is still running. Do not repeat it: /api/v2/operations/{uid} shows its result."
+            )
+            : run;
     }
 
     // Who was told that an operation has ended may ask for the next before its orchestration has let go of the id.
@@ -200,8 +232,8 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
 
     private static string InstanceOf(AcceptedOperation accepted) =>
         accepted.Order is not null
-            ? OperateCluster.InstanceId(accepted.ClusterId)
-            : RecoverCluster.InstanceId(accepted.ClusterId);
+            ? OperateCluster.InstanceId(accepted.ClusterId, accepted.Generation)
+            : RecoverCluster.InstanceId(accepted.ClusterId, accepted.Generation);
 
     private async Task WaitForEndAsync(
         AcceptedOperation accepted,
@@ -211,10 +243,9 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, TimeProvide
     )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (left is { } span)
-        {
-            limit.CancelAfter(span);
-        }
+
+        // Another orchestration may finish the work of one that has stalled.
+        limit.CancelAfter(left < Recheck ? left.Value : Recheck);
         try
         {
             // Another one may run under this id by now: then there is nothing to wait for.

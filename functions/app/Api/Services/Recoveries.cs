@@ -147,7 +147,7 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
     )
     {
         var accepted = await StartAsync(await wanted, OperationRunner.NewUid(), caller, cancellationToken);
-        return await runs.WaitAsync(accepted.Uid, limit: null, caller.Client, cancellationToken)
+        return await runs.WaitForResultAsync(accepted.Uid, caller.Client, cancellationToken)
             ?? throw OperationException.Refused("The recovery ended without a result.");
     }
 

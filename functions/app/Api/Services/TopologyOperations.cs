@@ -105,7 +105,7 @@ internal sealed class TopologyOperations(
     )
     {
         var accepted = await StartAsync(request, OperationRunner.NewUid(), caller, cancellationToken);
-        var run = await runs.WaitAsync(accepted.Uid, limit: null, caller.Client, cancellationToken);
+        var run = await runs.WaitForResultAsync(accepted.Uid, caller.Client, cancellationToken);
         if (run?.Operation is not { } record)
         {
             throw new OperationException(

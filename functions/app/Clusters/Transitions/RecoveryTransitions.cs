@@ -76,7 +76,7 @@ internal static class RecoveryTransitions
         {
             Epoch = recovery.Epoch,
             ActiveRecovery = recovery,
-            Work = manager.IsShared ? new ManagerWork(open.Uid, manager.Name) { Request = request } : null,
+            Work = new ManagerWork(open.Uid, manager.Name) { Request = request },
             Block = null,
         };
     }

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Replicas;
 
@@ -9,7 +10,12 @@ namespace Ham4Db.Functions.Recovery.Failover;
 /// Notices an old primary that returns intact before its successor is promoted. It then keeps its role, because it can
 /// accept writes immediately and has every transaction.
 /// </summary>
-public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader reader, TimeProvider time)
+public sealed class OldPrimaryReturn(
+    EngineRegistry engines,
+    AgentDirectory agents,
+    TopologyReader reader,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
@@ -45,6 +51,7 @@ public sealed class OldPrimaryReturn(EngineRegistry engines, TopologyReader read
     )
     {
         var old = request.Primary;
+        await agents.LoadForAsync([old]);
         var timeout = Evidence.Patience(seenBy, FailoverTimeouts.DeadPrimary);
         var answer = await engines.For(old).PingAsync(old, timeout, cancellationToken);
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
@@ -7,6 +8,7 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 /// <summary>Opens sessions that hold the cluster's lock on the server.</summary>
 public sealed class FencedSessionFactory(
     EngineRegistry engines,
+    AgentDirectory agents,
     FleetStore store,
     RecoveryTimeline timeline,
     SupersededSessions superseded,
@@ -48,6 +50,7 @@ public sealed class FencedSessionFactory(
         CancellationToken cancellationToken
     )
     {
+        await agents.LoadForAsync([key]);
         var session = await engines
             .For(key)
             .OpenSessionAsync(key, time.GetUtcNow() < WarmAt ? ColdConnectTimeout : ConnectTimeout, cancellationToken);

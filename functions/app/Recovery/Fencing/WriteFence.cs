@@ -1,4 +1,6 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Store;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
 
@@ -6,7 +8,7 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 /// The one way in which a server that answers is kept from taking writes: read-only first, so that nobody who comes back can write; then every client, each on
 /// its own; then a second look. Who could not be ended, and may go on writing, is named.
 /// </summary>
-public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline, TimeProvider time)
+public sealed class WriteFence(EngineRegistry engines, FleetStore store, RecoveryTimeline timeline, TimeProvider time)
 {
     /// <summary>The step that names those who may go on writing.</summary>
     public const string ClientsLeft = "clients-left";
@@ -110,7 +112,19 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
     /// <summary>Lets the scheduled events of a primary run again. That they do not is told, and never a reason to go without a primary.</summary>
     public async Task ResumeEventsAsync(FencingToken ticket, FencedSession primary, CancellationToken cancellationToken)
     {
-        if (await SwitchEventsAsync(primary.Session, enabled: true, cancellationToken) is { Length: > 0 } problem)
+        var problem = await SwitchEventsAsync(primary.Session, enabled: true, cancellationToken);
+        if (problem.Length > 0)
+        {
+            // This process may never have probed the old primary.
+            var stored = await ReadEventsAsync(ticket.ClusterId, cancellationToken);
+            if (stored.Count > 0)
+            {
+                primary.Session.RecallEvents(stored);
+                problem = await SwitchEventsAsync(primary.Session, enabled: true, cancellationToken);
+            }
+        }
+
+        if (problem.Length > 0)
         {
             await timeline.RecordAsync(
                 ticket,
@@ -169,6 +183,23 @@ public sealed class WriteFence(EngineRegistry engines, RecoveryTimeline timeline
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {
             // What the switch itself says counts.
+        }
+    }
+
+    private async Task<IReadOnlyList<KnownEvent>> ReadEventsAsync(string clusterId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var members = await store.Members.ListAsync(clusterId, cancellationToken);
+            return
+            [
+                .. members.OrderByDescending(m => m.Snapshot.SeenAt).SelectMany(m => m.Snapshot.ScheduledEvents ?? []),
+            ];
+        }
+        catch (StoreUnavailableException)
+        {
+            // The events stay disabled, and the recovery reports that.
+            return [];
         }
     }
 }

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Ham4Db.Functions.Clusters;
 
 namespace Ham4Db.Functions.Recovery.Rejoin;
@@ -7,17 +5,9 @@ namespace Ham4Db.Functions.Recovery.Rejoin;
 /// <summary>Brings a demoted primary back after a failover, once it answers again.</summary>
 public static class RejoinInstance
 {
-    // Of the Durable Task Scheduler.
-    private const int LongestId = 100;
-
     /// <summary>Instance id of the rejoin of an instance.</summary>
-    public static string InstanceId(string clusterId, InstanceKey key)
-    {
-        var id = $"rejoin:{clusterId}:{key}";
-        return id.Length <= LongestId
-            ? id
-            : $"rejoin:{clusterId}:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key.ToString())))}";
-    }
+    public static string InstanceId(string clusterId, InstanceKey key, int generation = 0) =>
+        InstanceIds.Of($"rejoin:{new DurableKey(clusterId, generation)}", key.ToString());
 
     /// <summary>Rejoins it and tells the cluster's entity.</summary>
     [Function(DurableNames.RejoinInstance)]
@@ -26,7 +16,7 @@ public static class RejoinInstance
         var request = context.GetInput<RejoinRequest>()!;
         var report = await context.CallActivityAsync<RejoinReport>(DurableNames.RejoinDemoted, request);
         await context.Entities.CallEntityAsync(
-            new EntityInstanceId(DurableNames.ClusterEntity, request.Ticket.ClusterId),
+            new DurableKey(request.Ticket.ClusterId, request.Generation).Entity,
             ClusterOperations.ReportRejoin,
             report
         );

@@ -10,4 +10,7 @@ public sealed record RejoinRequest(FencingToken Ticket, InstanceKey Key, Instanc
 {
     /// <summary>It was never the primary: it is a replica that was away when its source lost the role.</summary>
     public bool IsReplica { get; init; }
+
+    /// <summary>The cluster's generation when it was started.</summary>
+    public int Generation { get; init; }
 }

@@ -39,7 +39,7 @@ public sealed class OrphanedWork(
             var rest = request with { Uid = work.Uid, TakesOverFrom = work.Manager, SeenBy = "" };
             if (
                 await starts.StartAsync(
-                    RecoverCluster.InstanceId(cluster.Id),
+                    RecoverCluster.InstanceId(cluster.Id, cluster.State.Generation),
                     DurableNames.RecoverCluster,
                     rest,
                     client,
@@ -64,7 +64,10 @@ public sealed class OrphanedWork(
             return;
         }
         if (
-            await client.GetInstanceAsync(RecoverCluster.InstanceId(cluster.Id), cancellation: cancellationToken)
+            await client.GetInstanceAsync(
+                RecoverCluster.InstanceId(cluster.Id, cluster.State.Generation),
+                cancellation: cancellationToken
+            )
             is not { IsCompleted: true }
         )
         {

@@ -67,7 +67,7 @@ public sealed class RecoveryTrigger(
 
         request = request with { LockQuorum = gate.LockQuorumOf(request, topology) };
         var isStarted = await starts.StartAsync(
-            RecoverCluster.InstanceId(cluster.Id),
+            RecoverCluster.InstanceId(cluster.Id, cluster.State.Generation),
             DurableNames.RecoverCluster,
             request,
             client,

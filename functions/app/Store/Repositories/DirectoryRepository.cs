@@ -8,6 +8,7 @@ namespace Ham4Db.Functions.Store.Repositories;
 public sealed class DirectoryRepository(
     ITableStore store,
     MemberRepository members,
+    MeasurementRepository measurements,
     ChangeFeedCache? changeFeed,
     PollingCache polling
 )
@@ -43,9 +44,30 @@ public sealed class DirectoryRepository(
     public Task SaveAsync(DirectoryEntry entry, CancellationToken cancellationToken) =>
         _directory.UpsertAsync(FleetTables.RowKey(entry.Key), entry, cancellationToken);
 
+    /// <summary>Changes the row of an address, unless the address is unknown.</summary>
+    public async Task ChangeAsync(
+        InstanceKey key,
+        Func<DirectoryEntry, DirectoryEntry> change,
+        CancellationToken cancellationToken
+    )
+    {
+        string? saved = null;
+        while (saved is null)
+        {
+            var found = await _directory.FindRowAsync(FleetTables.RowKey(key), cancellationToken);
+            if (found is not { } row)
+            {
+                return;
+            }
+
+            saved = await _directory.TrySaveAsync(row.Key, change(row.Value), row.Version, cancellationToken);
+        }
+    }
+
     /// <summary>Forgets an address.</summary>
     public async Task RemoveAsync(DirectoryEntry entry, CancellationToken cancellationToken)
     {
+        await measurements.RemoveAsync(entry.Key, cancellationToken);
         await members.RemoveAsync(entry.ClusterId, entry.Key, cancellationToken);
         await _directory.RemoveAsync(FleetTables.RowKey(entry.Key), cancellationToken);
     }

@@ -1293,6 +1293,8 @@ export interface components {
             binlogState?: string;
             /** @description What its binary logs no longer hold. */
             purgedGtidSet?: string;
+            /** @description The scheduled events of a MySQL or MariaDB primary; null if it has none. */
+            scheduledEvents?: components["schemas"]["KnownEvent"][] | null;
             /** @description Pseudo-GTID entries are written in its cluster: DetectPseudoGTIDQuery says so, or we write them ourselves. */
             usesPseudoGtid?: boolean;
             /** @description The channel on which it follows its cluster, or else its default channel; null if it has neither. */
@@ -1388,6 +1390,15 @@ export interface components {
             snapshot: components["schemas"]["InstanceSnapshot"];
             /** @description A failover took its role away, and it cannot rejoin because of transactions that only it has. */
             isInvalidated?: boolean;
+        };
+        /** @description Whether a scheduled event was enabled on a primary. Replicas show every event as disabled. */
+        KnownEvent: {
+            /** @description A hash of its schema, name and creation time, which are the same on every server. */
+            id: string;
+            /** @description When it was last altered. The state applies to that version only. */
+            altered: string;
+            /** @description Null if the server shows it as disabled for replicas. */
+            isEnabled: boolean | null;
         };
         /** @description A part of the old primary's binary log that somebody is known to have had. */
         LogPart: {

@@ -6,6 +6,7 @@ using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -14,6 +15,7 @@ namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Lets an operator declare that a demoted server is the primary again.</summary>
 internal sealed class AcceptPrimaryEndpoints(
+    FleetStore store,
     FleetLookup lookup,
     TopologyReader reader,
     WriteFence fence,
@@ -58,6 +60,7 @@ internal sealed class AcceptPrimaryEndpoints(
         await fence.WithdrawAsync(key, cancellationToken);
         var caller = context.Caller();
         var isAccepted = await CallClusterEntity.CallAsync<bool>(
+            store,
             caller.Client,
             clusterId,
             ClusterOperations.AcceptPrimary,

@@ -62,6 +62,7 @@ internal sealed class DesiredStateEndpoints(
             var members = await store.Members.ListAsync(clusterId, cancellationToken);
             var desired = Change(reader.Compose(clusterId, members, state), body);
             var isSet = await CallClusterEntity.CallAsync<bool>(
+                store,
                 caller.Client,
                 clusterId,
                 ClusterOperations.SetDesiredState,

@@ -13,17 +13,14 @@ namespace Ham4Db.Functions.Api.V2.Endpoints;
 /// <summary>Resources about what was measured of instances.</summary>
 internal sealed class MeasurementEndpoints(
     FleetLookup lookup,
-    ProbeMeasurements measurements,
+    SharedMeasurements measurements,
     ManagerHeartbeats managers
 ) : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group) =>
         group
             .MapGet("/instances/{instance}/measurements", GetAsync)
-            .Named(
-                "GetMeasurements",
-                "Lag and duration of the probes of an instance in the last hour, as far as the process that answers has probed it."
-            );
+            .Named("GetMeasurements", "Lag and duration of the probes of an instance in the last hour.");
 
     private async Task<JsonHttpResult<MeasurementsView>> GetAsync(
         string instance,
@@ -41,7 +38,7 @@ internal sealed class MeasurementEndpoints(
                 known.Cluster.Heartbeat?.Prober ?? "",
                 span,
                 span * MeasurementHistory.Spans,
-                measurements.History.Of(key)
+                await measurements.ReadAsync(key, cancellationToken)
             ),
             V2Json.Options
         );

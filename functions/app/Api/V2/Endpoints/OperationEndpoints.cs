@@ -6,6 +6,7 @@ using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -15,6 +16,7 @@ namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about operations on topologies, and about all that was asked for.</summary>
 internal sealed class OperationEndpoints(
+    FleetStore store,
     TopologyOperations operations,
     OperationRunner runs,
     OperationAnswers answers,
@@ -135,6 +137,7 @@ internal sealed class OperationEndpoints(
             ?? throw OperationException.NotFound($"There is no operation {uid}.");
         var cancel = new CancelOperation(uid, new OperationCancel(caller.Actor, time.GetUtcNow()));
         var reason = await CallClusterEntity.CallAsync<string>(
+            store,
             caller.Client,
             run.Accepted.ClusterId,
             ClusterOperations.CancelOperation,

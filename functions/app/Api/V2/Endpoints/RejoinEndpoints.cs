@@ -4,6 +4,7 @@ using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -11,8 +12,13 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Has a former primary set back that does not rejoin by itself, because something would be discarded.</summary>
-internal sealed class RejoinEndpoints(FleetLookup lookup, EngineRegistry engines, AgentDirectory agents, Audit audit)
-    : IEndpointGroup
+internal sealed class RejoinEndpoints(
+    FleetStore store,
+    FleetLookup lookup,
+    EngineRegistry engines,
+    AgentDirectory agents,
+    Audit audit
+) : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group) =>
         group
@@ -63,6 +69,7 @@ internal sealed class RejoinEndpoints(FleetLookup lookup, EngineRegistry engines
         var clusterId = known.Cluster.Record.ClusterId;
         if (
             !await CallClusterEntity.CallAsync<bool>(
+                store,
                 context.Caller().Client,
                 clusterId,
                 ClusterOperations.ApproveRejoin,
