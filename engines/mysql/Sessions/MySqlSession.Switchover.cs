@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
@@ -8,7 +9,12 @@ namespace Ham4Db.Engines.MySql.Sessions;
 /// <content>Stopping the writes of a healthy primary.</content>
 internal sealed partial class MySqlSession
 {
+    private static readonly TimeSpan PromptSwitch = TimeSpan.FromMilliseconds(250);
+
     private ReadOnlyExemptions? _exemptions;
+
+    // Writers that were blocked or killed during the switch to read-only no longer look busy.
+    private bool _wereWritersInterrupted;
 
     /// <inheritdoc/>
     public async Task<ServerActivity?> ReadActivityAsync(CancellationToken cancellationToken)
@@ -45,7 +51,9 @@ internal sealed partial class MySqlSession
             ReadOnlySwitch.On(Dialect, options.UseSuperReadOnly),
             patience.Token
         );
+        var started = Stopwatch.GetTimestamp();
         await Task.WhenAny(switching, Task.Delay(budget / 3, cancellationToken));
+        _wereWritersInterrupted = !switching.IsCompleted || Stopwatch.GetElapsedTime(started) > PromptSwitch;
         var obstacles = switching.IsCompleted ? "" : await ClearTheWayAsync(switching, budget / 2, cancellationToken);
         if (obstacles.Length > 0)
         {
@@ -79,7 +87,7 @@ internal sealed partial class MySqlSession
         {
             var limit = TimeSpan.FromTicks(Math.Min(PrivilegedWriterWatch.LongestPause.Ticks, budget.Ticks / 3));
             var watch = new PrivilegedWriterWatch(connection, exemptions, options.OperationTimeout);
-            var suspects = await watch.FindAsync(limit, isStrict, cancellationToken);
+            var suspects = await watch.FindAsync(limit, isStrict || _wereWritersInterrupted, cancellationToken);
             if (suspects is not null)
             {
                 throw new InstanceOperationException(

@@ -24,7 +24,7 @@ internal sealed class PrivilegedWriterWatch(
 
     /// <summary>The accounts that may have written; null if the binary log did not grow.</summary>
     /// <param name="limit">How long to watch at most.</param>
-    /// <param name="isStrict">Watch for that long, because an account's next statement may only be a read.</param>
+    /// <param name="isStrict">Watch for that long, because a writer may be reading, or not connected yet.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="MySqlConnector.MySqlException">The server refuses.</exception>
     public async Task<IReadOnlyList<string>?> FindAsync(
@@ -39,13 +39,14 @@ internal sealed class PrivilegedWriterWatch(
             .Where(client => client.IsBusy)
             .DistinctBy(client => client.User)
             .ToDictionary(client => client.User, _ => 0);
-        while (statements.Count > 0 && Stopwatch.GetElapsedTime(started) < limit)
+        while ((isStrict || statements.Count > 0) && Stopwatch.GetElapsedTime(started) < limit)
         {
             await Task.Delay(Pause, cancellationToken);
             var (now, reached) = await LookAsync(cancellationToken);
             if (reached != position)
             {
-                return [.. statements.Keys.Select(FailureClassifier.Clean)];
+                var newcomers = now.Where(client => isStrict && client.IsBusy).Select(client => client.User);
+                return [.. statements.Keys.Union(newcomers).Select(FailureClassifier.Clean).DefaultIfEmpty("unknown")];
             }
 
             foreach (var user in statements.Keys.ToList())
