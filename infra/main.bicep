@@ -120,6 +120,8 @@ var appName = '${name}-${unique}'
 var authentication = {
   AuthenticationMethod: 'oidc'
   OidcAuthority: '${environment().authentication.loginEndpoint}${entraTenantId}/v2.0'
+  OidcClientId: entraClientId
+  OidcScope: 'openid profile api://${entraClientId}/ham4db'
   OidcAudiences: string([entraClientId, 'api://${entraClientId}'])
 }
 var groups = [

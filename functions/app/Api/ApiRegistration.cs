@@ -65,6 +65,7 @@ public static class ApiRegistration
             .AddSingleton(_ => new WebFiles(typeof(WebFiles).Assembly))
             .AddSingleton<WebEndpoints>()
             .AddSingleton<OidcKeys>()
+            .AddSingleton<SignInDiscovery>()
             .AddSingleton<Authenticators>()
             .AddSingleton<ClusterLimits>()
             .AddSingleton<AccessControl>()

@@ -65,6 +65,12 @@ public sealed partial record Ham4DbOptions
     /// <summary>Audiences of which a token must name one: the client id or the application id URI of this app. Default none.</summary>
     public IReadOnlyList<string> OidcAudiences { get; init; } = [];
 
+    /// <summary>ID of the public client with which the web UI signs in (authorization code with PKCE). Default none: the web UI asks for a token.</summary>
+    public string OidcClientId { get; init; } = "";
+
+    /// <summary>Scopes that the web UI requests, separated by spaces. They must yield an access token for one of <see cref="OidcAudiences"/>. Default <c>openid profile</c>.</summary>
+    public string OidcScope { get; init; } = "openid profile";
+
     /// <summary>Claim with the user's app roles. Default <c>roles</c>.</summary>
     public string OidcRolesClaim { get; init; } = "roles";
 

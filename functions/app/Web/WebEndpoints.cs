@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Web;
 
 /// <summary>Serves the web page, from the same HTTP function as the API: what protects that protects this.</summary>
-internal sealed class WebEndpoints(WebFiles files)
+internal sealed class WebEndpoints(WebFiles files, SignInDiscovery discovery)
 {
     private const string Assets = "assets/";
     private const string Forever = "public, max-age=31536000, immutable";
@@ -66,19 +66,21 @@ internal sealed class WebEndpoints(WebFiles files)
         return SendAsync(context, file.ContentType, body);
     }
 
-    private Task DocumentAsync(HttpContext context)
+    private async Task DocumentAsync(HttpContext context)
     {
         var headers = context.Response.Headers;
         headers.CacheControl = "no-store";
         if (files.Document is not { } document)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            return SendAsync(context, "text/html; charset=utf-8", Encoding.UTF8.GetBytes(WebPage.Missing));
+            await SendAsync(context, "text/html; charset=utf-8", Encoding.UTF8.GetBytes(WebPage.Missing));
+            return;
         }
 
+        var signIn = await discovery.FindAsync(context.RequestAborted);
         var nonce = WebPage.NewNonce();
-        headers.ContentSecurityPolicy = WebPage.Policy(nonce);
-        return SendAsync(context, document.ContentType, WebPage.Make(document, context.Request.PathBase, nonce));
+        headers.ContentSecurityPolicy = WebPage.Policy(nonce, signIn);
+        await SendAsync(context, document.ContentType, WebPage.Make(document, context.Request.PathBase, nonce, signIn));
     }
 
     private static Task SendAsync(HttpContext context, string type, byte[] body)

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 
 namespace Ham4Db.Functions.Web;
 
@@ -36,18 +37,32 @@ internal static class WebPage
     /// <summary>
     /// What the document may load: scripts and data from here alone, none that stand in it. The component library writes its colours into style elements; those carry the number.
     /// </summary>
-    public static string Policy(string nonce) =>
-        $"default-src 'none'; script-src 'self'; style-src 'self' 'nonce-{nonce}'; img-src 'self' data:; font-src 'self'; connect-src 'self'; base-uri 'self'; form-action 'none'; frame-ancestors 'none'";
+    public static string Policy(string nonce, SignInSettings? signIn = null) =>
+        $"default-src 'none'; script-src 'self'; style-src 'self' 'nonce-{nonce}'; img-src 'self' data:; font-src 'self'; connect-src 'self'{TokenSource(signIn)}; base-uri 'self'; form-action 'none'; frame-ancestors 'none'";
 
     /// <summary>The document.</summary>
     /// <param name="document">As it was built.</param>
     /// <param name="pathBase">Where the service lies; empty for the root.</param>
     /// <param name="nonce">The number.</param>
-    public static byte[] Make(WebFile document, string pathBase, string nonce) =>
+    /// <param name="signIn">How to sign in; null to ask for a token.</param>
+    public static byte[] Make(WebFile document, string pathBase, string nonce, SignInSettings? signIn = null) =>
         Encoding.UTF8.GetBytes(
             Encoding
                 .UTF8.GetString(document.Plain)
                 .Replace(Base, $"<base href=\"{WebUtility.HtmlEncode(pathBase)}{Root}\" />", StringComparison.Ordinal)
-                .Replace(Nonce, $"<meta name=\"csp-nonce\" content=\"{nonce}\" />", StringComparison.Ordinal)
+                .Replace(
+                    Nonce,
+                    $"<meta name=\"csp-nonce\" content=\"{nonce}\" />{Describe(signIn)}",
+                    StringComparison.Ordinal
+                )
         );
+
+    // The browser redeems the authorization code itself.
+    private static string TokenSource(SignInSettings? signIn) =>
+        signIn?.TokenEndpoint is { } uri ? $" {uri.Scheme}://{uri.IdnHost}:{uri.Port}" : "";
+
+    private static string Describe(SignInSettings? signIn) =>
+        signIn is null
+            ? ""
+            : $"<meta name=\"oidc\" content=\"{WebUtility.HtmlEncode(JsonSerializer.Serialize(signIn, JsonSerializerOptions.Web))}\" />";
 }

@@ -8,6 +8,7 @@ import { createRoot } from 'react-dom/client';
 import { Router } from 'wouter';
 import { ApiError } from './api/ApiError';
 import { pagePath } from './api/base';
+import { finishSignIn } from './api/oidc';
 import { App } from './app/App';
 import { Gate } from './app/Gate';
 import { LiveProvider } from './app/LiveContext';
@@ -35,12 +36,12 @@ const client: QueryClient = new QueryClient({
   },
 });
 
-createRoot(document.getElementById('root')!).render(
+const render = (signInFailure: string) => createRoot(document.getElementById('root')!).render(
   <StrictMode>
     <MantineProvider theme={theme} cssVariablesResolver={readable} defaultColorScheme="auto" getStyleNonce={() => nonce}>
       <I18nProvider>
         <QueryClientProvider client={client}>
-          <Gate>
+          <Gate signInFailure={signInFailure}>
             <LiveProvider>
               <Router base={pagePath}>
                 <App />
@@ -52,3 +53,5 @@ createRoot(document.getElementById('root')!).render(
     </MantineProvider>
   </StrictMode>,
 );
+
+void finishSignIn().then(render);

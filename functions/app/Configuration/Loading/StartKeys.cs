@@ -100,6 +100,8 @@ internal static class StartKeys
             nameof(Ham4DbOptions.OidcRolesClaim),
             nameof(Ham4DbOptions.OidcGroupsClaim),
             nameof(Ham4DbOptions.OidcNameClaim),
+            nameof(Ham4DbOptions.OidcClientId),
+            nameof(Ham4DbOptions.OidcScope),
             nameof(Ham4DbOptions.HTTPMaxReadsPerSecond),
             nameof(Ham4DbOptions.HTTPMaxChangesPerSecond),
             nameof(Ham4DbOptions.UseSSL),

@@ -23,7 +23,7 @@ internal sealed class LoopbackProvider : IAsyncDisposable
     private readonly List<RsaSecurityKey> _served = [];
     private int _reads;
 
-    private LoopbackProvider()
+    private LoopbackProvider(Action<WebApplication, LoopbackProvider>? map)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -34,12 +34,19 @@ internal sealed class LoopbackProvider : IAsyncDisposable
             Interlocked.Increment(ref _reads);
             await Answering;
             return Results.Json(
-                new Dictionary<string, string> { ["issuer"] = Address, ["jwks_uri"] = Address + "/keys" }
+                new Dictionary<string, string>
+                {
+                    ["issuer"] = Address,
+                    ["jwks_uri"] = Address + "/keys",
+                    ["authorization_endpoint"] = Address + "/authorize",
+                    ["token_endpoint"] = Address + "/token",
+                }
             );
         });
         _app.MapGet("/tenant/keys", () =>
             Results.Text(JsonSerializer.Serialize(new { keys = _served.Select(Public) }), "application/json")
         );
+        map?.Invoke(_app, this);
         Key = AddKey("first");
     }
 
@@ -55,9 +62,9 @@ internal sealed class LoopbackProvider : IAsyncDisposable
     /// <summary>How often it was asked.</summary>
     public int Reads => _reads;
 
-    public static async Task<LoopbackProvider> StartAsync()
+    public static async Task<LoopbackProvider> StartAsync(Action<WebApplication, LoopbackProvider>? map = null)
     {
-        var provider = new LoopbackProvider();
+        var provider = new LoopbackProvider(map);
         await provider._app.StartAsync(TestContext.Current.CancellationToken);
         return provider;
     }
