@@ -5,6 +5,10 @@ using Xunit.Runner.InProc.SystemConsole;
 return args switch
 {
     [ProbingHost.Argument, var options] => await ProbingHost.RunAsync(options),
+    [TaskHubHost.Timer or TaskHubHost.Worker or TaskHubHost.DyingWorker, var options] => await TaskHubHost.RunAsync(
+        args[0],
+        options
+    ),
     _ when args.Contains("--server") => await TestPlatformTestFramework.RunAsync(
         args,
         Ham4Db.ScaleOut.Tests.SelfRegisteredExtensions.AddSelfRegisteredExtensions

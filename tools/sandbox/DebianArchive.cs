@@ -22,13 +22,19 @@ public static partial class DebianArchive
         CancellationToken cancellationToken
     )
     {
-        var (name, package) =
-            flavor == ServerFlavor.MariaDb ? ("MariaDB", "mariadb-server-core") : ("Oracle MySQL", "mysql-server-core");
+        var (name, package) = flavor.IsMariaDb
+            ? ("MariaDB", "mariadb-server-core")
+            : ("Oracle MySQL", "mysql-server-core");
         // A mirror may lag behind the validity of unstable's index; its signature is checked all the same.
         await UnpackAsync(
             name,
             package,
-            suite: flavor == ServerFlavor.MariaDb ? null : "sid",
+            suite: flavor switch
+            {
+                ServerFlavor.MariaDb => null,
+                ServerFlavor.MariaDb118 => "trixie",
+                _ => "sid",
+            },
             root,
             progress,
             cancellationToken

@@ -62,7 +62,7 @@ public static class ManagerGrants
     public static IReadOnlyList<string> For(ServerFlavor flavor) =>
         flavor switch
         {
-            ServerFlavor.MariaDb => MariaDb,
+            ServerFlavor.MariaDb or ServerFlavor.MariaDb118 => MariaDb,
             ServerFlavor.MySql57 => MySql57,
             _ => MySql,
         };

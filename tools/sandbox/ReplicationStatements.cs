@@ -12,7 +12,9 @@ internal static class ReplicationStatements
             ? ("CHANGE MASTER TO", "MASTER", "SLAVE")
             : ("CHANGE REPLICATION SOURCE TO", "SOURCE", "REPLICA");
         // An account of MySQL 8 asks for the password encrypted.
-        var publicKey = flavor is ServerFlavor.MariaDb or ServerFlavor.MySql57 ? "" : $", GET_{word}_PUBLIC_KEY=1";
+        var publicKey = flavor is ServerFlavor.MariaDb or ServerFlavor.MariaDb118 or ServerFlavor.MySql57
+            ? ""
+            : $", GET_{word}_PUBLIC_KEY=1";
         return $"""
             {change} {word}_HOST='{source.Host}', {word}_PORT={source.Port}, {word}_USER='{Accounts.ReplicationUser}',
               {word}_PASSWORD='{Accounts.ReplicationPassword}', {word}_CONNECT_RETRY=1, {word}_HEARTBEAT_PERIOD=1, {Positioning(

@@ -51,7 +51,10 @@ public static class ServerBinaries
                 cancellationToken
             );
         }
-        if (await ServerInstallation.FindInSystemAsync(flavor, cancellationToken) is { } installed)
+        if (
+            flavor != ServerFlavor.MariaDb118
+            && await ServerInstallation.FindInSystemAsync(flavor, cancellationToken) is { } installed
+        )
         {
             return installed;
         }

@@ -17,4 +17,10 @@ public enum ServerFlavor
 
     /// <summary>Oracle MySQL 8.0.33, from conda-forge: it has both vocabularies.</summary>
     MySql8033,
+
+    /// <summary>Oracle MySQL 8.4 LTS, from conda-forge.</summary>
+    MySql84,
+
+    /// <summary>MariaDB 11.8 LTS, from Debian 13.</summary>
+    MariaDb118,
 }

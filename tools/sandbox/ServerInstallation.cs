@@ -42,7 +42,7 @@ internal sealed partial record ServerInstallation(
         CancellationToken cancellationToken
     )
     {
-        var name = flavor == ServerFlavor.MariaDb ? "mariadbd" : "mysqld";
+        var name = flavor.IsMariaDb ? "mariadbd" : "mysqld";
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(
             ':',
             StringSplitOptions.RemoveEmptyEntries
@@ -89,7 +89,7 @@ internal sealed partial record ServerInstallation(
             loader,
             "--library-path",
             $"{root}/usr/lib/{triplet}:{root}/lib/{triplet}",
-            $"{root}/usr/sbin/{(flavor == ServerFlavor.MariaDb ? "mariadbd" : "mysqld")}",
+            $"{root}/usr/sbin/{(flavor.IsMariaDb ? "mariadbd" : "mysqld")}",
         ];
         return await ReadAsync(flavor, command, root, cancellationToken)
             ?? throw new TopologyException(
@@ -114,7 +114,7 @@ internal sealed partial record ServerInstallation(
         }
         var match = VersionPattern.Match(text);
         var isMariaDb = text.Contains("MariaDB", StringComparison.Ordinal);
-        return match.Success && isMariaDb == (flavor == ServerFlavor.MariaDb)
+        return match.Success && isMariaDb == flavor.IsMariaDb
             ? new ServerInstallation(flavor, Version.Parse(match.Groups[1].Value), command, root)
             : null;
     }

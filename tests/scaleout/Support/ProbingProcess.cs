@@ -5,7 +5,7 @@ using Ham4Db.ScaleOut.Tests.Hosting;
 
 namespace Ham4Db.ScaleOut.Tests.Support;
 
-/// <summary>A process that probes.</summary>
+/// <summary>A process of the app.</summary>
 internal sealed class ProbingProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -23,14 +23,16 @@ internal sealed class ProbingProcess : IAsyncDisposable
     /// <summary>Its name in leases.</summary>
     public string Name => _ready.Task.Result;
 
-    public static async Task<ProbingProcess> StartAsync(Ham4DbOptions options)
+    public bool HasExited => _process.HasExited;
+
+    public static async Task<ProbingProcess> StartAsync(Ham4DbOptions options, string role = ProbingHost.Argument)
     {
         Directory.CreateDirectory(options.DataFolder);
         var file = Path.Combine(options.DataFolder, "options.json");
         await File.WriteAllTextAsync(file, JsonSerializer.Serialize(options));
         var started = new ProbingProcess(
             Process.Start(
-                new ProcessStartInfo(Environment.ProcessPath!, [ProbingHost.Argument, file])
+                new ProcessStartInfo(Environment.ProcessPath!, [role, file])
                 {
                     UseShellExecute = false,
                     RedirectStandardInput = true,

@@ -12,6 +12,7 @@ public sealed class AzuriteServer : IAsyncLifetime
     private const string Script = "\"$@\" </dev/null & server=$!; exec >/dev/null 2>&1; cat; kill -9 $server";
     private const string Tables = "table";
     private const string Queues = "queue";
+    private const string Blobs = "blob";
     private const string Account = "ham4db";
 
     private readonly TempFolder folder = new();
@@ -22,6 +23,9 @@ public sealed class AzuriteServer : IAsyncLifetime
     /// <summary>Whether there are queues.</summary>
     public bool HasQueues { get; init; }
 
+    /// <summary>Whether there are blobs.</summary>
+    public bool HasBlobs { get; init; }
+
     public string ConnectionString => Connection(key);
 
     public string ConnectionStringWithWrongKey => Connection(Convert.ToBase64String(new byte[64]));
@@ -31,6 +35,10 @@ public sealed class AzuriteServer : IAsyncLifetime
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(10));
         await AzuriteInstall.EnsureAsync(limit.Token);
         await EnsureAsync(Tables, limit.Token);
+        if (HasBlobs)
+        {
+            await EnsureAsync(Blobs, limit.Token);
+        }
         if (HasQueues)
         {
             await EnsureAsync(Queues, limit.Token);
@@ -48,7 +56,8 @@ public sealed class AzuriteServer : IAsyncLifetime
 
     private string Connection(string accountKey) =>
         $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={accountKey};TableEndpoint={Address(Tables)}"
-        + (HasQueues ? $";QueueEndpoint={Address(Queues)}" : "");
+        + (HasQueues ? $";QueueEndpoint={Address(Queues)}" : "")
+        + (HasBlobs ? $";BlobEndpoint={Address(Blobs)}" : "");
 
     private string Address(string service) => $"http://127.0.0.1:{ports[service]}/{Account}";
 

@@ -3,10 +3,18 @@ using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;
 
-/// <summary>Older versions of Oracle MySQL, of which 5.7 has the old vocabulary alone.</summary>
-public sealed class OldMySqlTests
+/// <summary>Failover, rejoin and switchover on each supported version of MySQL and MariaDB.</summary>
+public sealed class VersionMatrixTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    public static bool RunsAll => Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1";
+
+    [Theory(SkipUnless = nameof(RunsAll), Skip = "Set HAM4DB_ALL_TESTS=1 to run it.")]
+    [InlineData(ServerFlavor.MySql84), InlineData(ServerFlavor.MySql)]
+    [InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MariaDb118)]
+    public Task The_same_holds_on_newer_versions(ServerFlavor flavor) =>
+        A_killed_primary_is_replaced_comes_back_and_takes_over_again(flavor);
 
     [Theory, InlineData(ServerFlavor.MySql57), InlineData(ServerFlavor.MySql8033)]
     public async Task A_killed_primary_is_replaced_comes_back_and_takes_over_again(ServerFlavor flavor)
@@ -30,7 +38,8 @@ public sealed class OldMySqlTests
             (await fleet.StateAsync()).Demoted.Count == 0
         );
         await WaitForRowsAsync(fleet, 2);
-        Assert.Equal(1, await fleet.Topology.Primary.QueryAsync<int>("SELECT @@global.super_read_only", Cancelled));
+        var readOnly = flavor.IsMariaDb ? "read_only" : "super_read_only";
+        Assert.Equal(1, await fleet.Topology.Primary.QueryAsync<int>($"SELECT @@global.{readOnly}", Cancelled));
 
         var outcome = await fleet.TakeOverAsync(designated: 0);
         Assert.True(
