@@ -78,6 +78,29 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
         return instance.NextStart;
     }
 
+    /// <summary>Describes an instance together with its data directory.</summary>
+    public Task<Instance> InspectAsync(AgentAddress agent, TimeSpan timeout, CancellationToken cancellationToken) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) =>
+                client.DescribeAsync(new DescribeRequest { InspectData = true }, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+
+    /// <summary>Obtains a ticket with which another agent can download one backup.</summary>
+    public Task<BackupOffer> OfferBackupAsync(
+        AgentAddress agent,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.OfferBackupAsync(new BackupRequest(), cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+
     /// <summary>Takes a step with a lease; null from an agent that is too old to know leases.</summary>
     public async Task<LeaseState?> LeaseAsync(
         AgentAddress agent,

@@ -7,7 +7,7 @@ using Ham4Db.Core.Ports;
 namespace Ham4Db.Agents;
 
 /// <summary>Turns what a call ended with into the exceptions of the ports, with sentences of our own: an agent's text may hold anything.</summary>
-internal static class AgentFailures
+public static class AgentFailures
 {
     /// <summary>The exception for a call that failed.</summary>
     public static Exception Of(AgentAddress agent, RpcException exception) =>

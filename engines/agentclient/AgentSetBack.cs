@@ -125,6 +125,10 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         return [.. operation.Warnings.Select(AgentFailures.Clean)];
     }
 
+    /// <inheritdoc/>
+    public virtual Task CompleteAsync(InstanceKey key, InstanceKey source, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
     /// <summary>Whether an agent has registered for an instance, even if it is silent now.</summary>
     public bool HasAgent(InstanceKey key) => directory.Find(key) is not null;
 

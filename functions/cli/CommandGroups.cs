@@ -36,6 +36,7 @@ internal static class CommandGroups
             ]
         ),
         ("Recover", ["runbook", "takeover", "recoveries", "rejoin", "accept-primary", "candidates"]),
+        ("Add and rebuild", ["replica", "rebuild", "rebuilds"]),
         ("Move replicas", [.. Moves, "can-replicate-from"]),
         (
             "One instance",

@@ -138,6 +138,7 @@ internal static class CommandLine
         [
             .. ProblemsCommand.Create(environment),
             .. TagCommands.Create(environment),
+            .. RebuildCommands.Create(environment),
             .. HistoryCommands.Create(environment),
             .. OperationCommand.CreateAll(environment),
         ];

@@ -13,6 +13,7 @@ return args switch
     ["relocate", .. var rest] => await RelocateBench.RunAsync(rest),
     ["analyse", .. var rest] => AnalyseBench.Run(rest),
     ["agent", .. var rest] => await AgentBench.RunAsync(rest),
+    ["copy", .. var rest] => await CopyBench.RunAsync(rest),
     ["api", .. var rest] => await ApiBench.RunAsync(rest),
     ["scale", .. var rest] => await ScaleBench.RunAsync(rest),
     ["cost", .. var rest] => await CostBench.RunAsync(rest),
@@ -30,7 +31,7 @@ return args switch
 static int Usage()
 {
     Console.Error.WriteLine(
-        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|takeover] [--via haproxy|haproxy-agent|pgbouncer] [--rival 'COMMAND {config}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql]"
+        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|takeover] [--via haproxy|haproxy-agent|pgbouncer] [--rival 'COMMAND {config}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | copy [--engine mariadb|mysql|postgresql] [--megabytes N] [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql]"
     );
     return 2;
 }

@@ -10,6 +10,9 @@ namespace Ham4Db.Topologies;
 /// </summary>
 public sealed class MySqlAgent : IAsyncDisposable
 {
+    public const string User = "ham4db_agent";
+    public const string Password = "agent-password";
+
     // The request is a file, which is deleted when it has been carried out.
     private const string Request =
         """rm -f "$0.failed"; : >"$0"; while [ -e "$0" ]; do sleep 0.1; done; [ ! -e "$0.failed" ]""";
@@ -26,14 +29,19 @@ public sealed class MySqlAgent : IAsyncDisposable
     }
 
     /// <summary>The gRPC port. Callers need <see cref="NodeAgent.Token"/>.</summary>
-    public int Port { get; } = FreePorts.Choose(inARow: 2);
+    public int AgentPort { get; } = FreePorts.Choose(inARow: 2);
+
+    public int Pid => _process!.Id;
 
     public string LogPath => PathOf("agent.log");
 
     /// <summary>Starts an agent that registers with the managers, and returns before it answers.</summary>
     public static async Task<MySqlAgent> StartAsync(DatabaseServer server, params Uri[] managers)
     {
+        await CreateAccountAsync(server);
+        await InstallProgramsAsync(server);
         var agent = new MySqlAgent(server);
+        await File.WriteAllTextAsync(agent.PathOf("agent.password"), Password);
         await File.WriteAllTextAsync(agent.PathOf("agent.json"), agent.Configure(managers).ToJsonString());
         await agent.RestartAsync();
         return agent;
@@ -63,13 +71,53 @@ public sealed class MySqlAgent : IAsyncDisposable
         await _service;
     }
 
+    // These are the privileges that docs/rebuild.md lists.
+    private static async Task CreateAccountAsync(DatabaseServer server)
+    {
+        var privileges = server.Flavor.IsMariaDb
+            ? "RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR, READ_ONLY ADMIN, REPLICATION SLAVE ADMIN"
+            : "RELOAD, BACKUP_ADMIN, SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN";
+        var create =
+            $"SET sql_log_bin = 0; CREATE USER {User} IDENTIFIED BY '{Password}'; GRANT {privileges} ON *.* TO {User}";
+        await server.ExecuteAsync(
+            server.Flavor.IsMariaDb
+                ? create
+                : $"SET @was = @@super_read_only; SET GLOBAL super_read_only = 0; {create}; SET GLOBAL super_read_only = @was"
+        );
+    }
+
+    // The directory "bin" gets a script for each tool, which runs it with the libraries that it was unpacked with.
+    private static async Task InstallProgramsAsync(DatabaseServer server)
+    {
+        var bin = Directory.CreateDirectory(Path.Combine(server.Folder, "bin")).FullName;
+        (string Program, string Package)[] tools = server.Flavor.IsMariaDb
+            ? [("mariadb-backup", "mariadb-backup"), ("mbstream", "mariadb-backup"), ("mysqlbinlog", "mariadb-server")]
+            : [("mysqlbinlog", "mysql-server-core")];
+        foreach (var (program, package) in tools)
+        {
+            var (name, suite) = server.Flavor.IsMariaDb ? (package, null) : ("mysql", "sid");
+            var root = await ServiceProgram.UnpackAsync(name, package, suite, CancellationToken.None);
+            var libraries = new[] { $"{root}/usr/lib", $"{root}/lib" }
+                .Where(Directory.Exists)
+                .SelectMany(folder => Directory.GetDirectories(folder, "*-linux-gnu*"))
+                .ToList();
+            var loader = libraries.SelectMany(folder => Directory.GetFiles(folder, "ld-linux*")).First();
+            var script = Path.Combine(bin, program);
+            await File.WriteAllTextAsync(
+                script,
+                $"#!/bin/sh\nexec '{loader}' --library-path '{string.Join(':', libraries)}' '{root}/usr/bin/{program}' \"$@\"\n"
+            );
+            File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        }
+    }
+
     private string PathOf(string name) => Path.Combine(_server.Folder, name);
 
     private JsonObject Configure(Uri[] managers) =>
         new()
         {
             ["ListenAddress"] = _server.Host,
-            ["Port"] = Port,
+            ["Port"] = AgentPort,
             ["StateFolder"] = PathOf("agent"),
             ["Access"] = new JsonObject { ["Token"] = NodeAgent.Token },
             ["Server"] = new JsonObject
@@ -83,7 +131,9 @@ public sealed class MySqlAgent : IAsyncDisposable
                 ["DataFolder"] = PathOf("data"),
                 ["Port"] = _server.Port,
                 ["Socket"] = _server.SocketPath,
-                ["ManagerUser"] = "root",
+                ["ManagerUser"] = User,
+                ["PasswordFile"] = PathOf("agent.password"),
+                ["BinFolder"] = PathOf("bin"),
                 ["QueryTimeoutSeconds"] = 20,
                 ["StartCommand"] = new JsonArray("/bin/sh", "-c", Request, PathOf("start")),
                 ["StopCommand"] = new JsonArray("/bin/sh", "-c", Request, PathOf("stop")),

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.OpenGaussAgent.Rebuilding;
 using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 
 namespace Ham4Db.OpenGaussAgent.Actions;
@@ -11,6 +12,7 @@ internal sealed class ActionRunner(
     OperationDesk desk,
     LeaseTable leases,
     IDatabase database,
+    RebuildActions rebuild,
     ILogger<ActionRunner> logger,
     IHostApplicationLifetime lifetime
 )
@@ -61,12 +63,12 @@ internal sealed class ActionRunner(
                 }
 
                 var isBusy = begun.Refusal?.Status == StatusCode.Aborted;
-                if (!isBusy || _latest is not { } running || !Precedence.Waits(request.Action, running.Request.Action))
+                if (!isBusy || _latest is not { } running || !Precedence.Waits(request, running.Request))
                 {
                     return begun;
                 }
 
-                if (Precedence.Cancels(request.Action, running.Request.Action))
+                if (Precedence.Cancels(request, running.Request))
                 {
                     running.Cancel.TrySetResult();
                 }
@@ -86,7 +88,9 @@ internal sealed class ActionRunner(
     }
 
     private Refusal? CheckEngine(ActRequest request) =>
-        database.CanFence && request.Action is Action.Fence or Action.Unfence ? null : database.Check(request);
+        RebuildActions.Handles(request) ? RebuildActions.Check(request)
+        : database.CanFence && request.Action is Action.Fence or Action.Unfence ? null
+        : database.Check(request);
 
     private Refusal? CheckState(ActRequest request)
     {
@@ -188,6 +192,9 @@ internal sealed class ActionRunner(
         var progress = new OperationProgress(desk, request.OperationId, logger);
         switch (request.Action)
         {
+            case var _ when RebuildActions.Handles(request):
+                await rebuild.RunAsync(request, progress, stopping);
+                break;
             case Action.Resume:
                 desk.Withdraw(request.Order);
                 await database.ActAsync(request, progress, stopping);

@@ -222,6 +222,17 @@ internal sealed class OperationDesk
         }
     }
 
+    public void SetExport(string id, ExportResult export)
+    {
+        lock (_lock)
+        {
+            if (_running?.OperationId == id)
+            {
+                _running.Export = export;
+            }
+        }
+    }
+
     public void SetWalEnd(string id, WalEnd end)
     {
         lock (_lock)
@@ -365,6 +376,7 @@ internal sealed class OperationDesk
     private static string Digest(ActRequest request)
     {
         var asked = request.Clone();
+        asked.Rebuild = null;
         (asked.WaitMs, asked.Reason, asked.Epoch, asked.LeaseId) = (0, "", 0, "");
         return Convert.ToHexStringLower(SHA256.HashData(asked.ToByteArray()));
     }

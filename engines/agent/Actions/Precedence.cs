@@ -1,3 +1,4 @@
+using Ham4Db.OpenGaussAgent.Protocol;
 using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 
 namespace Ham4Db.OpenGaussAgent.Actions;
@@ -6,21 +7,32 @@ namespace Ham4Db.OpenGaussAgent.Actions;
 internal static class Precedence
 {
     /// <summary>Whether the running action is canceled for the request.</summary>
-    public static bool Cancels(Action request, Action running) =>
-        (request, running)
+    public static bool Cancels(ActRequest request, ActRequest running) =>
+        ((request.Action, running.Action) is (Action.Discard, Action.Copy) && request.Order == running.Order)
+        || (request.Action, running.Action)
             is
                 (Action.Demote or Action.Hold or Action.Resume or Action.Fence, Action.Checkpoint)
                 or
-                (Action.Resume or Action.Fence, Action.Demote);
+                (Action.Resume or Action.Fence, Action.Demote)
+                or
+                (Action.Fence, Action.Copy or Action.Export);
 
     /// <summary>Whether the request waits for the running action to end.</summary>
-    public static bool Waits(Action request, Action running) =>
+    public static bool Waits(ActRequest request, ActRequest running) =>
         Cancels(request, running)
-        || (request, running)
+        || (request.Action, running.Action)
             is
                 (Action.Demote, Action.Demote)
                 or
                 (Action.Hold, Action.Hold or Action.Fence)
                 or
-                (Action.Resume or Action.Fence or Action.Build, Action.Hold or Action.Resume or Action.Fence);
+                (
+                    Action.Resume
+                        or Action.Fence
+                        or Action.Build
+                        or Action.Export,
+                    Action.Hold
+                        or Action.Resume
+                        or Action.Fence
+                );
 }

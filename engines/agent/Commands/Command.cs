@@ -20,4 +20,10 @@ internal sealed record Command(string Program, IReadOnlyList<string> Arguments, 
 
     /// <summary>Is told the process id once it runs, and 0 when it has ended; null for nobody.</summary>
     public Action<int>? OnProcess { get; init; }
+
+    /// <summary>Writes its standard input; null for an empty one.</summary>
+    public Func<Stream, CancellationToken, Task>? WriteInput { get; init; }
+
+    /// <summary>Reads its standard output, which is then not part of the result.</summary>
+    public Func<Stream, CancellationToken, Task>? ReadOutput { get; init; }
 }

@@ -46,6 +46,10 @@ internal sealed class CommandRunner
         command.OnProcess?.Invoke(process.Id);
         try
         {
+            if (command.WriteInput is not null || command.ReadOutput is not null)
+            {
+                return await StreamAsync(process, command, cancellationToken);
+            }
             process.StandardInput.Close();
             return await WaitAsync(process, command, cancellationToken);
         }
@@ -53,6 +57,35 @@ internal sealed class CommandRunner
         {
             command.OnProcess?.Invoke(0);
         }
+    }
+
+    // A broken stream is a failure even if the program would have accepted the part that it got.
+    private static async Task<CommandResult> StreamAsync(
+        Process process,
+        Command command,
+        CancellationToken cancellationToken
+    )
+    {
+        var ended = WaitAsync(process, command, cancellationToken);
+        try
+        {
+            if (command.WriteInput is { } write)
+            {
+                await write(process.StandardInput.BaseStream, cancellationToken);
+            }
+            process.StandardInput.Close();
+            if (command.ReadOutput is { } read)
+            {
+                await read(process.StandardOutput.BaseStream, cancellationToken);
+            }
+        }
+        catch (Exception e) when (e is IOException or HttpRequestException or OperationCanceledException)
+        {
+            End(process, withChildren: true);
+            var result = await ended;
+            return result with { ExitCode = -1, Error = $"{result.Error}\n{e.Message}" };
+        }
+        return await ended;
     }
 
     private static async Task<CommandResult> WaitAsync(
@@ -64,7 +97,12 @@ internal sealed class CommandRunner
         using var reading = new CancellationTokenSource();
         var (output, error) = (new StringBuilder(), new StringBuilder());
         var readers = Task.WhenAll(
-            ReadAsync(process.StandardOutput, output, command.OnLine, reading.Token),
+            ReadAsync(
+                command.ReadOutput is null ? process.StandardOutput : StreamReader.Null,
+                output,
+                command.OnLine,
+                reading.Token
+            ),
             ReadAsync(process.StandardError, error, command.OnLine, reading.Token)
         );
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -63,6 +63,11 @@ internal static class AgentOptionsCheck
         {
             errors.Add("Database:StartCommand and Database:StopCommand must each name a program.");
         }
+        var work = options.Database.MySql.WorkFolder;
+        if (!Path.IsPathRooted(work) || IsInside(work, options.Database.DataFolder))
+        {
+            errors.Add($"Database:WorkFolder is '{work}'; it must be a full path outside the data folder.");
+        }
         if (options.Fencing.Enabled || options.Original.Port != 0)
         {
             errors.Add("Fencing:Enabled and Original:Port are not supported for MySQL and MariaDB.");

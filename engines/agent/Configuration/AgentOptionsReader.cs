@@ -81,7 +81,7 @@ internal static class AgentOptionsReader
         return new()
         {
             Engine = engine,
-            MySql = engine == Engine.Mysql ? ReadMySql(reader) : preset.MySql,
+            MySql = engine == Engine.Mysql ? ReadMySql(reader, stateFolder) : preset.MySql,
             DataFolder = reader
                 .Text("Database:DataFolder", Environment.GetEnvironmentVariable("PGDATA") ?? "")
                 .TrimEnd('/'),
@@ -107,7 +107,7 @@ internal static class AgentOptionsReader
         };
     }
 
-    private static MySqlOptions ReadMySql(SettingReader reader)
+    private static MySqlOptions ReadMySql(SettingReader reader, string stateFolder)
     {
         var isMariaDb = reader.Text("Database:Engine").Equals("mariadb", StringComparison.OrdinalIgnoreCase);
         var service = reader.Text("Database:Service", isMariaDb ? "mariadb" : "mysql");
@@ -115,6 +115,7 @@ internal static class AgentOptionsReader
         return new()
         {
             IsMariaDb = isMariaDb,
+            WorkFolder = reader.Text("Database:WorkFolder", stateFolder),
             Socket = reader.Text("Database:Socket", new MySqlOptions().Socket),
             Password = passwordFile.Length > 0 ? FirstLine("Database:PasswordFile", passwordFile, reader.Errors) : "",
             StartCommand = reader.List("Database:StartCommand", ["systemctl", "--no-ask-password", "start", service]),

@@ -16,4 +16,7 @@ internal sealed record MySqlOptions
 
     /// <summary>If it is empty, a restart is a stop followed by a start.</summary>
     public IReadOnlyList<string> RestartCommand { get; init; } = [];
+
+    /// <summary>Holds the copy and the old data of a rebuild, on the file system of the data directory.</summary>
+    public string WorkFolder { get; init; } = "";
 }

@@ -11,6 +11,7 @@ using Ham4Db.OpenGaussAgent.MySql;
 using Ham4Db.OpenGaussAgent.OpenGauss;
 using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.OpenGaussAgent.Rebuilding;
 using Ham4Db.OpenGaussAgent.Registration;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -50,23 +51,15 @@ internal static class AgentHost
             .AddSingleton<OperationDesk>()
             .AddSingleton<LeaseTable>()
             .AddSingleton<ActionRunner>()
+            .AddSingleton<RebuildJournal>()
+            .AddSingleton<RebuildActions>()
             .AddSingleton<Contacts>()
             .AddSingleton<AccessGate>()
             .AddSingleton<HttpAnswers>()
             .AddHostedService<FenceGuard>()
-            .AddHostedService<Heartbeat>();
-        if (options.Database.Engine == Engine.Mysql)
-        {
-            builder.Services.AddSingleton<MySqlServer>().AddSingleton<IDatabase, MySqlDatabase>();
-        }
-        else if (options.Database.Engine == Engine.Postgresql)
-        {
-            builder.Services.AddSingleton<IDatabase, PostgreSqlDatabase>().AddHostedService<LoginCheck>();
-        }
-        else
-        {
-            builder.Services.AddSingleton<IDatabase, OpenGaussDatabase>().AddHostedService<LoginCheck>();
-        }
+            .AddHostedService<Heartbeat>()
+            .AddHostedService<LoginCheck>();
+        AddEngine(builder.Services, options.Database);
         builder.Services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = LongestMessage);
         builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, options));
         builder.WebHost.UseKestrelHttpsConfiguration();
@@ -82,6 +75,10 @@ internal static class AgentHost
             context => context.Connection.LocalPort == ports.Http || context.Connection.LocalPort == ports.OriginalHttp,
             web => web.Run(http.AnswerAsync)
         );
+        if (app.Services.GetService<BackupDonor>() is { } donor)
+        {
+            app.MapWhen(context => context.Request.Path == BackupDonor.Route, web => web.Run(donor.ServeAsync));
+        }
         app.Use((context, next) => gate.InvokeAsync(context, _ => next(context)));
         app.MapGrpcService<InstanceAgentService>();
         app.MapGrpcService<OriginalService>();
@@ -114,6 +111,34 @@ internal static class AgentHost
         {
             SetPorts(ports, [.. app.Urls.Select(url => new Uri(url).Port)]);
         }
+    }
+
+    private static void AddEngine(IServiceCollection services, DatabaseOptions database)
+    {
+        switch (database.Engine)
+        {
+            case Engine.Postgresql:
+                services
+                    .AddSingleton<IDatabase, PostgreSqlDatabase>()
+                    .AddSingleton<IDataReplacement, PostgreSqlReplacement>();
+                return;
+            case Engine.Mysql when database.MySql.IsMariaDb:
+                services.AddSingleton<ICopyMethod, MariaDbBackup>().AddSingleton<BackupDonor>();
+                break;
+            case Engine.Mysql:
+                services.AddSingleton<ICopyMethod, ClonePlugin>();
+                break;
+            default:
+                services
+                    .AddSingleton<IDatabase, OpenGaussDatabase>()
+                    .AddSingleton<IDataReplacement, OpenGaussReplacement>();
+                return;
+        }
+        services
+            .AddSingleton<MySqlServer>()
+            .AddSingleton<FileLayout>()
+            .AddSingleton<IDatabase, MySqlDatabase>()
+            .AddSingleton<IDataReplacement, MySqlReplacement>();
     }
 
     private static void SetPorts(AgentPorts ports, int[] found)

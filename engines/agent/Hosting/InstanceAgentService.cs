@@ -2,6 +2,7 @@ using Grpc.Core;
 using Ham4Db.OpenGaussAgent.Access;
 using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
 using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.OpenGaussAgent.Hosting;
@@ -12,7 +13,8 @@ internal sealed class InstanceAgentService(
     ActionRunner runner,
     OperationDesk desk,
     LeaseTable leases,
-    IDatabase database
+    IDatabase database,
+    BackupDonor? donor = null
 ) : InstanceAgent.InstanceAgentBase
 {
     public override Task<Instance> Describe(DescribeRequest request, ServerCallContext context) =>
@@ -73,6 +75,14 @@ internal sealed class InstanceAgentService(
             throw new RpcException(new Status(StatusCode.FailedPrecondition, e.Message));
         }
     }
+
+    public override Task<BackupOffer> OfferBackup(BackupRequest request, ServerCallContext context) =>
+        Task.FromResult(
+            donor?.Offer()
+                ?? throw new RpcException(
+                    new Status(StatusCode.Unimplemented, "Only an agent with the engine mariadb streams backups.")
+                )
+        );
 
     private Operation Find(string id) =>
         desk.Get(id)

@@ -2,11 +2,18 @@ using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.OpenGaussAgent.Rebuilding;
 
 namespace Ham4Db.OpenGaussAgent.Hosting;
 
 /// <summary>The instance with what the agent itself knows of it. Callers at the same time share one look.</summary>
-internal sealed class InstanceDescriber(AgentOptions options, IDatabase database, OperationDesk desk, TimeProvider time)
+internal sealed class InstanceDescriber(
+    AgentOptions options,
+    IDatabase database,
+    IDataReplacement data,
+    OperationDesk desk,
+    TimeProvider time
+)
 {
     // A database that is well again answers within it.
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
@@ -28,6 +35,7 @@ internal sealed class InstanceDescriber(AgentOptions options, IDatabase database
             : await ShareAsync(TimeSpan.FromMilliseconds(request.PatienceMs), cancellationToken);
         instance.NextStart = request.CheckStart ? await database.CheckStartAsync(request, cancellationToken) : null;
         instance.Disks.AddRange(DiskSpace.Measure(options.Database.DataFolder, database.LogFolders));
+        instance.Data = request.InspectData ? data.Inspect() : null;
         var state = desk.State;
         instance.Epoch = state.Epoch;
         instance.CanDemote = database.CanDemote;

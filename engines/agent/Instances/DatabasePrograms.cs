@@ -96,7 +96,7 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
             cancellationToken
         );
 
-    private string PathOf(string program) =>
+    public string PathOf(string program) =>
         options.BinFolder.Length > 0 ? Path.Combine(options.BinFolder, program) : program;
 
     // "12345/67890 kB (18%), 0/1 tablespace" and the like.

@@ -7,11 +7,12 @@ using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 namespace Ham4Db.OpenGaussAgent.MySql;
 
 /// <summary>A MySQL or MariaDB server. The manager handles its replication over SQL, so the agent does only what needs the host.</summary>
-internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, TimeProvider time) : IDatabase
+internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, FileLayout layout, TimeProvider time)
+    : IDatabase
 {
     public bool CanFence => false;
 
-    public IReadOnlyList<string> LogFolders { get; private set; } = [];
+    public IReadOnlyList<string> LogFolders => [.. layout.OuterLogFolders];
 
     public async Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken)
     {
@@ -29,6 +30,10 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Ti
             instance.LoginProblem = MySqlServer.IsLoginRefused(e)
                 ? $"{e.Message}. Check Database:ManagerUser and Database:PasswordFile."
                 : "";
+        }
+        catch (IOException e)
+        {
+            instance.Notes.Add(e.Message);
         }
         instance.RoleText = instance.Role.ToString();
         instance.StateText = instance.State.ToString();
@@ -58,12 +63,10 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Ti
 
     private async Task FillAsync(Instance instance, CancellationToken cancellationToken)
     {
-        string[] logs = ["log_bin_basename", "relay_log_basename"];
-        var variables = await server.ReadVariablesAsync(["version", "read_only", .. logs], cancellationToken);
-        LogFolders =
-        [
-            .. logs.Select(name => Path.GetDirectoryName(variables.GetValueOrDefault(name))).OfType<string>(),
-        ];
+        var variables = await server.ReadVariablesAsync(
+            ["version", "read_only", .. FileLayout.Variables],
+            cancellationToken
+        );
         instance.Answers = true;
         instance.Version = variables["version"];
         instance.ReadOnly = variables["read_only"] != "OFF";
@@ -75,5 +78,6 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Ti
             instance.Process.Alive = true;
             instance.Notes.Add("The server answers but has not locked its files. Check Database:DataFolder.");
         }
+        layout.Remember(variables);
     }
 }

@@ -26,6 +26,8 @@ internal sealed class BaseBackup(DatabasePrograms programs, PostgreSqlServer ser
 
     private string WholeMark => Data + New + ".whole";
 
+    private string StagedMark => Data + New + ".staged";
+
     public async Task TakeAsync(
         string connection,
         SourceFacts? source,
@@ -33,6 +35,37 @@ internal sealed class BaseBackup(DatabasePrograms programs, PostgreSqlServer ser
         CancellationToken cancellationToken
     )
     {
+        await StageAsync(connection, source, progress, cancellationToken);
+        await SwapAsync(cancellationToken);
+    }
+
+    /// <summary>Installs the copy of <see cref="StageAsync"/>, or a new one if an interruption has torn it apart.</summary>
+    public async Task InstallAsync(
+        string connection,
+        SourceFacts? source,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
+    {
+        if (File.Exists(StagedMark))
+        {
+            await SwapAsync(cancellationToken);
+        }
+        else if (WasInterrupted)
+        {
+            await TakeAsync(connection, source, progress, cancellationToken);
+        }
+    }
+
+    /// <summary>Makes the copy and leaves the server as it is.</summary>
+    public async Task StageAsync(
+        string connection,
+        SourceFacts? source,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
+    {
+        Delete(StagedMark);
         var links = FindLinks().Where(link => link.Name == Wal || LocationAt(source, link.Name) is not null).ToList();
         List<string> arguments = ["-D", Data + New, "-d", connection, "-X", "stream", "-c", "fast", "-P", "-v"];
         foreach (var (name, target) in links)
@@ -60,7 +93,36 @@ internal sealed class BaseBackup(DatabasePrograms programs, PostgreSqlServer ser
         }
 
         new SettingFiles(Data + New, mainFile: null).MarkStandby();
+        await File.WriteAllLinesAsync(StagedMark, links.Select(link => link.Name), cancellationToken);
+    }
+
+    public void DeleteCopy()
+    {
+        Delete(StagedMark);
+        Delete(Data + New);
+        foreach (var (_, target) in FindLinks())
+        {
+            Delete(Path.Combine(target, New));
+        }
+    }
+
+    /// <summary>Renames the old data, so that no later backup deletes it.</summary>
+    public void KeepOldData(string suffix, IActionProgress progress)
+    {
+        var folders = FindLinks().Select(link => Path.Combine(link.Target, Old)).Prepend(Data + Old);
+        foreach (var folder in folders.Where(Directory.Exists))
+        {
+            Directory.Move(folder, $"{folder}-{suffix}");
+            progress.Warn($"The old data was kept in {folder}-{suffix}. Delete it when you no longer need it.");
+        }
+    }
+
+    private async Task SwapAsync(CancellationToken cancellationToken)
+    {
+        var staged = await File.ReadAllLinesAsync(StagedMark, cancellationToken);
+        var links = FindLinks().Where(link => staged.Contains(link.Name)).ToList();
         await server.EnsureStoppedAsync(cancellationToken);
+        Delete(StagedMark);
         foreach (var (name, target) in links)
         {
             ReplaceContent(name, target);

@@ -49,6 +49,17 @@ internal static partial class DurableFile
         RandomAccess.FlushToDisk(directory);
     }
 
+    /// <summary>Flushes the whole file system that holds a directory.</summary>
+    public static void SyncFileSystem(string folder)
+    {
+        using var directory = new SafeFileHandle(Open(folder, ReadOnlyCloseOnExec), ownsHandle: true);
+        var result = Sync(directory);
+        if (result != 0)
+        {
+            throw new IOException($"{folder} cannot be flushed to disk.");
+        }
+    }
+
     /// <summary>The device of the file system that holds an absolute path; zeros if it cannot be read.</summary>
     public static (uint Major, uint Minor) DeviceOf(string path)
     {
@@ -81,4 +92,7 @@ internal static partial class DurableFile
 
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "syncfs")]
+    private static partial int Sync(SafeFileHandle file);
 }

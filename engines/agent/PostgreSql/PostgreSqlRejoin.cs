@@ -66,7 +66,14 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         {
             // The start command depends on files that a rewind or a backup removes.
             var start = _server.HowToStart();
-            await PrepareDataAsync(request.BuildMode, source, facts, connection, progress, cancellationToken);
+            if (request.Action == Protocol.Action.Install)
+            {
+                await InstallCopyAsync(facts, connection, progress, cancellationToken);
+            }
+            else
+            {
+                await PrepareDataAsync(request.BuildMode, source, facts, connection, progress, cancellationToken);
+            }
             await _server.EnsureStoppedAsync(cancellationToken);
             DropOwnSlots(kept: facts?.AwaitedSlots?.Where(name => name != wantedSlot) ?? []);
             _server.Settings.Set(
@@ -90,7 +97,24 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             throw;
         }
 
-        _backup.DeleteOldData();
+        // After an installation, the manager decides about the old data.
+        if (request.Action != Protocol.Action.Install)
+        {
+            _backup.DeleteOldData();
+        }
+    }
+
+    private async Task InstallCopyAsync(
+        SourceFacts? facts,
+        string connection,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
+    {
+        _kept.Save();
+        progress.FolderIsHalfBuilt();
+        await _backup.InstallAsync(StandbySettings.WithoutSecrets(connection), facts, progress, cancellationToken);
+        _kept.Restore();
     }
 
     private static async Task<(string? Slot, bool IsNew)> KeepSlotAsync(

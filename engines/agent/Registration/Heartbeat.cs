@@ -5,7 +5,6 @@ using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Fencing;
 using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.OpenGaussAgent.Registration;
 

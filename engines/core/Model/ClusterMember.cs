@@ -45,6 +45,9 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>The instance is under maintenance and left out of the analysis.</summary>
     public bool InMaintenance { get; init; }
 
+    /// <summary>A rebuild is running on it, which also counts as maintenance.</summary>
+    public bool IsRebuilding { get; init; }
+
     /// <summary>Promotion rule in force: registered, else detected, else neutral.</summary>
     public PromotionRule PromotionRule { get; init; } = PromotionRule.Neutral;
 

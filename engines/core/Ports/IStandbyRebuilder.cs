@@ -52,4 +52,7 @@ public interface IStandbyRebuilder
         TimeSpan limit,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Completes the settings of a source after a rebuilt former primary has begun to stream from it.</summary>
+    Task CompleteAsync(InstanceKey key, InstanceKey source, CancellationToken cancellationToken);
 }

@@ -134,6 +134,11 @@ public static class DesiredStateLearner
         InstanceKey? replaced
     )
     {
+        // A server has no source for a moment during its rebuild.
+        if (member.IsRebuilding)
+        {
+            return entry;
+        }
         var snapshot = member.Snapshot;
         if (snapshot.Replication is not { } channel || member.IsDemoted)
         {

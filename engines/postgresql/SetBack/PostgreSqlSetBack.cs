@@ -124,6 +124,19 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
     }
 
     /// <inheritdoc/>
+    public override async Task CompleteAsync(InstanceKey key, InstanceKey source, CancellationToken cancellationToken)
+    {
+        if (AdmitAsync is { } admit)
+        {
+            await admit(source, (await DescribeAsync(key, cancellationToken)).NodeName, cancellationToken);
+        }
+        if (FinishAsync is { } finish)
+        {
+            await finish(source, key, cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
     public override Task HoldAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken) =>
         ActAsync(key, order, new() { Action = Action.Hold }, HoldTime, cancellationToken);
 

@@ -11,6 +11,7 @@ internal static class AgentServices
             .AddSingleton<AgentDirectory>()
             .AddSingleton<IAgentDirectory>(provider => provider.GetRequiredService<AgentDirectory>())
             .AddSingleton<AgentWatch>()
+            .AddSingleton<RebuildAgents>()
             .AddSingleton<AgentReportRules>()
             .AddSingleton<AgentWarnings>()
             .AddSingleton<AgentRegistration>();

@@ -146,6 +146,7 @@ public static class ApiRegistration
             .AddEndpoints<AcceptPrimaryEndpoints>()
             .AddEndpoints<CheckEndpoints>()
             .AddEndpoints<DesiredStateEndpoints>()
+            .AddEndpoints<RebuildEndpoints>()
             .AddEndpoints<SeedEndpoints>()
             .AddEndpoints<MeasurementEndpoints>()
             .AddEndpoints<WorkEndpoints>();

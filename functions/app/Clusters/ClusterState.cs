@@ -1,4 +1,5 @@
 using Ham4Db.Core.Health;
+using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Webhooks.Events;
@@ -78,4 +79,11 @@ public sealed record ClusterState : StoredRecord
 
     /// <summary>Automatic recoveries of this cluster are switched off.</summary>
     public bool AreRecoveriesDisabled { get; init; }
+
+    /// <summary>The running rebuilds and the latest ones that have ended, newest first.</summary>
+    public IReadOnlyList<RebuildRecord> Rebuilds { get; init; } = [];
+
+    /// <summary>Whether a rebuild has reserved a server.</summary>
+    public bool IsRebuilding(InstanceKey key) =>
+        Rebuilds.Any(rebuild => rebuild.Phase != RebuildPhase.Ended && rebuild.Request.Instance == key);
 }

@@ -96,4 +96,7 @@ public sealed record DemotedInstance : StoredRecord
 
     /// <summary>The manager's clock at the demotion; null in rows of releases that did not record it.</summary>
     public ClockMark? Clock { get; init; }
+
+    /// <summary>A rebuild was started, so no automatic one follows.</summary>
+    public bool WasRebuildTried { get; init; }
 }

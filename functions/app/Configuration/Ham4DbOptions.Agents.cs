@@ -31,4 +31,7 @@ public sealed partial record Ham4DbOptions
     /// Default false: it stays down until somebody has decided.
     /// </summary>
     public bool OpenGaussRebuildOldPrimary { get; init; }
+
+    /// <summary>Clusters in which a diverged former primary is rebuilt automatically once its lost transactions are exported, in the form of <see cref="RecoverMasterClusterFilters"/>. Default none.</summary>
+    public IReadOnlyList<string> AutoRebuildClusterFilters { get; init; } = [];
 }

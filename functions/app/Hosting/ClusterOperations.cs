@@ -15,6 +15,7 @@ public static class ClusterOperations
     public const string BeginPromotion = "BeginPromotion";
     public const string BeginUndo = "BeginUndo";
     public const string CancelOperation = "CancelOperation";
+    public const string CancelRebuild = "CancelRebuild";
     public const string ChangeSettings = "ChangeSettings";
     public const string CloseOperation = "CloseOperation";
     public const string CloseRecovery = "CloseRecovery";
@@ -25,6 +26,7 @@ public static class ClusterOperations
     public const string Expire = "Expire";
     public const string MoveInstance = "MoveInstance";
     public const string OpenOperation = "OpenOperation";
+    public const string OpenRebuild = "OpenRebuild";
     public const string OpenRecovery = "OpenRecovery";
     public const string Refuse = "Refuse";
     public const string RegisterPromotionRule = "RegisterPromotionRule";
@@ -35,5 +37,6 @@ public static class ClusterOperations
     public const string SetDesiredState = "SetDesiredState";
     public const string SetRecoveriesDisabled = "SetRecoveriesDisabled";
     public const string SettleLost = "SettleLost";
+    public const string UpdateRebuild = "UpdateRebuild";
 #pragma warning restore CS1591
 }

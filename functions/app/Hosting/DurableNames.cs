@@ -6,12 +6,14 @@ public static class DurableNames
 #pragma warning disable CS1591 // Each says what it is.
     public const string AskBeforeOperation = "AskBeforeOperation";
     public const string AskBeforeRecovery = "AskBeforeRecovery";
+    public const string AutoRebuild = "AutoRebuild";
     public const string ClusterEntity = "ClusterEntity";
     public const string Decide = "Decide";
     public const string DiscoverLater = "DiscoverLater";
     public const string ExecuteOperation = "ExecuteOperation";
     public const string ExecuteRepair = "ExecuteRepair";
     public const string OperateCluster = "OperateCluster";
+    public const string PlanAutoRebuild = "PlanAutoRebuild";
     public const string PrepareFailover = "PrepareFailover";
     public const string PrepareOperation = "PrepareOperation";
     public const string RunOperationHooks = "RunOperationHooks";
@@ -21,6 +23,8 @@ public static class DurableNames
     public const string PrepareRepair = "PrepareRepair";
     public const string PrepareTakeover = "PrepareTakeover";
     public const string PromoteCandidate = "PromoteCandidate";
+    public const string RebuildInstance = "RebuildInstance";
+    public const string RebuildStep = "RebuildStep";
     public const string RecoverCluster = "RecoverCluster";
     public const string RejoinDemoted = "RejoinDemoted";
     public const string RejoinInstance = "RejoinInstance";

@@ -17,6 +17,7 @@ using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Monitoring.Measurements;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.PseudoGtid;
+using Ham4Db.Functions.Rebuilding;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -164,6 +165,9 @@ public static class ServiceRegistration
         services.AddSingleton<RejoinByRebuild>();
         services.AddSingleton<RejoinOldPrimary>();
         services.AddSingleton<RejoinReplica>();
+        services.AddSingleton<LostTransactions>();
+        services.AddSingleton<RebuildPlanning>();
+        services.AddSingleton<ReplicaAttachment>();
         services.AddSingleton<ReplicaMover>();
         services.AddSingleton<AcknowledgerRescue>();
         services.AddSingleton<AbsentReplicas>();

@@ -250,6 +250,7 @@ public sealed class TopologyReader(
     private static ClusterMember Decide(ClusterMember member, ClusterState state, DateTimeOffset now)
     {
         var row = FleetTables.RowKey(member.Key);
+        var isRebuilding = state.IsRebuilding(member.Key);
         var registered =
             state.PromotionRules.TryGetValue(row, out var rule) && rule.ExpiresAt > now
                 ? rule.Rule
@@ -257,7 +258,8 @@ public sealed class TopologyReader(
         return member with
         {
             Snapshot = Promoted(member, state),
-            InMaintenance = state.Maintenance.TryGetValue(row, out var maintenance) && maintenance.IsActive(now),
+            IsRebuilding = isRebuilding,
+            InMaintenance = isRebuilding || state.Maintenance.GetValueOrDefault(row)?.IsActive(now) == true,
             Downtime = state.Downtimes.TryGetValue(row, out var downtime) && downtime.EndsAt > now ? downtime : null,
             PromotionRule = registered ?? member.Snapshot.DetectedPromotionRule ?? PromotionRule.Neutral,
             VirtualHost = state.VirtualNames.GetValueOrDefault(row, ""),

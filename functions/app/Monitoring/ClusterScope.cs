@@ -26,6 +26,7 @@ public static class ClusterScope
             .AddScoped<OrphanedWork>()
             .AddScoped<StalledWork>()
             .AddScoped<Rejoins>()
+            .AddScoped<Rebuilds>()
             .AddScoped<Reconciler>()
             .AddScoped<HealthAnnouncer>()
             .AddScoped<PrimaryWatch>()

@@ -20,6 +20,7 @@ namespace Ham4Db.Functions.Reconciliation;
 public sealed class Reconciler(
     MonitoredCluster cluster,
     Rejoins rejoins,
+    Rebuilds rebuilds,
     StartThrottle starts,
     GlobalSwitchCache globalSwitch,
     Ham4DbOptions options,
@@ -39,6 +40,7 @@ public sealed class Reconciler(
             return;
         }
 
+        await rebuilds.RunAsync(topology, client, cancellationToken);
         var isStored = ReferenceEquals(topology.Desired, cluster.State.Desired);
         if (!isStored && starts.May("desired", StoreAgain))
         {

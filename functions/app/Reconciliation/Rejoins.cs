@@ -34,7 +34,7 @@ public sealed class Rejoins(
         var member = topology.Members[difference.Instance];
         var isReplica = difference.Kind == DifferenceKind.LeftBehind;
         var uid = isReplica ? cluster.State.LastRecovery?.Uid : FindDemotion(member, topology.Primary!)?.RecoveryUid;
-        if (uid is null)
+        if (uid is null || member.IsRebuilding)
         {
             return;
         }

@@ -21,6 +21,9 @@ internal sealed record ErrantReportModel
     /// <summary>What is not shown, and why.</summary>
     public string? Note { get; init; }
 
+    /// <summary>The safe way out.</summary>
+    public string? Recommendation { get; init; }
+
     /// <summary>What can be done.</summary>
     public IReadOnlyList<WayOutModel> WaysOut { get; init; } = [];
 }

@@ -30,6 +30,10 @@ internal static class ErrantView
         {
             screen.Line(SafeText.Markup(report.Note, "yellow"));
         }
+        if (!string.IsNullOrEmpty(report.Recommendation))
+        {
+            screen.Line($"[bold]Recommended:[/] {SafeText.Markup(report.Recommendation)}");
+        }
         foreach (var way in report.WaysOut)
         {
             Show(screen, way, instance);

@@ -6,6 +6,7 @@ using Ham4Db.Functions.Operations.Steps;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Tests.Operations;
 
@@ -54,7 +55,7 @@ public sealed class ForgetTransactionsStepTests
             From = keys[0],
             Value = $"{server.ServerId}:1-3",
         };
-        var action = new ForgetTransactionsStep(host.Store, TimeProvider.System);
+        var action = ActivatorUtilities.CreateInstance<ForgetTransactionsStep>(host.Services, TimeProvider.System);
         return (server, RunAsync);
 
         async Task RunAsync()

@@ -115,6 +115,14 @@ internal sealed class ManagerProcess : IAsyncDisposable
         return $"{(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)}";
     }
 
+    /// <summary>Runs a command against this manager, and returns its output. Throws if it fails.</summary>
+    public Task<string> RunAsync(params string[] arguments) =>
+        Shell.RunAsync(
+            "dotnet",
+            [Program, .. arguments, "--api", Address.AbsoluteUri],
+            TestContext.Current.CancellationToken
+        );
+
     public async ValueTask DisposeAsync()
     {
         Kill();

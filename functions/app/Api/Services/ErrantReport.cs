@@ -21,7 +21,11 @@ internal sealed record ErrantReport(
     IReadOnlyList<BinlogTransaction> Transactions,
     string Note,
     IReadOnlyList<OperationPlan> WaysOut
-);
+)
+{
+    /// <summary>The safe way out if the transactions may have changed rows; otherwise empty.</summary>
+    public string Recommendation { get; init; } = "";
+}
 
 /// <summary>Transactions that were found in binary logs.</summary>
 /// <param name="Files">The files that hold any, oldest first.</param>

@@ -87,7 +87,9 @@ internal static class SnapshotText
             CheckKeys(cluster, cluster.Members.Select(m => m.Key));
             CheckKeys(cluster, cluster.Maintenance.Select(m => m.Key));
             if (
-                cluster.Members.FirstOrDefault(m => m.InMaintenance && cluster.Maintenance.All(w => w.Key != m.Key)) is
+                cluster.Members.FirstOrDefault(m =>
+                    m.InMaintenance && !m.IsRebuilding && cluster.Maintenance.All(w => w.Key != m.Key)
+                ) is
                 { } worked
             )
             {

@@ -100,6 +100,10 @@ internal sealed class OptionRules(
         {
             CheckPattern(nameof(options.RecoverMasterClusterFilters), filter, ClusterFilters.PatternOf(filter));
         }
+        foreach (var filter in options.AutoRebuildClusterFilters)
+        {
+            CheckPattern(nameof(options.AutoRebuildClusterFilters), filter, ClusterFilters.PatternOf(filter));
+        }
         foreach (var filter in options.IgnoreOtherManagerClusterFilters)
         {
             CheckPattern(nameof(options.IgnoreOtherManagerClusterFilters), filter, ClusterFilters.PatternOf(filter));

@@ -5,6 +5,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Store;
 
@@ -16,6 +17,7 @@ namespace Ham4Db.Functions.Operations.Steps;
 /// </summary>
 internal sealed class CloneStep(
     FleetStore store,
+    LostTransactions lost,
     TopologyReader reader,
     ReplicationCredentialSource credentials,
     TimeProvider time
@@ -38,6 +40,7 @@ internal sealed class CloneStep(
         );
         if (begun is null)
         {
+            await lost.SaveAsync(run.Ticket.ClusterId, run.Step.Target, run.Ticket.Uid, cancellationToken);
             var (offered, now) = ((await run.ProbeAsync(donor, cancellationToken)).ExecutedGtidSet, time.GetUtcNow());
             begun = new RecoveryStepRecord(run.Ticket.Uid, Begun, run.Step.Target, offered, now, now, Error: "");
             await store.Steps.SaveAsync(begun, cancellationToken);

@@ -3,6 +3,7 @@ using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Operations.Steps;
@@ -11,7 +12,8 @@ namespace Ham4Db.Functions.Operations.Steps;
 /// Makes a server forget transactions. It forgets all in between, so that what it is to remember is written to the timeline first: should the process die
 /// after the server has forgotten everything, the next run reads it there.
 /// </summary>
-internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time) : IOperationStep
+internal sealed class ForgetTransactionsStep(FleetStore store, LostTransactions lost, TimeProvider time)
+    : IOperationStep
 {
     private const string Remembered = "new-gtid-history";
     private const int Attempts = 5;
@@ -29,6 +31,7 @@ internal sealed class ForgetTransactionsStep(FleetStore store, TimeProvider time
         );
         if (begun is null)
         {
+            await lost.SaveAsync(run.Ticket.ClusterId, run.Step.Target, run.Ticket.Uid, cancellationToken);
             var now = time.GetUtcNow();
             begun = new RecoveryStepRecord(
                 run.Ticket.Uid,

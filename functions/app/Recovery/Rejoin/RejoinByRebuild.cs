@@ -10,7 +10,12 @@ namespace Ham4Db.Functions.Recovery.Rejoin;
 /// Brings back a former primary that runs as one: it is stopped, what it alone has is counted while nothing can be added, and it is set back only if nothing
 /// acknowledged would be lost, or if a person has asked for it. Every step may be repeated, also by another process.
 /// </summary>
-public sealed class RejoinByRebuild(EngineRegistry engines, FleetStore store, RecoveryTimeline timeline)
+public sealed class RejoinByRebuild(
+    EngineRegistry engines,
+    FleetStore store,
+    RecoveryTimeline timeline,
+    LostTransactions lost
+)
 {
     private const int MostFailures = 5;
 
@@ -117,6 +122,10 @@ public sealed class RejoinByRebuild(EngineRegistry engines, FleetStore store, Re
                 }
             }
 
+            if (isApproved && !state.IsUnderWay)
+            {
+                await lost.SaveAsync(ticket.ClusterId, key, order.Uid, cancellationToken);
+            }
             await EnsureInChargeAsync(ticket, cancellationToken);
             await timeline.StepAsync(
                 ticket,

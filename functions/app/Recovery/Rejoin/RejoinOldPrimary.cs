@@ -425,6 +425,10 @@ public sealed class RejoinOldPrimary(
     )
     {
         var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
+        if (state.IsRebuilding(key))
+        {
+            throw new InstanceOperationException("It is being rebuilt.");
+        }
         return state.Epoch == ticket.Epoch
             ? state
             : throw new InstanceOperationException(

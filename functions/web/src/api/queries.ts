@@ -21,6 +21,9 @@ export const useCheck = (id: string) =>
 export const useDesiredState = (id: string) =>
   useQuery({ queryKey: ['desired', id], queryFn: ({ signal }) => get<T.DesiredStateView>(paths.cluster(id, '/desired'), signal), refetchInterval: 2000, gcTime: 0 });
 
+export const useRebuilds = (id: string) =>
+  useQuery({ queryKey: ['rebuilds', id], queryFn: ({ signal }) => get<T.RebuildRecord[]>(paths.cluster(id, '/rebuilds'), signal), refetchInterval: 1000, gcTime: 0 });
+
 export const useFailedSeeds = () =>
   useQuery({ queryKey: ['failed-seeds'], queryFn: ({ signal }) => get<T.FailedSeed[]>('/failed-seeds', signal), refetchInterval: 4 * unasked, retry: false });
 

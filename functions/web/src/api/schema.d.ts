@@ -394,6 +394,8 @@ export interface components {
             downtime?: components["schemas"]["Downtime"] | null;
             /** @description The instance is under maintenance and left out of the analysis. */
             inMaintenance?: boolean;
+            /** @description A rebuild is running on it, which also counts as maintenance. */
+            isRebuilding?: boolean;
             /** @description Promotion rule in force: registered, else detected, else neutral. */
             promotionRule?: components["schemas"]["PromotionRule"];
             /** @description Transactions that it has and its source never had; empty for none, null when unknown. */
@@ -671,6 +673,8 @@ export interface components {
             isUnfenced?: boolean;
             /** @description The manager's clock at the demotion; null in rows of releases that did not record it. */
             clock?: components["schemas"]["ClockMark"] | null;
+            /** @description A rebuild was started, so no automatic one follows. */
+            wasRebuildTried?: boolean;
         };
         /** @description How many replicas should acknowledge a commit, and what happens when too few can. */
         DesiredDurability: {
@@ -884,6 +888,8 @@ export interface components {
             note: string;
             /** @description What can be done about them, each as a dry run. */
             waysOut: components["schemas"]["OperationPlan"][];
+            /** @description The safe way out if the transactions may have changed rows; otherwise empty. */
+            recommendation?: string;
         };
         /**
          * @description Why an instance cannot be promoted.
@@ -1825,6 +1831,102 @@ export interface components {
             later: number;
             /** @description For how long, at least, the one has waited that came first; null when none waits. Of webhooks those count too that wait for a further attempt. */
             oldestSeconds: number | null;
+        };
+        /** @description The answer to a request for a rebuild. */
+        RebuildAnswer: {
+            /** @description What is done, or why nothing can be. */
+            plan: components["schemas"]["RebuildPlan"];
+            /** @description The rebuild that was started; null for a dry run. */
+            rebuild: components["schemas"]["RebuildRecord"] | null;
+        };
+        /** @description A request to rebuild or add a replica. */
+        RebuildBody: {
+            /** @description The server, as host:port. */
+            instance: string | null;
+            /** @description What is done with it. The default is rebuild. */
+            mode: components["schemas"]["RebuildMode"] | null;
+            /** @description The server to copy. The default is a healthy replica, or else the primary. */
+            donor: string | null;
+            /** @description Whether existing data may be replaced. */
+            confirm: boolean | null;
+        };
+        /**
+         * @description What is done with a server.
+         * @enum {string}
+         */
+        RebuildMode: "rebuild" | "add" | "attach" | "export";
+        /**
+         * @description The steps of a rebuild, in order.
+         * @enum {string}
+         */
+        RebuildPhase: "copy" | "export" | "install" | "attach" | "cleanup" | "ended";
+        /** @description What a rebuild would do. */
+        RebuildPlan: {
+            /** @description The server. */
+            instance: components["schemas"]["InstanceKey"];
+            /** @description The server that is copied; null for none. */
+            donor?: components["schemas"]["InstanceKey"] | null;
+            /** @description The steps. */
+            steps?: string[];
+            /** @description Why it cannot be done; empty if it can. */
+            refusals?: string[];
+            /** @description The server holds data that would be replaced. */
+            needsConfirmation?: boolean;
+            /** @description Shell commands that do the same without agents; empty if the agents can do it. */
+            commands?: string[];
+        };
+        /** @description A rebuild. Any manager can continue it from this record. */
+        RebuildRecord: {
+            /** @description Unique ID. */
+            uid: string;
+            /** @description What was requested, with the donor that was chosen. */
+            request: components["schemas"]["RebuildRequest"];
+            /** @description The primary when it was planned. */
+            primary: components["schemas"]["InstanceKey"];
+            /** @description The epoch of the latest promotion at that time. */
+            promotionEpoch?: number;
+            /** @description Who requested it. */
+            actor?: string;
+            /**
+             * Format: date-time
+             * @description When it was requested (UTC).
+             */
+            startedAt?: string;
+            /** @description Counts the changes of this record. */
+            revision?: number;
+            /** @description The current step. */
+            phase?: components["schemas"]["RebuildPhase"];
+            /** @description The failed attempts at the current step. */
+            failures?: number;
+            /** @description What the current step is doing or waiting for. */
+            progress?: string;
+            /** @description From 0 to 100; null if unknown. */
+            percent?: number | null;
+            /** @description The replication delay to restore. */
+            delaySeconds?: number;
+            /** @description The position that the server has to reach; null until it replicates. */
+            goal?: string | null;
+            /** @description Everything that only this server had is known to be exported. */
+            isSaved?: boolean;
+            /** @description The agent may have been told to replace the data. */
+            mayBeInstalled?: boolean;
+            /** @description Who canceled it; null if nobody did. */
+            canceledBy?: string | null;
+            /** @description Where the export and the old data are, and other remarks. */
+            notes?: string[];
+            /** @description Why it failed; empty if it has not. */
+            error?: string;
+        };
+        /** @description A request to rebuild or add a replica. */
+        RebuildRequest: {
+            /** @description The server. */
+            instance: components["schemas"]["InstanceKey"];
+            /** @description What is done with it. */
+            mode: components["schemas"]["RebuildMode"];
+            /** @default null */
+            donor: unknown;
+            /** @description Existing data may be replaced. */
+            isConfirmed?: boolean;
         };
         /** @description A recovery that is asked for. */
         RecoverBody: {

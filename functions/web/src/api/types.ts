@@ -42,5 +42,7 @@ export type TagView = Full<Schemas['TagView']>;
 export type HoldView = Full<Schemas['HoldView']>;
 export type ClusterHealth = Full<Schemas['ClusterHealth']>;
 export type CheckView = Full<Schemas['CheckView']>;
+export type RebuildAnswer = Full<Schemas['RebuildAnswer']>;
+export type RebuildRecord = Full<Schemas['RebuildRecord']>;
 export type DesiredStateView = Full<Schemas['DesiredStateView']>;
 export type FailedSeed = Full<Schemas['FailedSeed']>;

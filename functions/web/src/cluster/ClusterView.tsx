@@ -19,6 +19,7 @@ import { chosenOf, judgeGroup } from './group';
 import { Headline } from './Headline';
 import { MemberList } from './MemberList';
 import { Moves, type Move } from './Moves';
+import { RebuildDialog } from './RebuildDialog';
 import { SelectionBar } from './SelectionBar';
 
 // Asked for with this module and not when it is drawn: its cluster's answer comes meanwhile.
@@ -35,6 +36,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
   const [move, setMove] = useState<Move | null>(null);
   const [settings, setSettings] = useState(false);
   const [showsDesired, setShowsDesired] = useState(false);
+  const [showsRebuilds, setShowsRebuilds] = useState(false);
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set());
   const mayNot = useMay('operator');
   // A diagram that is narrower than two boxes shows nothing.
@@ -85,6 +87,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
           <Link className="nav-link" href={`/recoveries?cluster=${id}`}>{t('cluster.recoveries')}</Link>
           <Link className="nav-link" href={`/clusters/${id}/history`}>{t('cluster.history')}</Link>
           <ActionButton role="viewer" variant="default" onClick={() => setShowsDesired(true)}>{t('desired.title')}</ActionButton>
+          <ActionButton role="viewer" variant="default" onClick={() => setShowsRebuilds(true)}>{t('rebuild.title')}</ActionButton>
           <ActionButton role="operator" variant="default" onClick={() => setSettings(true)}>{t('cluster.settings')}</ActionButton>
         </Group>
       </div>
@@ -111,6 +114,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
       {group.length > 0 && <SelectionBar count={group.length} onMove={() => setMove({ group, target: null })} onClear={() => setSelected(new Set())} />}
       {move && <Moves clusterId={cluster.clusterId} members={members} move={move} onTarget={(target) => setMove({ ...move, target })} onClose={closeMove} />}
       {showsDesired && <DesiredDialog clusterId={cluster.clusterId} onClose={() => setShowsDesired(false)} />}
+      {showsRebuilds && <RebuildDialog clusterId={cluster.clusterId} onClose={() => setShowsRebuilds(false)} />}
       {settings && <ClusterSettings detail={detail} onClose={() => setSettings(false)} />}
     </Stack>
   );

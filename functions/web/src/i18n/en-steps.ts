@@ -11,6 +11,7 @@ export const steps = {
   'step.wait-for-apply': 'Wait until all is applied',
   'step.promote': 'Promote',
   'step.repoint': 'Point at the new source',
+  'step.export-lost-transactions': 'Save lost transactions',
   'step.rejoin-old-primary': 'Rejoin the old primary',
   'step.detach': 'Detach',
   'step.disable-semi-sync-source': 'Do not wait for replicas',

@@ -12,6 +12,7 @@ export const stepsZhCN: Record<keyof typeof steps, string> = {
   'step.wait-for-apply': '等待全部应用',
   'step.promote': '提升',
   'step.repoint': '指向新的源',
+  'step.export-lost-transactions': '保存丢失的事务',
   'step.rejoin-old-primary': '旧主库重新加入',
   'step.detach': '脱离',
   'step.disable-semi-sync-source': '不再等待从库',

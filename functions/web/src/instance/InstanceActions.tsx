@@ -3,6 +3,7 @@ import { useState } from 'react';
 import { Link, useLocation } from 'wouter';
 import { keyText } from '../api/key';
 import type { ClusterSummary, InstanceView } from '../api/types';
+import { RebuildDialog } from '../cluster/RebuildDialog';
 import { ActionButton } from '../common/ActionButton';
 import { useT } from '../i18n/I18n';
 import { ActionDialog, type InstanceAction } from './ActionDialog';
@@ -14,6 +15,7 @@ export function InstanceActions({ cluster, instance, onMove }: { cluster: Cluste
   const t = useT();
   const [, navigate] = useLocation();
   const [action, setAction] = useState<InstanceAction | null>(null);
+  const [rebuilds, setRebuilds] = useState(false);
   const plan = `/clusters/${encodeURIComponent(cluster.clusterId)}/plan`;
   const address = encodeURIComponent(keyText(instance.key));
   const why = (name: keyof typeof preconditions) => {
@@ -40,6 +42,7 @@ export function InstanceActions({ cluster, instance, onMove }: { cluster: Cluste
         <ActionButton role="operator" variant="default" refusal={why('readOnly')} onClick={() => setAction('setReadOnly')}>{t('action.setReadOnly')}</ActionButton>
         <ActionButton role="operator" variant="default" refusal={why('writable')} onClick={() => setAction('setWriteable')}>{t('action.setWriteable')}</ActionButton>
         {instance.isDemoted && <ActionButton role="operator" variant="default" color="orange" onClick={() => setAction('rejoin')}>{t('action.rejoin')}</ActionButton>}
+        <ActionButton role="operator" variant="default" onClick={() => setRebuilds(true)}>{t('rebuild.open')}</ActionButton>
         <ActionButton role="operator" variant="default" onClick={() => setAction('tag')}>{t('action.tag')}</ActionButton>
         <ActionButton role="operator" variant="default" color="red" onClick={() => setAction('forget')}>{t('action.forget')}</ActionButton>
       </Group>
@@ -51,6 +54,7 @@ export function InstanceActions({ cluster, instance, onMove }: { cluster: Cluste
           ))}
         </Group>
       )}
+      {rebuilds && <RebuildDialog clusterId={cluster.clusterId} member={keyText(instance.key)} onClose={() => setRebuilds(false)} />}
       {action && <ActionDialog action={action} instance={instance} onClose={() => setAction(null)} />}
     </section>
   );

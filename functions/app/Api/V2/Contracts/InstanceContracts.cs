@@ -55,7 +55,9 @@ internal sealed record InstanceView(
             instance.Problems,
             member.PromotionRule,
             member.Downtime,
-            member.InMaintenance ? instance.Cluster.State.Maintenance[FleetTables.RowKey(member.Key)] : null,
+            member.InMaintenance
+                ? instance.Cluster.State.Maintenance.GetValueOrDefault(FleetTables.RowKey(member.Key))
+                : null,
             member.IsDemoted,
             member.ErrantGtidSet,
             member.Snapshot

@@ -1,0 +1,92 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.OpenGaussAgent.Rebuilding;
+
+namespace Ham4Db.OpenGaussAgent.MySql;
+
+/// <summary>
+/// Streams mariadb-backup to another agent. A manager obtains a ticket for one download and passes it on, so agents need no
+/// credentials for each other.
+/// </summary>
+internal sealed class BackupDonor(
+    AgentOptions options,
+    MySqlServer server,
+    DatabasePrograms programs,
+    CommandRunner runner,
+    TimeProvider time
+)
+{
+    public const string Route = "/backup";
+
+    /// <summary>The trailer that ends a download: "ok", or why the backup failed.</summary>
+    public const string Outcome = "backup-outcome";
+
+    private static readonly TimeSpan TicketLifetime = TimeSpan.FromMinutes(2);
+
+    private readonly ConcurrentDictionary<string, long> _tickets = new(StringComparer.Ordinal);
+    private readonly string _certificate = Fingerprint(options.Access);
+
+    public BackupOffer Offer()
+    {
+        foreach (var expired in _tickets.Where(entry => time.GetElapsedTime(entry.Value) > TicketLifetime))
+        {
+            _tickets.TryRemove(expired);
+        }
+        var ticket = RandomNumberGenerator.GetHexString(64);
+        _tickets[Hash($"Bearer {ticket}")] = time.GetTimestamp();
+        return new() { Ticket = ticket, CertificateSha256 = _certificate };
+    }
+
+    public async Task ServeAsync(HttpContext context)
+    {
+        var isKnown = _tickets.TryRemove(Hash(context.Request.Headers.Authorization.ToString()), out var issued);
+        if (!isKnown || time.GetElapsedTime(issued) > TicketLifetime)
+        {
+            context.Response.StatusCode = StatusCodes.Status401Unauthorized;
+            return;
+        }
+        var database = options.Database;
+        var scratch = Path.Combine(options.StateFolder, "backup");
+        Folders.CreatePrivate(scratch);
+        string[] arguments =
+        [
+            "--backup",
+            "--stream=xbstream",
+            "--host=localhost",
+            $"--socket={database.MySql.Socket}",
+            $"--user={server.User}",
+            $"--datadir={database.DataFolder}",
+            $"--target-dir={scratch}",
+        ];
+        var backup = new Command(programs.PathOf("mariadb-backup"), arguments, database.BuildTimeout)
+        {
+            Variables = [new("MYSQL_PWD", database.MySql.Password)],
+            ReadOutput = (output, token) => output.CopyToAsync(context.Response.Body, token),
+        };
+        await context.Response.StartAsync(context.RequestAborted);
+        var result = await runner.RunAsync(backup, context.RequestAborted);
+        var reason = result.Tail[Math.Max(0, result.Tail.Length - 240)..];
+        context.Response.AppendTrailer(
+            Outcome,
+            result.Succeeded ? "ok" : Uri.EscapeDataString($"mariadb-backup: {reason}")
+        );
+    }
+
+    private static string Hash(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private static string Fingerprint(AccessOptions access)
+    {
+        if (!access.UsesTls)
+        {
+            return "";
+        }
+        using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(access.CertificateFile));
+        return certificate.GetCertHashString(HashAlgorithmName.SHA256);
+    }
+}

@@ -1,0 +1,72 @@
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Rebuilding;
+
+namespace Ham4Db.OpenGaussAgent.MySql;
+
+/// <summary>Exchanges the files of a stopped server for a copy, and back. It only renames, and it resumes after an interruption.</summary>
+internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, RebuildJournal journal, string order)
+{
+    private static readonly string[] OwnExtensions = [".cnf", ".pem", ".crt", ".key", ".flag", ".err"];
+
+    public string Copy => Path.Combine(options.MySql.WorkFolder, "ham4db-copy");
+
+    public IEnumerable<string> OldFolders => Places.Select(place => place.Aside).Where(Directory.Exists);
+
+    // Old binary logs would bring the lost GTIDs back, so they are set aside wherever they are.
+    private IEnumerable<(string Folder, string Aside)> Places =>
+        layout
+            .OuterLogFolders.Select(folder => (folder, Path.Combine(folder, $"ham4db-old-logs-{order}")))
+            .Prepend((options.DataFolder, Path.Combine(options.MySql.WorkFolder, $"ham4db-old-{order}")));
+
+    public void Install()
+    {
+        Once("emptied", (folder, aside) => Folders.MoveInto(aside, FilesIn(folder)));
+        Folders.MoveInto(options.DataFolder, Folders.Entries(Copy).Where(path => !IsOwn(path)));
+        DurableFile.SyncFileSystem(options.DataFolder);
+    }
+
+    public void Undo()
+    {
+        // Before this mark, whatever is in place is old data.
+        if (journal.Has(order, "emptied"))
+        {
+            Once("rejected", (folder, aside) => Folders.MoveInto(aside + ".rejected", FilesIn(folder)));
+        }
+        Once("restored", (folder, aside) => Folders.MoveInto(folder, Folders.Entries(aside)));
+        foreach (var aside in OldFolders)
+        {
+            Directory.Delete(aside);
+        }
+        foreach (var (_, aside) in Places)
+        {
+            Folders.Delete(aside + ".rejected");
+        }
+    }
+
+    private void Once(string mark, Action<string, string> move)
+    {
+        if (journal.Has(order, mark))
+        {
+            return;
+        }
+        foreach (var (folder, aside) in Places)
+        {
+            move(folder, aside);
+            DurableFile.SyncFileSystem(folder);
+        }
+        journal.Mark(order, mark);
+    }
+
+    private IEnumerable<string> FilesIn(string folder) =>
+        folder == options.DataFolder ? Folders.Entries(folder).Where(path => !IsOwn(path)) : layout.LogFilesIn(folder);
+
+    // With a new auto.cnf the server gets a new UUID, and never reuses the GTIDs of its lost transactions.
+    private bool IsOwn(string path) =>
+        Path.GetFileName(path) switch
+        {
+            "auto.cnf" => false,
+            "lost+found" => true,
+            var name => options.KeepFiles.Contains(name) || OwnExtensions.Contains(Path.GetExtension(name)),
+        };
+}

@@ -1,0 +1,17 @@
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Protocol;
+
+namespace Ham4Db.OpenGaussAgent.MySql;
+
+/// <summary>The tool that copies a running server.</summary>
+internal interface ICopyMethod
+{
+    /// <summary>Creates a data directory on which a server can start.</summary>
+    Task CopyAsync(ActRequest request, string folder, IActionProgress progress, CancellationToken cancellationToken);
+
+    /// <summary>Ends a copy that has outlived its operation.</summary>
+    Task AbortAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Leaves the server, which runs on the copy now, with the copy's GTID position and without a source.</summary>
+    Task ConfigureAsync(CancellationToken cancellationToken);
+}

@@ -1,0 +1,150 @@
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.OpenGaussAgent.Rebuilding;
+
+namespace Ham4Db.OpenGaussAgent.MySql;
+
+/// <summary>A rebuild of MySQL or MariaDB. If the server does not work on the copy, it gets its old data back.</summary>
+internal sealed class MySqlReplacement(
+    DatabaseOptions options,
+    MySqlServer server,
+    ICopyMethod method,
+    FileLayout layout,
+    RebuildJournal journal,
+    TimeProvider time
+) : IDataReplacement
+{
+    private const string WasRunning = "was-running";
+    private const string Stopped = "stopped";
+    private const string Installed = "installed";
+    private const string Undoing = "undoing";
+
+    /// <summary>The files of all schemas that a new installation does not have.</summary>
+    public static IEnumerable<string> UserFiles(string dataFolder) =>
+        UserSchemas(dataFolder).SelectMany(Folders.Entries).Where(path => Path.GetFileName(path) != "db.opt");
+
+    // A MySQL schema has an empty directory if its tables are in a shared tablespace.
+    public DataFacts Inspect() =>
+        new()
+        {
+            HoldsData = options.MySql.IsMariaDb
+                ? UserFiles(options.DataFolder).Any()
+                : UserSchemas(options.DataFolder).Any(),
+            Bytes = Folders.Size(options.DataFolder, file => !FileLayout.IsNumbered(file.Name)),
+        };
+
+    public async Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        layout.EnsureSupported();
+        Folders.CreatePrivate(options.MySql.WorkFolder);
+        if (DurableFile.DeviceOf(options.MySql.WorkFolder) != DurableFile.DeviceOf(options.DataFolder))
+        {
+            throw new ActionFailedException(
+                "Set Database:WorkFolder to a directory on the file system of the data directory."
+            );
+        }
+        var folder = SwapOf(request).Copy;
+        await method.AbortAsync(cancellationToken);
+        Folders.Delete(folder);
+        var copying = method.CopyAsync(request, folder, progress, cancellationToken);
+        var expected = request.Rebuild.ExpectedBytes;
+        while (!copying.IsCompleted)
+        {
+            var bytes = Folders.Size(folder, _ => true);
+            progress.Say($"{bytes >> 20} MiB copied", expected > 0 ? (int)Math.Min(99, bytes * 100 / expected) : null);
+            await Task.WhenAny(copying, Task.Delay(TimeSpan.FromSeconds(2), time, CancellationToken.None));
+        }
+        await copying;
+        DurableFile.SyncFileSystem(folder);
+    }
+
+    public ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken) =>
+        new BinlogExport(new(terms.SharedGtids), folder).Write(layout.BinaryLogs, cancellationToken);
+
+    public async Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        var problem = "The server did not work on the copy.";
+        if (!journal.Has(request.Order, Undoing))
+        {
+            try
+            {
+                await SwitchAsync(request, progress, cancellationToken);
+                progress.FolderIsWhole();
+                return;
+            }
+            catch (Exception e) when (e is not OperationCanceledException && journal.Has(request.Order, Stopped))
+            {
+                problem = e.Message;
+                journal.Mark(request.Order, Undoing);
+            }
+        }
+        progress.Say("restoring the old data");
+        await server.StopAsync(cancellationToken);
+        SwapOf(request).Undo();
+        progress.FolderIsWhole();
+        progress.Warn("The old data is back in place.");
+        if (journal.Has(request.Order, WasRunning))
+        {
+            await StartReadOnlyAsync(cancellationToken);
+        }
+        throw new ActionFailedException(problem);
+    }
+
+    public async Task DiscardAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        var swap = SwapOf(request);
+        foreach (var folder in swap.OldFolders)
+        {
+            if (request.Rebuild.DeleteOldData && journal.Has(request.Order, Installed))
+            {
+                Folders.Delete(folder);
+            }
+            else
+            {
+                progress.Warn($"The old data was kept in {folder}. Delete it when you no longer need it.");
+            }
+        }
+        await method.AbortAsync(cancellationToken);
+        Folders.Delete(swap.Copy);
+    }
+
+    private static IEnumerable<string> UserSchemas(string dataFolder) =>
+        Folders
+            .Entries(dataFolder)
+            .Where(Directory.Exists)
+            .Where(path =>
+                Path.GetFileName(path)
+                    is not ("mysql" or "sys" or "performance_schema" or "lost+found" or ['#' or '.', ..])
+            );
+
+    private DataSwap SwapOf(ActRequest request) => new(options, layout, journal, request.Order);
+
+    private async Task SwitchAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        if (journal.Has(request.Order, Installed))
+        {
+            return;
+        }
+        if (server.IsRunning && !journal.Has(request.Order, Stopped))
+        {
+            journal.Mark(request.Order, WasRunning);
+        }
+        progress.Say("stopping the server");
+        await server.StopAsync(cancellationToken);
+        journal.Mark(request.Order, Stopped);
+        progress.FolderIsHalfBuilt();
+        SwapOf(request).Install();
+        progress.Say("starting the server");
+        await StartReadOnlyAsync(cancellationToken);
+        await method.ConfigureAsync(cancellationToken);
+        journal.Mark(request.Order, Installed);
+    }
+
+    private async Task StartReadOnlyAsync(CancellationToken cancellationToken)
+    {
+        await server.StartAsync(cancellationToken);
+        await server.QueryAsync("SET GLOBAL read_only = ON", options.ActionTimeout, cancellationToken);
+    }
+}

@@ -1,0 +1,34 @@
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.OpenGaussAgent.Rebuilding;
+
+namespace Ham4Db.OpenGaussAgent.OpenGauss;
+
+/// <summary>A rebuild with gs_ctl build, which chooses its own source and works in place.</summary>
+internal sealed class OpenGaussReplacement(DatabaseOptions options, IDatabase database) : IDataReplacement
+{
+    public DataFacts Inspect() => new() { HoldsData = Directory.Exists(Path.Combine(options.DataFolder, "base")) };
+
+    public Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken) =>
+        WalExport.Write(Path.Combine(options.DataFolder, "pg_xlog"), fork: 0, folder, cancellationToken);
+
+    public Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        var build = new ActRequest
+        {
+            Action = Protocol.Action.Build,
+            Role = request.Role,
+            BuildMode = BuildMode.BuildFull,
+        };
+        return database.Check(build) is { } refusal
+            ? throw new ActionFailedException(refusal.Message)
+            : database.ActAsync(build, progress, cancellationToken);
+    }
+
+    public Task DiscardAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+}

@@ -1,0 +1,143 @@
+using Grpc.Core;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+
+namespace Ham4Db.OpenGaussAgent.Rebuilding;
+
+/// <summary>Runs the steps of a rebuild. The checks here hold on every engine, however late a request arrives.</summary>
+internal sealed class RebuildActions(
+    AgentOptions options,
+    IDatabase database,
+    IDataReplacement data,
+    RebuildJournal journal,
+    OperationDesk desk
+)
+{
+    private const string Copied = "copied";
+    private const string Installing = "installing";
+    private const string Closed = "closed";
+
+    public static bool Handles(ActRequest request) =>
+        request.Action is Action.Copy or Action.Export or Action.Install or Action.Discard;
+
+    public static Refusal? Check(ActRequest request)
+    {
+        // The order becomes part of file names.
+        if (request.Rebuild is null || request.Order.Length == 0 || !char.IsAsciiLetterOrDigit(request.Order[0]))
+        {
+            return new(
+                StatusCode.InvalidArgument,
+                $"{request.Action} needs 'rebuild', and an 'order' that begins with a letter or a digit."
+            );
+        }
+        return
+            request.Action is Action.Copy or Action.Install
+            && request is not { SourceHost.Length: > 0, SourcePort: > 0 and <= 65535 }
+            ? new(StatusCode.InvalidArgument, $"{request.Action} needs 'source_host' and 'source_port'.")
+            : RequestCheck.CheckSource(request.Rebuild.DonorAgentHost);
+    }
+
+    public Task RunAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
+        request.Action switch
+        {
+            Action.Copy => CopyAsync(request, progress, cancellationToken),
+            Action.Export => ExportAsync(request, cancellationToken),
+            Action.Install => InstallAsync(request, progress, cancellationToken),
+            _ => DiscardAsync(request, progress, cancellationToken),
+        };
+
+    private async Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        if (journal.Has(request.Order, Closed) || journal.Has(request.Order, Installing))
+        {
+            throw new ActionFailedException("This rebuild needs no copy any more.");
+        }
+        await EnsureReplaceableAsync(request, cancellationToken);
+        journal.Claim(request.Order);
+        journal.Unmark(request.Order, Copied);
+        await data.CopyAsync(request, progress, cancellationToken);
+        journal.Mark(request.Order, Copied);
+    }
+
+    private async Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        if (journal.Has(request.Order, Closed) || journal.Owner != request.Order || !journal.Has(request.Order, Copied))
+        {
+            throw new ActionFailedException("This rebuild has no complete copy. Nothing was changed.");
+        }
+        if (desk.State.HalfBuiltBy != request.OperationId)
+        {
+            await EnsureReplaceableAsync(request, cancellationToken);
+        }
+        journal.Mark(request.Order, Installing);
+        await data.InstallAsync(request, progress, cancellationToken);
+        desk.SetFence(null);
+    }
+
+    private async Task ExportAsync(ActRequest request, CancellationToken cancellationToken)
+    {
+        // This also refreshes the locations of the logs.
+        await database.DescribeAsync(members: false, cancellationToken);
+        var folder = Path.Combine(options.StateFolder, "exports", request.Order);
+        if (journal.Has(request.Order, Installing))
+        {
+            throw new ActionFailedException("The data has been replaced already.");
+        }
+        var partial = folder + ".partial";
+        Folders.Delete(partial);
+        Folders.CreatePrivate(partial);
+        try
+        {
+            var result = data.Export(request.Rebuild, partial, cancellationToken);
+            if (Folders.Entries(partial).Length > 0)
+            {
+                // An export is never overwritten.
+                result.Folder = Directory.Exists(folder) ? $"{folder}-{Guid.NewGuid():N}" : folder;
+                Directory.Move(partial, result.Folder);
+                DurableFile.SyncFileSystem(result.Folder);
+            }
+            desk.SetExport(request.OperationId, result);
+        }
+        finally
+        {
+            Folders.Delete(partial);
+        }
+    }
+
+    private async Task DiscardAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        journal.Mark(request.Order, Closed);
+        if (desk.State.HalfBuiltBy is not null)
+        {
+            progress.Warn("The data directory is incomplete, so no files were removed. Rebuild the server again.");
+        }
+        else if (journal.Owner == request.Order)
+        {
+            await data.DiscardAsync(request, progress, cancellationToken);
+        }
+    }
+
+    private async Task EnsureReplaceableAsync(ActRequest request, CancellationToken cancellationToken)
+    {
+        var instance = await database.DescribeAsync(members: false, cancellationToken);
+        if (!data.Inspect().HoldsData)
+        {
+            return;
+        }
+        var isStandby = instance.Role is Role.Standby or Role.CascadeStandby;
+        if (instance.Process.Alive && !isStandby)
+        {
+            throw new ActionFailedException("The server is running and may accept writes. Nothing was changed.");
+        }
+        if (!request.Rebuild.Confirmed && !journal.Has(request.Order, Installing))
+        {
+            throw new ActionFailedException(
+                "The server holds data, and its replacement was not confirmed. Nothing was changed."
+            );
+        }
+    }
+}

@@ -1,0 +1,32 @@
+using System.Text;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+
+namespace Ham4Db.OpenGaussAgent.Rebuilding;
+
+/// <summary>Records on disk how far each rebuild has come.</summary>
+internal sealed class RebuildJournal(AgentOptions options)
+{
+    private readonly string _folder = Path.Combine(options.StateFolder, "rebuilds");
+
+    /// <summary>The order that owns the copy. There is room for only one copy.</summary>
+    public string Owner => File.Exists(OwnerFile) ? File.ReadAllText(OwnerFile) : "";
+
+    private string OwnerFile => Path.Combine(_folder, "owner");
+
+    public bool Has(string order, string mark) => File.Exists(PathOf(order, mark));
+
+    public void Mark(string order, string mark) => Write(PathOf(order, mark), "");
+
+    public void Unmark(string order, string mark) => File.Delete(PathOf(order, mark));
+
+    public void Claim(string order) => Write(OwnerFile, order);
+
+    private string PathOf(string order, string mark) => Path.Combine(_folder, $"{order}.{mark}");
+
+    private void Write(string path, string text)
+    {
+        Directory.CreateDirectory(_folder);
+        DurableFile.Write(path, Encoding.UTF8.GetBytes(text));
+    }
+}

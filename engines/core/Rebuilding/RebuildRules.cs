@@ -1,0 +1,125 @@
+using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Reconciliation;
+
+namespace Ham4Db.Core.Rebuilding;
+
+/// <summary>When a server may be replaced, copied or attached. Each rule returns its objections.</summary>
+public static class RebuildRules
+{
+    private const int MostDonorLagSeconds = 30;
+
+    /// <summary>The primary if it answers and accepts writes; otherwise null.</summary>
+    public static ClusterMember? WorkingPrimary(ClusterTopology topology) =>
+        topology.Primary is { IsLastCheckValid: true, IsDemoted: false, Snapshot.IsReadOnly: false } primary
+            ? primary
+            : null;
+
+    /// <summary>Why the cluster cannot do without a server and its data now.</summary>
+    public static IEnumerable<string> WhyNeeded(ClusterTopology topology, InstanceKey key)
+    {
+        if (topology.Primary?.Key == topology.CanonicalKey(key))
+        {
+            yield return $"{key} is the primary.";
+            yield break;
+        }
+        if (WorkingPrimary(topology) is not { } primary)
+        {
+            yield return $"The cluster has no primary that accepts writes, so {key} may hold the only copy of the data.";
+            yield break;
+        }
+        if (!topology.Members.TryGetValue(key, out var member))
+        {
+            yield break;
+        }
+        if (
+            topology
+                .ReplicasOf(key)
+                .FirstOrDefault(replica =>
+                    !member.IsDemoted || replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
+                ) is
+            { } follower
+        )
+        {
+            yield return $"{follower.Key} replicates from {key}. Relocate it first.";
+        }
+        if (member.Snapshot is { IsMultiSource: true } or { GroupName.Length: > 0 })
+        {
+            yield return $"{key} has other sources or belongs to a group.";
+        }
+        var acknowledgers = AcknowledgingReplicas.Of(topology, primary);
+        var others = acknowledgers.Count(replica => replica.Key != key && !replica.IsRebuilding);
+        if (acknowledgers.Exists(replica => replica.Key == key) && others < primary.Snapshot.SemiSync.CountRequired())
+        {
+            yield return $"Commits on {primary.Key} wait for {key}. Add another replica or lower the durability first.";
+        }
+    }
+
+    /// <summary>The servers with a complete copy of the data, best first. The primary is last.</summary>
+    public static IEnumerable<ClusterMember> Donors(ClusterTopology topology, ClusterMember primary, InstanceKey key)
+    {
+        var dataCenter = topology.Members.GetValueOrDefault(key)?.Snapshot.DataCenter;
+        return topology
+            .ReplicasOf(primary.Key)
+            .Where(replica => replica.Key != key && IsHealthy(replica))
+            .OrderBy(replica => replica.Snapshot.DataCenter != dataCenter)
+            .ThenBy(replica => replica.Snapshot.LagSeconds)
+            .ThenBy(replica => replica.Key)
+            .Append(primary);
+    }
+
+    /// <summary>Why a server cannot join the cluster with its present server_id.</summary>
+    public static IEnumerable<string> WhyNotUnique(ClusterTopology topology, InstanceSnapshot server) =>
+        topology
+            .Members.Values.Where(member =>
+                member.Key != server.Key
+                && server.ServerNumber != 0
+                && member.Snapshot.ServerNumber == server.ServerNumber
+            )
+            .Select(member => $"{server.Key} has the same server_id as {member.Key}. Change it first.");
+
+    /// <summary>Why a server cannot follow the primary with the data that it has. The primary was probed later.</summary>
+    public static IEnumerable<string> WhyNotAttach(InstanceSnapshot server, InstanceSnapshot primary)
+    {
+        var isMySql = server.Key.Engine == DatabaseEngine.MySql;
+        if (!isMySql && (server.Replication is null || server.ServerId != primary.ServerId))
+        {
+            yield return $"{server.Key} must run as a standby on a backup of this cluster.";
+        }
+        else if (
+            server.GtidKind != primary.GtidKind
+            || (server.ExecutedGtidSet.Length == 0 && primary.ExecutedGtidSet.Length > 0)
+        )
+        {
+            yield return $"{server.Key} has no GTID position of this cluster. Set the position of its backup first.";
+        }
+        else if (!ErrantTransactions.AreDealtWith(server, primary, "") || HasUnknownWrites(server, primary))
+        {
+            yield return $"{server.Key} has transactions that {primary.Key} lacks, so it needs a new copy.";
+        }
+    }
+
+    // In a MariaDB position, the primary's higher sequence numbers would hide them.
+    private static bool HasUnknownWrites(InstanceSnapshot server, InstanceSnapshot primary)
+    {
+        var origin = $"-{server.ServerNumber}-";
+        return server.BinlogState.Contains(origin, StringComparison.Ordinal)
+            && !primary.BinlogState.Contains(origin, StringComparison.Ordinal);
+    }
+
+    private static bool IsHealthy(ClusterMember replica) =>
+        replica
+            is {
+                IsLastCheckValid: true,
+                IsDemoted: false,
+                InMaintenance: false,
+                ErrantGtidSet: "",
+                Snapshot:
+                {
+                    LogBin: true,
+                    IsMultiSource: false,
+                    LagSeconds: <= MostDonorLagSeconds,
+                    Replication: { IsRunning: true, HasFilters: false, DelaySeconds: 0 }
+                },
+            };
+}

@@ -1,0 +1,16 @@
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Functions.Clusters;
+
+namespace Ham4Db.Functions.Api.V2.Contracts;
+
+/// <summary>A request to rebuild or add a replica.</summary>
+/// <param name="Instance">The server, as host:port.</param>
+/// <param name="Mode">What is done with it. The default is rebuild.</param>
+/// <param name="Donor">The server to copy. The default is a healthy replica, or else the primary.</param>
+/// <param name="Confirm">Whether existing data may be replaced.</param>
+internal sealed record RebuildBody(string? Instance, RebuildMode? Mode, string? Donor, bool? Confirm);
+
+/// <summary>The answer to a request for a rebuild.</summary>
+/// <param name="Plan">What is done, or why nothing can be.</param>
+/// <param name="Rebuild">The rebuild that was started; null for a dry run.</param>
+internal sealed record RebuildAnswer(RebuildPlan Plan, RebuildRecord? Rebuild);

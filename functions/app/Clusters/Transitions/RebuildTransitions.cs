@@ -1,0 +1,61 @@
+using Ham4Db.Core.Rebuilding;
+
+namespace Ham4Db.Functions.Clusters.Transitions;
+
+/// <summary>What a rebuild changes in a cluster's state. It takes no epoch, so it never delays a recovery. Pure.</summary>
+internal static class RebuildTransitions
+{
+    private const int KeptEnded = 5;
+
+    /// <summary>Whether nobody has been promoted since the rebuild was planned, and no recovery is running.</summary>
+    public static bool HasSamePrimary(ClusterState state, RebuildRecord rebuild) =>
+        state.ActiveRecovery is null && (state.LatestPromotion?.Epoch ?? 0) == rebuild.PromotionEpoch;
+
+    /// <summary>Reserves the server, unless a recovery or another rebuild came first.</summary>
+    public static ClusterState Open(ClusterState state, RebuildRecord rebuild)
+    {
+        var key = rebuild.Request.Instance;
+        var isDonor = state.Rebuilds.Any(other => other.Phase == RebuildPhase.Copy && other.Request.Donor == key);
+        if (
+            isDonor
+            || state.IsRebuilding(key)
+            || !HasSamePrimary(state, rebuild)
+            || state.Rebuilds.Any(other => other.Uid == rebuild.Uid)
+        )
+        {
+            return state;
+        }
+        var dropped = state.Rebuilds.Where(other => other.Phase == RebuildPhase.Ended).Skip(KeptEnded);
+        return state with
+        {
+            Rebuilds = [rebuild, .. state.Rebuilds.Except(dropped)],
+            Demoted =
+            [
+                .. state.Demoted.Select(d =>
+                    d.Key == key && rebuild.Request.Copies() ? d with { WasRebuildTried = true } : d
+                ),
+            ],
+        };
+    }
+
+    /// <summary>Stores a change unless the record has changed since it was read.</summary>
+    public static ClusterState Update(ClusterState state, RebuildRecord rebuild)
+    {
+        if (!state.Rebuilds.Any(stored => stored.Uid == rebuild.Uid && stored.Revision == rebuild.Revision))
+        {
+            return state;
+        }
+        if (
+            rebuild is { Phase: RebuildPhase.Ended, Error: "", Request.Mode: not RebuildMode.Export }
+            && state.Demoted.Any(d => d.Key == rebuild.Request.Instance)
+        )
+        {
+            state = DemotionTransitions.ReportRejoin(state, new(rebuild.Request.Instance, "", ""));
+        }
+        var changed = rebuild with { Revision = rebuild.Revision + 1 };
+        return state with
+        {
+            Rebuilds = [.. state.Rebuilds.Select(stored => stored.Uid == rebuild.Uid ? changed : stored)],
+        };
+    }
+}

@@ -1,0 +1,232 @@
+using Ham4Db.Agents;
+using Ham4Db.Core.Ports;
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Clusters.Transitions;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Recovery.Rejoin;
+using Ham4Db.Functions.Store;
+using Ham4Db.OpenGaussAgent.Protocol;
+using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+
+namespace Ham4Db.Functions.Rebuilding;
+
+/// <summary>Advances a rebuild. A step can run twice, also on two managers at once, because an agent runs each operation ID once.</summary>
+public sealed class RebuildStep(
+    FleetStore store,
+    TopologyReader reader,
+    RebuildAgents agents,
+    RebuildPlanning planning,
+    LostTransactions lost,
+    ReplicaAttachment attachment
+)
+{
+    private const int CopyAttempts = 3;
+    private const int OtherAttempts = 30;
+    private const string PrimaryChanged =
+        "A recovery ran during the rebuild, so the copy may not fit the primary. Start the rebuild again.";
+
+    /// <summary>Returns the record to store, or null if the rebuild has ended or another orchestration has taken over.</summary>
+    [Function(DurableNames.RebuildStep)]
+    public async Task<RebuildRecord?> RunAsync([ActivityTrigger] RebuildId id, FunctionContext context)
+    {
+        var cancellationToken = context.CancellationToken;
+        var state = await store.States.GetAsync(id.ClusterId, cancellationToken);
+        if (
+            id.Generation < state.Generation
+            || state.Rebuilds.FirstOrDefault(stored => stored.Uid == id.Uid)
+                is not { Phase: not RebuildPhase.Ended } rebuild
+        )
+        {
+            return null;
+        }
+        try
+        {
+            return rebuild.Phase switch
+            {
+                RebuildPhase.Install => await InstallAsync(id.ClusterId, rebuild, cancellationToken),
+                RebuildPhase.Cleanup => await CleanUpAsync(id.ClusterId, rebuild, cancellationToken),
+                _ when rebuild.CanceledBy is not null => rebuild.Finish(Canceled(rebuild)),
+                RebuildPhase.Attach => await attachment.AdvanceAsync(id.ClusterId, rebuild, cancellationToken),
+                _ when state.ActiveRecovery is not null => rebuild with { Progress = "waiting for a recovery" },
+                _ when !RebuildTransitions.HasSamePrimary(state, rebuild) => rebuild.Finish(PrimaryChanged),
+                RebuildPhase.Copy => await CopyAsync(id.ClusterId, rebuild, cancellationToken),
+                _ => await ExportAsync(id.ClusterId, rebuild, cancellationToken),
+            };
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            var hasAgent = await agents.FindAsync(rebuild.Request.Instance, cancellationToken) is not null;
+            return AfterFailure(rebuild with { Progress = exception.Message }, hasAgent);
+        }
+    }
+
+    private static RebuildRecord AfterFailure(RebuildRecord rebuild, bool hasAgent)
+    {
+        // Silence does not show that a step has stopped, so the server stays reserved for as long as its agent is known.
+        var mayBeRunning =
+            rebuild
+            is { Phase: RebuildPhase.Copy or RebuildPhase.Install }
+                or { Phase: RebuildPhase.Cleanup, MayBeInstalled: true, Error.Length: > 0 };
+        if (mayBeRunning && hasAgent)
+        {
+            return rebuild;
+        }
+        if (rebuild.Failures < OtherAttempts)
+        {
+            return rebuild with { Failures = rebuild.Failures + 1 };
+        }
+        return rebuild.Phase == RebuildPhase.Cleanup
+            ? rebuild.Note($"Files may be left on the host: {rebuild.Progress}").Enter(RebuildPhase.Ended)
+            : rebuild.Finish(rebuild.Progress);
+    }
+
+    private static string Canceled(RebuildRecord rebuild) => $"Canceled by {rebuild.CanceledBy}.";
+
+    private static ActRequest RequestFor(RebuildRecord rebuild, Action action, InstanceKey source) =>
+        new()
+        {
+            OperationId = $"{rebuild.Uid}-{action}",
+            Order = rebuild.Uid,
+            Action = action,
+            Role = Role.Standby,
+            SourceHost = source.Host,
+            SourcePort = source.Port,
+            Rebuild = new() { Confirmed = rebuild.Request.IsConfirmed },
+        };
+
+    private static RebuildRecord Follow(RebuildRecord rebuild, Operation operation, RebuildPhase next)
+    {
+        var message = AgentFailures.Clean(operation.Message);
+        rebuild = rebuild.Note(operation.Warnings.Select(AgentFailures.Clean));
+        return (operation.Status, rebuild.Phase) switch
+        {
+            (OperationStatus.OperationSucceeded, _) => rebuild.Enter(next),
+            (OperationStatus.OperationFailed, RebuildPhase.Cleanup) => rebuild
+                .Note($"Files may be left on the host: {message}")
+                .Enter(next),
+            (OperationStatus.OperationFailed, RebuildPhase.Copy) when rebuild.Failures + 1 < CopyAttempts =>
+                rebuild with
+                {
+                    Failures = rebuild.Failures + 1,
+                    Progress = message,
+                    Percent = null,
+                },
+            (OperationStatus.OperationFailed, _) => rebuild.Finish(message),
+            _ => rebuild with { Progress = message, Percent = operation.HasPercent ? operation.Percent : null },
+        };
+    }
+
+    private async Task<RebuildRecord> CopyAsync(
+        string clusterId,
+        RebuildRecord rebuild,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = rebuild.Request.Instance;
+        var topology = await reader.ReadAsync(clusterId, cancellationToken);
+        if (topology.Members.GetValueOrDefault(rebuild.Request.Donor!.Value)?.Snapshot is not { } donor)
+        {
+            return rebuild.Finish("The donor has left the cluster.");
+        }
+        var request = RequestFor(rebuild, Action.Copy, donor.Key);
+        request.OperationId += $"-{rebuild.Failures}";
+        var known = await agents.FindOperationAsync(key, request.OperationId, cancellationToken);
+        if (known is null or { Status: OperationStatus.OperationInterrupted })
+        {
+            request.Rebuild.ExpectedBytes = await planning.MeasureDonorAsync(donor, cancellationToken);
+            if (donor.Flavor == ServerFlavor.MariaDb)
+            {
+                request.Rebuild.MergeFrom(await agents.OfferBackupAsync(donor.Key, cancellationToken));
+            }
+        }
+        return Follow(rebuild, await agents.RunAsync(key, request, cancellationToken), RebuildPhase.Export);
+    }
+
+    private async Task<RebuildRecord> ExportAsync(
+        string clusterId,
+        RebuildRecord rebuild,
+        CancellationToken cancellationToken
+    )
+    {
+        var export = await lost.ExportAsync(clusterId, rebuild.Request.Instance, rebuild.Uid, cancellationToken);
+        if (export is not var (note, isComplete))
+        {
+            return rebuild with { Progress = "reading the log" };
+        }
+        rebuild = rebuild.Note(note.Length > 0 ? [note] : []) with { IsSaved = isComplete };
+        if (!rebuild.Request.Copies())
+        {
+            return rebuild.Finish();
+        }
+        return !isComplete && rebuild.Actor == RecoveryRequest.AutomaticActor
+            ? rebuild.Finish("The export may be incomplete, so an operator has to start the rebuild.")
+            : rebuild.Enter(RebuildPhase.Install) with
+            {
+                MayBeInstalled = true,
+            };
+    }
+
+    private async Task<RebuildRecord> InstallAsync(
+        string clusterId,
+        RebuildRecord rebuild,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = rebuild.Request.Instance;
+        var request = RequestFor(rebuild, Action.Install, rebuild.Primary);
+        var known = await agents.FindOperationAsync(key, request.OperationId, cancellationToken);
+        if (known is { Status: not OperationStatus.OperationInterrupted })
+        {
+            return Follow(rebuild, known, RebuildPhase.Attach);
+        }
+        // Any amount of time may have passed since the plan. Only a swap that stopped halfway is finished regardless.
+        var isHalfway = known is not null && await agents.InspectAsync(key, cancellationToken) is { HalfBuilt: true };
+        if (!isHalfway && await WhyUnsafeAsync(clusterId, rebuild, cancellationToken) is { } reason)
+        {
+            return rebuild.Finish(reason);
+        }
+        await attachment.LeaveOwnClusterAsync(clusterId, key, cancellationToken);
+        return Follow(rebuild, await agents.RunAsync(key, request, cancellationToken), RebuildPhase.Attach);
+    }
+
+    private async Task<RebuildRecord> CleanUpAsync(
+        string clusterId,
+        RebuildRecord rebuild,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = RequestFor(rebuild, Action.Discard, rebuild.Primary);
+        if (rebuild is { IsSaved: true, Error: "" })
+        {
+            var state = await store.States.GetAsync(clusterId, cancellationToken);
+            request.Rebuild.DeleteOldData = RebuildTransitions.HasSamePrimary(state, rebuild);
+        }
+        return Follow(
+            rebuild,
+            await agents.RunAsync(rebuild.Request.Instance, request, cancellationToken),
+            RebuildPhase.Ended
+        );
+    }
+
+    private async Task<string?> WhyUnsafeAsync(
+        string clusterId,
+        RebuildRecord rebuild,
+        CancellationToken cancellationToken
+    )
+    {
+        if (rebuild.CanceledBy is not null)
+        {
+            return Canceled(rebuild);
+        }
+        var topology = await reader.ProbeAsync(clusterId, Evidence.Patient, dead: null, cancellationToken);
+        var reasons = await planning.WhyUnsafeAsync(topology, rebuild.Request.Instance, cancellationToken);
+        var state = await store.States.GetAsync(clusterId, cancellationToken);
+        return RebuildTransitions.HasSamePrimary(state, rebuild) && topology.Primary?.Key == rebuild.Primary
+            ? reasons.FirstOrDefault()
+            : PrimaryChanged;
+    }
+}

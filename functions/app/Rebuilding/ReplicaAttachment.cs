@@ -1,0 +1,199 @@
+using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Ports;
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Rebuilding;
+
+/// <summary>Makes a server that runs on a copy a replica of the current primary.</summary>
+public sealed class ReplicaAttachment(
+    FleetStore store,
+    TopologyReader reader,
+    EngineRegistry engines,
+    ReplicationCredentialSource credentials,
+    Discovery discovery,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>Forgets a new server that was discovered as a cluster of its own, so that its restart triggers no recovery.</summary>
+    public async Task LeaveOwnClusterAsync(string clusterId, InstanceKey key, CancellationToken cancellationToken)
+    {
+        var entry = (await store.Directory.GetAsync(cancellationToken)).Find(key);
+        if (entry?.ClusterId == clusterId)
+        {
+            return;
+        }
+        await store.Forgotten.SaveAsync(new ForgottenInstance(key, time.GetUtcNow().AddHours(1)), cancellationToken);
+        if (entry is not null)
+        {
+            await store.Directory.RemoveAsync(entry, cancellationToken);
+        }
+    }
+
+    /// <summary>Starts replication if necessary, and finishes once the server has what the primary had at that time.</summary>
+    public async Task<RebuildRecord> AdvanceAsync(
+        string clusterId,
+        RebuildRecord rebuild,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = rebuild.Request.Instance;
+        var server = await ProbeAsync(key, cancellationToken);
+        var topology = await reader.ProbeAsync(clusterId, Evidence.Patient, dead: null, cancellationToken);
+        if (RebuildRules.WorkingPrimary(topology)?.Snapshot is not { } primary || primary.Key == key)
+        {
+            return rebuild with { Progress = "waiting for a primary" };
+        }
+        var source = await reader.SourceOfAsync(clusterId, server, cancellationToken);
+        var isPointed =
+            source == primary.Key
+            || (
+                server.Replication is { } channel
+                && key.Engine == DatabaseEngine.MySql
+                && channel.SourceServerNumber == primary.ServerNumber
+            );
+        if (!isPointed || server.Replication is not { IsRunning: true } || rebuild.Goal is null)
+        {
+            if (
+                !isPointed
+                && RebuildRules
+                    .WhyNotUnique(topology, server)
+                    .Concat(RebuildRules.WhyNotAttach(server, primary))
+                    .FirstOrDefault()
+                    is { } reason
+            )
+            {
+                throw new InstanceOperationException(reason);
+            }
+            await LeaveOwnClusterAsync(clusterId, key, cancellationToken);
+            await StartAsync(topology, rebuild, server, isPointed, cancellationToken);
+            await discovery.DiscoverAsync(key, cancellationToken);
+            // Replication that keeps stopping must not be restarted forever.
+            return rebuild.Goal is null || !isPointed
+                ? rebuild with
+                {
+                    Goal = primary.ExecutedGtidSet,
+                    Progress = "starting replication",
+                }
+                : throw new InstanceOperationException($"Replication on {key} has stopped. Check its error log.");
+        }
+        var missing = GtidSet
+            .Parse(primary.GtidKind, rebuild.Goal)
+            .Subtract(GtidSet.Parse(server.GtidKind, server.ExecutedGtidSet));
+        // After a failover, the goal can hold transactions that the new primary never had.
+        var isGoalValid = GtidSet.Parse(primary.GtidKind, primary.ExecutedGtidSet).Contains(missing);
+        if (!missing.IsEmpty && rebuild.DelaySeconds == 0)
+        {
+            return rebuild with
+            {
+                Progress = $"catching up, {server.LagSeconds} s behind",
+                Goal = isGoalValid ? rebuild.Goal : null,
+            };
+        }
+        if (topology.Members.GetValueOrDefault(key)?.IsDemoted == true && engines.For(key).SetBack is { } setBack)
+        {
+            await setBack.CompleteAsync(key, primary.Key, cancellationToken);
+        }
+        // Once the reservation ends, the monitor acts on what it last saw of the server.
+        var seen = (await store.Members.ListAsync(clusterId, cancellationToken)).FirstOrDefault(member =>
+            member.Key == key
+        );
+        return seen is null or { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true }
+            ? rebuild.Finish()
+            : rebuild with
+            {
+                Progress = "waiting for the next probe",
+            };
+    }
+
+    private async Task<InstanceSnapshot> ProbeAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        var outcome = await engines.For(key).ProbeAsync(key, Timeout, cancellationToken);
+        return outcome.Snapshot ?? throw new InstanceUnreachableException(outcome.Failure!);
+    }
+
+    private async Task StartAsync(
+        ClusterTopology topology,
+        RebuildRecord rebuild,
+        InstanceSnapshot server,
+        bool isPointed,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = server.Key;
+        // An openGauss standby finds its source by itself.
+        if (key.Engine == DatabaseEngine.OpenGauss || (isPointed && server.Replication!.IsRunning))
+        {
+            return;
+        }
+        var account = await credentials.FindAsync(topology, cancellationToken);
+        await using var session = await engines.For(key).OpenSessionAsync(key, Timeout, cancellationToken);
+        // If this process is suspended after the check below, the server closes the session before a late change.
+        await session.LimitSilenceAsync(FailoverTimeouts.PromotionSessionIdle, cancellationToken);
+        var hasLock = await session.TryLockAsync(
+            FencingToken.LockNameOf(topology.ClusterId),
+            Timeout,
+            cancellationToken
+        );
+        var state = await store.States.GetAsync(topology.ClusterId, cancellationToken);
+        if (
+            !hasLock
+            || state.ActiveRecovery is not null
+            || !state.Rebuilds.Any(stored => stored.Uid == rebuild.Uid && stored.Phase == RebuildPhase.Attach)
+        )
+        {
+            throw new InstanceOperationException($"Another recovery or operation is working on {key}.");
+        }
+        var isNew = key.Engine == DatabaseEngine.MySql && !server.IsReplica;
+        if (key.Engine == DatabaseEngine.MySql)
+        {
+            await PrepareMySqlAsync(session, server, topology, cancellationToken);
+        }
+        if (!isPointed)
+        {
+            var channel = topology.Desired.ChannelFor(key);
+            var tls = isNew ? account?.Tls ?? ReplicationCredentialSource.FindTls(topology) : null;
+            await session.RepointAsync(
+                topology.Primary!.Key,
+                new RepointOptions(account, Tls: tls, WasPrimary: isNew)
+                {
+                    Channel = channel.Name,
+                    ChannelOptions = channel.Options,
+                },
+                cancellationToken
+            );
+        }
+        if (rebuild.DelaySeconds > 0)
+        {
+            await session.SetDelayAsync(rebuild.DelaySeconds, cancellationToken);
+        }
+        await session.StartReplicationAsync(cancellationToken);
+    }
+
+    private static async Task PrepareMySqlAsync(
+        IInstanceSession session,
+        InstanceSnapshot server,
+        ClusterTopology topology,
+        CancellationToken cancellationToken
+    )
+    {
+        await session.SetReadOnlyAsync(readOnly: true, cancellationToken);
+        await WriteFence.SwitchEventsAsync(session, enabled: false, cancellationToken);
+        if (server.SemiSync.IsAvailable)
+        {
+            var own = topology.Desired.Find(server.Key);
+            var acknowledges = own?.Source is null ? topology.Desired.Durability.Acknowledgers > 0 : own.Acknowledges;
+            await session.SetSemiSyncReplicaAsync(acknowledges || server.SemiSync.ReplicaEnabled, cancellationToken);
+            await session.SetSemiSyncSourceAsync(enabled: false, cancellationToken);
+        }
+    }
+}

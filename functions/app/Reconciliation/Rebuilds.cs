@@ -1,0 +1,60 @@
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Rebuilding;
+using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Store.Caches;
+
+namespace Ham4Db.Functions.Reconciliation;
+
+/// <summary>Continues the rebuilds that nobody runs, and starts those that the policy asks for.</summary>
+public sealed class Rebuilds(
+    MonitoredCluster cluster,
+    StartThrottle starts,
+    GlobalSwitchCache globalSwitch,
+    Ham4DbOptions options
+)
+{
+    private static readonly TimeSpan PlanAgain = TimeSpan.FromSeconds(30);
+
+    /// <summary>Runs after each evaluation of the cluster.</summary>
+    public async Task RunAsync(ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        var state = cluster.State;
+        foreach (var rebuild in state.Rebuilds.Where(rebuild => rebuild.Phase != RebuildPhase.Ended))
+        {
+            var id = new RebuildId(cluster.Id, rebuild.Uid, state.Generation);
+            await starts.StartAsync(
+                RebuildInstance.InstanceId(id),
+                DurableNames.RebuildInstance,
+                id,
+                client,
+                cancellationToken
+            );
+        }
+        if (
+            options.AutoRebuildClusterFilters.Count == 0
+            || !topology.Members.Values.Any(member => AutoRebuild.IsDue(state, member))
+        )
+        {
+            return;
+        }
+        var everywhere = await globalSwitch.ReadAsync(cancellationToken);
+        if (
+            !everywhere.AreRecoveriesDisabled
+            && ClusterNames.Of(options, topology).AreChosenBy(options.AutoRebuildClusterFilters)
+        )
+        {
+            await starts.StartAsync(
+                $"auto-rebuild:{new DurableKey(cluster.Id, state.Generation)}",
+                DurableNames.AutoRebuild,
+                cluster.Id,
+                client,
+                cancellationToken,
+                PlanAgain
+            );
+        }
+    }
+}

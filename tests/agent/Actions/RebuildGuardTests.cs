@@ -1,0 +1,81 @@
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Topologies;
+using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+
+namespace Ham4Db.OpenGaussAgent.Tests.Actions;
+
+public sealed class RebuildGuardTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Only_a_confirmed_and_complete_copy_of_an_open_rebuild_replaces_a_read_only_server()
+    {
+        await using var topology = await Topology.StartAsync(new() { Layout = new([-1, 0]), SemiSync = false }, Token);
+        var server = topology.Servers[1];
+        await using var donorHost = await MySqlAgent.StartAsync(topology.Primary);
+        await using var host = await MySqlAgent.StartAsync(server);
+        donorHost.Kill();
+        host.Kill();
+        using var certificates = new TestCertificates();
+        await using var donor = await RunningAgent.StartAsync(
+            OptionsOf(topology.Primary) with
+            {
+                Access = new()
+                {
+                    CertificateFile = certificates.PathOf("agent"),
+                    KeyFile = certificates.KeyOf("agent"),
+                    ClientAuthorityFile = certificates.Authority,
+                },
+            }
+        );
+        await using var agent = await RunningAgent.StartAsync(OptionsOf(server));
+        var pid = server.Pid;
+        var offer = donor.Part<BackupDonor>().Offer();
+        var terms = new RebuildTerms
+        {
+            DonorAgentHost = "127.0.0.1",
+            DonorAgentPort = donor.Ports.Grpc,
+            Offer = new(offer) { CertificateSha256 = "00" },
+        };
+
+        await ExpectAsync(Action.Copy, "not confirmed");
+        terms.Confirmed = true;
+        await ExpectAsync(Action.Copy, "SSL");
+        await ExpectAsync(Action.Install, "no complete copy");
+        terms.Offer = offer;
+        await ExpectAsync(Action.Copy, "done");
+        await server.ExecuteAsync("SET GLOBAL read_only = OFF", Token);
+        await ExpectAsync(Action.Install, "may accept writes");
+        await server.ExecuteAsync("SET GLOBAL read_only = ON", Token);
+        await ExpectAsync(Action.Discard, "done");
+        await ExpectAsync(Action.Install, "no complete copy");
+        await ExpectAsync(Action.Copy, "no copy any more");
+        await ExpectAsync(Action.Copy, "401", order: "second");
+        Assert.Equal(pid, server.Pid);
+
+        async Task ExpectAsync(Action action, string message, string order = "first")
+        {
+            var operation = await agent.ActAsync(
+                new()
+                {
+                    Action = action,
+                    Order = order,
+                    SourceHost = topology.Primary.Host,
+                    SourcePort = topology.Primary.Port,
+                    Rebuild = terms,
+                }
+            );
+            Assert.True(operation.Message.Contains(message, StringComparison.Ordinal), operation.Message);
+        }
+    }
+
+    private static AgentOptions OptionsOf(DatabaseServer server) =>
+        AgentOptionsReader.Read(Path.Combine(server.Folder, "agent.json")) with
+        {
+            Access = new(),
+        };
+}

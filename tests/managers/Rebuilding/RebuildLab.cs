@@ -1,0 +1,210 @@
+using System.Data.Common;
+using System.Diagnostics;
+using System.Text.Json;
+using Ham4Db.Managers.Tests.Support;
+using Ham4Db.Topologies;
+using Ham4Db.Topologies.PostgreSql;
+
+namespace Ham4Db.Managers.Tests.Rebuilding;
+
+/// <summary>A manager, and four servers with agents: a primary, two replicas, and one without data.</summary>
+internal abstract class RebuildLab : IAsyncDisposable
+{
+    public const int Spare = 3;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-rebuild-").FullName;
+    private ManagerProcess? _manager;
+    private int _rows;
+
+    public ManagerProcess Manager => _manager!;
+
+    public int Primary { get; private set; }
+
+    public abstract IReadOnlyList<IDatabaseServer> Servers { get; }
+
+    protected static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private string Rebuilds => $"api/v2/clusters/{Address(Primary)}/rebuilds";
+
+    public static async Task<RebuildLab> StartAsync(string engine, bool isAutomatic = false)
+    {
+        RebuildLab lab =
+            engine == "postgresql"
+                ? new PostgreSqlLab()
+                : new MySqlLab(Enum.Parse<ServerFlavor>(engine, ignoreCase: true));
+        try
+        {
+            var settings = await lab.StartServersAsync();
+            settings["AgentToken"] = NodeAgent.Token;
+            settings["InstancePollSeconds"] = 1;
+            settings["AutoRebuildClusterFilters"] = isAutomatic ? ["*"] : Array.Empty<string>();
+            await lab.QueryAsync(0, "CREATE SCHEMA shop; CREATE TABLE shop.orders (id int PRIMARY KEY, item text)");
+            await lab.WriteAsync("shared");
+            lab._manager = new(lab._folder, "127.0.0.1", settings, []);
+            await lab.Manager.StartAsync();
+            await lab.StartAgentsAsync();
+            await lab.WaitAsync("the agents register", async () =>
+                (await lab.Manager.TryGetAsync("api/v2/agents"))?.GetArrayLength() == 4
+            );
+            await lab.WaitForMembersAsync(3);
+            return lab;
+        }
+        catch
+        {
+            await lab.DisposeAsync();
+            throw;
+        }
+    }
+
+    public abstract string Address(int server);
+
+    public abstract string Folder(int server);
+
+    public abstract Task RestartAgentAsync(int server);
+
+    public abstract void KillAgent(int server);
+
+    /// <summary>The export as text in which the values of rows can be found.</summary>
+    public abstract Task<string> ReadExportAsync(string[] files);
+
+    public Task WriteAsync(string item) =>
+        QueryAsync(Primary, $"INSERT INTO shop.orders VALUES ({Interlocked.Increment(ref _rows)}, '{item}')");
+
+    public Task<string> RowsAsync(int server) =>
+        QueryAsync(server, "SELECT concat(id, item) FROM shop.orders ORDER BY id");
+
+    public async Task<string> QueryAsync(int server, string sql)
+    {
+        await using var connection = await Servers[server].ConnectAsync(Token);
+        await using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        await using var reader = await command.ExecuteReaderAsync(Token);
+        return string.Join(',', reader.Cast<DbDataRecord>().Select(row => row[0]));
+    }
+
+    /// <summary>Kills the primary with two rows that no replica has, and fails over.</summary>
+    public async Task DivergeAsync()
+    {
+        await CutOffAsync(async () =>
+        {
+            await WriteAsync("lost-one");
+            await WriteAsync("lost-two");
+            Servers[0].Kill();
+        });
+        await FailOverAsync();
+        await ReturnOldPrimaryAsync();
+        await WaitAsync("the loss is known", async () =>
+            $"{await Manager.TryGetAsync($"api/v2/clusters/{Address(Primary)}")}".Contains(
+                "former-primary-diverged",
+                StringComparison.Ordinal
+            )
+        );
+    }
+
+    public async Task FailOverAsync()
+    {
+        var answer = await Manager.PostAsync($"api/force-master-failover/{Address(0).Replace(':', '/')}", new { });
+        Assert.True(answer.StartsWith("200", StringComparison.Ordinal), answer);
+        await using var connection = await Servers[1].ConnectAsync(Token);
+        Primary = await Servers[1].IsWritableAsync(connection) ? 1 : 2;
+        await WriteAsync("later");
+    }
+
+    public async Task<string> BeginAsync(int server, string mode = "rebuild")
+    {
+        var answer = await Manager.PostAsync(
+            Rebuilds,
+            new
+            {
+                instance = Address(server),
+                mode,
+                confirm = true,
+            }
+        );
+        Assert.True(answer.StartsWith("200", StringComparison.Ordinal), answer);
+        return JsonElement.Parse(answer[4..]).GetProperty("rebuild").GetProperty("uid").GetString()!;
+    }
+
+    /// <summary>Waits until the latest rebuild has reached a phase, and returns it.</summary>
+    public async Task<JsonElement> ReachAsync(string phase)
+    {
+        List<string> phases = ["copy", "export", "install", "attach", "cleanup", "ended"];
+        JsonElement latest = default;
+        await WaitAsync($"the phase {phase}", async () =>
+        {
+            latest = (await Manager.TryGetAsync(Rebuilds))?.EnumerateArray().FirstOrDefault() ?? default;
+            return latest.ValueKind == JsonValueKind.Object
+                && phases.IndexOf($"{latest.GetProperty("phase")}") >= phases.IndexOf(phase);
+        });
+        return latest;
+    }
+
+    /// <summary>Whether the copy or the installation has created its directory, or is over.</summary>
+    public async Task<bool> HasBegunAsync(string phase)
+    {
+        var current = $"{(await ReachAsync(phase)).GetProperty("phase")}";
+        var folders = new[] { 0, Spare }.SelectMany(server =>
+            new[] { Folder(server), Path.Combine(Folder(server), "agent") }
+        );
+        return current != phase
+            || folders.Any(folder =>
+                Directory.GetDirectories(folder, phase == "copy" ? "*ham4db-*" : "*ham4db-old*").Length > 0
+            );
+    }
+
+    public async Task<string> ErrorAsync() => $"{(await ReachAsync("ended")).GetProperty("error")}";
+
+    public Task WaitForMembersAsync(int count) =>
+        WaitAsync($"{count} members", async () =>
+            (await Manager.TryGetAsync($"api/v2/clusters/{Address(Primary)}"))?.GetProperty("members").GetArrayLength()
+            == count
+        );
+
+    public async Task AssertFollowAsync(params int[] servers)
+    {
+        await WriteAsync("last");
+        var rows = await RowsAsync(Primary);
+        foreach (var server in servers)
+        {
+            await WaitAsync($"server {server} has the primary's rows", async () => await RowsAsync(server) == rows);
+        }
+    }
+
+    /// <summary>The copies and old data on a server's host.</summary>
+    public string[] Leftovers(int server) =>
+        Directory.GetDirectories(Folder(server), "*ham4db-*", SearchOption.AllDirectories);
+
+    public async Task WaitAsync(string what, Func<Task<bool>> condition)
+    {
+        var watch = Stopwatch.StartNew();
+        while (!await condition())
+        {
+            if (watch.Elapsed > TimeSpan.FromMinutes(2))
+            {
+                Assert.Fail($"Timed out waiting for: {what}\n{await Manager.TryGetAsync(Rebuilds)}\n{Manager}");
+            }
+            await Task.Delay(50, Token);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_manager is not null)
+        {
+            await _manager.DisposeAsync();
+        }
+        await StopAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    /// <summary>Returns the manager's settings for them.</summary>
+    protected abstract Task<Dictionary<string, object>> StartServersAsync();
+
+    protected abstract Task StartAgentsAsync();
+
+    protected abstract Task CutOffAsync(Func<Task> meanwhile);
+
+    protected virtual Task ReturnOldPrimaryAsync() => Task.CompletedTask;
+
+    protected abstract Task StopAsync();
+}
