@@ -39,6 +39,9 @@ public static class CheckTopic
     /// <summary>Whether a router follows the cluster.</summary>
     public const string Router = "router";
 
+    /// <summary>Whether a server has enough disk space.</summary>
+    public const string Disk = "disk";
+
     /// <summary>Long transactions and locks, before a switchover.</summary>
     public const string Transactions = "transactions";
 

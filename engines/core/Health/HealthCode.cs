@@ -25,6 +25,7 @@ internal static class HealthCode
     public const string CheckFailed = "check-failed";
     public const string FailoverBlocksCommits = "failover-blocks-commits";
     public const string RouterProblem = "router-problem";
+    public const string DiskFilling = "disk-filling";
     public const string WeakCandidate = "weak-candidate";
     public const string Drift = "drift";
     public const string TopologyWarning = "topology-warning";

@@ -17,7 +17,8 @@ public static class HealthVerdict
             .Concat(OfFindings(facts))
             .Concat(MemberHealth.Of(facts))
             .Concat(OfDrift(facts))
-            .Concat(OfRouters(facts))
+            .Concat(OfChecks(facts, CheckTopic.Router, HealthCode.RouterProblem))
+            .Concat(OfChecks(facts, CheckTopic.Disk, HealthCode.DiskFilling))
             .Concat(failover)
             .OrderByDescending(reason => reason.State)
             .ToList();
@@ -142,11 +143,11 @@ public static class HealthVerdict
         }
     }
 
-    private static IEnumerable<HealthReason> OfRouters(HealthFacts facts) =>
+    private static IEnumerable<HealthReason> OfChecks(HealthFacts facts, string topic, string code) =>
         facts
-            .FailedChecks.Where(line => line.Topic == CheckTopic.Router)
+            .FailedChecks.Where(line => line.Topic == topic)
             .Select(line => new HealthReason(
-                HealthCode.RouterProblem,
+                code,
                 HealthState.AtRisk,
                 line.Description,
                 $"ham4db check {facts.Topology.ClusterId}"
@@ -264,7 +265,7 @@ public static class HealthVerdict
 
         if (
             facts.FailedChecks.FirstOrDefault(line =>
-                line.Topic != CheckTopic.Router && !RefusesClients(line, primary)
+                line.Topic is not (CheckTopic.Router or CheckTopic.Disk) && !RefusesClients(line, primary)
             ) is
             { } failed
         )

@@ -17,6 +17,7 @@ public sealed class ClusterMonitor(
     ClusterEvaluation evaluation,
     PseudoGtidInjector pseudoGtid,
     PeriodicAccessCheck access,
+    DiskWatch disks,
     IServiceScope scope,
     MembershipReconciler membership,
     TimeProvider time,
@@ -106,6 +107,7 @@ public sealed class ClusterMonitor(
         await evaluation.RunAsync(client, cancellationToken);
         pseudoGtid.WriteIfDue(cluster.Topology, cancellationToken);
         access.Begin(cluster.Topology, cancellationToken);
+        disks.Begin(cluster.Topology, cancellationToken);
         if (_reconciling.IsCompleted)
         {
             _reconciling = LogFailureAsync(() =>

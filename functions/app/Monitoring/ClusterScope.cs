@@ -39,6 +39,7 @@ public static class ClusterScope
             .AddScoped<ClusterStateWriter>()
             .AddScoped<FailoverForecast>()
             .AddScoped<PeriodicAccessCheck>()
+            .AddScoped<DiskWatch>()
             .AddSingleton<AccessChecks>()
             .AddScoped<PseudoGtidInjector>()
             .AddScoped<StartThrottle>();

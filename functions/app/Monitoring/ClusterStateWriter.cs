@@ -14,6 +14,7 @@ public sealed class ClusterStateWriter(
     MonitoredCluster cluster,
     FailoverForecast forecast,
     PeriodicAccessCheck access,
+    DiskWatch disks,
     FleetStore store,
     ManagerHeartbeats managers,
     Ham4DbOptions options,
@@ -50,6 +51,7 @@ public sealed class ClusterStateWriter(
             FailedChecks =
             [
                 .. access.FailuresOf(topology),
+                .. disks.FindingsOf(topology),
                 .. await RouterFindings.ReadAsync(store, options, cluster.Id, cancellationToken),
             ],
         };

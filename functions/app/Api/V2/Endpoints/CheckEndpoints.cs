@@ -52,6 +52,7 @@ internal sealed class CheckEndpoints(
         [
             .. FailoverReadiness.Check(topology, Policies.ForRecovery(options, topology), gate, hold),
             .. HookCatalog.Check(options),
+            .. view.Record.FailedChecks.Where(line => line.Topic == CheckTopic.Disk),
         ];
         var members = await Task.WhenAll(
             topology.Members.Values.Select(member => CheckMemberAsync(member, cancellationToken))
