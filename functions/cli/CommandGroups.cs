@@ -36,7 +36,7 @@ internal static class CommandGroups
             ]
         ),
         ("Recover", ["runbook", "takeover", "recoveries", "rejoin", "accept-primary", "candidates"]),
-        ("Add and rebuild", ["replica", "rebuild", "rebuilds"]),
+        ("Add, rebuild and restart", ["replica", "rebuild", "rebuilds", "rolling-restart"]),
         ("Move replicas", [.. Moves, "can-replicate-from"]),
         (
             "One instance",

@@ -109,6 +109,7 @@ internal static class CommandLine
             SnapshotCommand.Create(environment),
             RecoverCommand.Create(environment),
             SwitchoverCommand.Create(environment),
+            RollingRestartCommand.Create(environment),
             TakeoverCommand.Create(environment),
             RecoveriesCommand.Create(environment),
             AckCommand.Create(environment),

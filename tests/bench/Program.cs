@@ -9,6 +9,7 @@ return args switch
 {
     ["failover", .. var rest] => await FailoverBench.RunAsync(rest),
     ["failover-round", var fault] => await OpenGaussRound.RunAsync(fault),
+    ["rolling-restart", .. var rest] => await RollingRestartBench.RunAsync(rest),
     ["probe", .. var rest] => await ProbeBench.RunAsync(rest),
     ["relocate", .. var rest] => await RelocateBench.RunAsync(rest),
     ["analyse", .. var rest] => AnalyseBench.Run(rest),
@@ -31,7 +32,7 @@ return args switch
 static int Usage()
 {
     Console.Error.WriteLine(
-        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|takeover] [--via haproxy|haproxy-agent|pgbouncer] [--rival 'COMMAND {config}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | copy [--engine mariadb|mysql|postgresql] [--megabytes N] [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql]"
+        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|takeover] [--via haproxy|haproxy-agent|pgbouncer] [--rival 'COMMAND {config}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] | rolling-restart [--rounds N] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | copy [--engine mariadb|mysql|postgresql] [--megabytes N] [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql]"
     );
     return 2;
 }

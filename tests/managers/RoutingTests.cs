@@ -288,7 +288,7 @@ public sealed class RoutingTests
     private static async Task<bool> IsPausedAsync(RoutedCluster cluster) =>
         (await cluster.Router.AskAsync("SHOW DATABASES", Cancellation)).Contains("paused|1", StringComparison.Ordinal);
 
-    private static RoutedCluster Create(string recipe)
+    internal static RoutedCluster Create(string recipe)
     {
         var service = typeof(RoutingTests)
             .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()

@@ -12,6 +12,7 @@ using Ham4Db.Functions.Api.V2.Events;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.RollingRestarts;
 using Ham4Db.Functions.Telemetry;
 using Ham4Db.Functions.Web;
 using Ham4Db.Storage;
@@ -38,6 +39,7 @@ public static class ApiRegistration
             .AddSingleton<FleetReader>()
             .AddSingleton<FleetLookup>()
             .AddSingleton<RoleChecks>()
+            .AddRollingRestarts()
             .AddSingleton<Audit>()
             .AddSingleton<Instances>()
             .AddSingleton<Recoveries>()
@@ -140,6 +142,7 @@ public static class ApiRegistration
             .AddEndpoints<WebhookEndpoints>()
             .AddEndpoints<AlertEndpoints>()
             .AddEndpoints<SnapshotEndpoint>()
+            .AddEndpoints<RollingRestartEndpoints>()
             .AddEndpoints<RoleEndpoints>()
             .AddEndpoints<AgentEndpoints>()
             .AddEndpoints<RejoinEndpoints>()

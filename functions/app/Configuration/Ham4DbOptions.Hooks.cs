@@ -50,6 +50,14 @@ public sealed partial record Ham4DbOptions
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PostTakeMasterProcesses { get; init; } = [];
 
+    /// <summary>Commands that a rolling restart runs while each server is down. A failure ends the restart. Default none.</summary>
+    [OptionRule(Command = true, Secret = true)]
+    public IReadOnlyList<string> RollingRestartProcesses { get; init; } = [];
+
+    /// <summary>Seconds that a rolling restart waits for a hook, an agent or a healthy cluster before it fails. Default 600.</summary>
+    [OptionRule(Min = 1, Max = 86_400)]
+    public int RollingRestartTimeoutSeconds { get; init; } = 600;
+
     internal bool HasDisabledHooks() =>
         !RunProcessHooks
         && !OnFailureDetectionProcesses
@@ -61,5 +69,6 @@ public sealed partial record Ham4DbOptions
             .Concat(PostUnsuccessfulFailoverProcesses)
             .Concat(PostGracefulTakeoverProcesses)
             .Concat(PostTakeMasterProcesses)
+            .Concat(RollingRestartProcesses)
             .All(string.IsNullOrWhiteSpace);
 }

@@ -30,6 +30,8 @@ public static class DurableNames
     public const string RejoinInstance = "RejoinInstance";
     public const string RejoinOldPrimary = "RejoinOldPrimary";
     public const string RepointReplicas = "RepointReplicas";
+    public const string RestartCluster = "RestartCluster";
+    public const string RunRestartStep = "RunRestartStep";
     public const string SwitchPrimary = "SwitchPrimary";
     public const string UndoFailover = "UndoFailover";
 #pragma warning restore CS1591

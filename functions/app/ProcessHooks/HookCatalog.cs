@@ -10,6 +10,9 @@ namespace Ham4Db.Functions.ProcessHooks;
 /// <summary>Which commands an event runs, in orchestrator's order.</summary>
 internal static class HookCatalog
 {
+    /// <summary>A hook point that has no webhook.</summary>
+    public const string RollingRestart = "rolling-restart";
+
     private const string PreFailover = nameof(Ham4DbOptions.PreFailoverProcesses);
     private const string PostPrimary = nameof(Ham4DbOptions.PostMasterFailoverProcesses);
     private const string PostFailover = nameof(Ham4DbOptions.PostFailoverProcesses);
@@ -33,6 +36,7 @@ internal static class HookCatalog
         ],
         [HookPoint.PostUnsuccessfulFailover] = [nameof(Ham4DbOptions.PostUnsuccessfulFailoverProcesses)],
         [HookPoint.PostTakePrimary] = [nameof(Ham4DbOptions.PostTakeMasterProcesses)],
+        [RollingRestart] = [nameof(Ham4DbOptions.RollingRestartProcesses)],
     };
 
     /// <summary>The commands of an event; none unless hooks are enabled.</summary>

@@ -9,6 +9,9 @@ internal sealed record HookCommand(string Setting, int Number, string Text)
     /// <summary>Whether the command ends with an ampersand, so that nothing waits for it.</summary>
     public bool IsBackground => Text.EndsWith('&') && !Text.EndsWith("\\&", StringComparison.Ordinal);
 
+    /// <summary>The timeout of a rolling restart; null for the timeout of all other hooks.</summary>
+    public int? TimeoutSeconds { get; init; }
+
     public string Script => IsBackground ? Text.TrimEnd('&') : Text;
 
     public override string ToString() => $"{Setting} hook {Number}";

@@ -1,9 +1,10 @@
 using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.RollingRestarts;
 
 namespace Ham4Db.Functions.Retention;
 
 /// <summary>Keeps the store in order, so that nothing in it grows for ever.</summary>
-public sealed class UpkeepTimer(HousekeepingJob caretaker, Purge purge, Leadership lead)
+public sealed class UpkeepTimer(HousekeepingJob caretaker, Purge purge, RestartLauncher restarts, Leadership lead)
 {
     private const int RowsPerRun = 20_000;
 
@@ -13,7 +14,13 @@ public sealed class UpkeepTimer(HousekeepingJob caretaker, Purge purge, Leadersh
         [TimerTrigger("20 * * * * *")] TimerInfo timer,
         [DurableClient] DurableTaskClient client,
         FunctionContext context
-    ) => lead.IsOurs ? caretaker.RunAsync(client, context.CancellationToken) : Task.CompletedTask;
+    ) =>
+        lead.IsOurs
+            ? Task.WhenAll(
+                caretaker.RunAsync(client, context.CancellationToken),
+                restarts.ResumeOrphansAsync(client, context.CancellationToken)
+            )
+            : Task.CompletedTask;
 
     /// <summary>Removes old rows every hour, and old orchestrations that have ended.</summary>
     [Function("Purge")]

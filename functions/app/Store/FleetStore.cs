@@ -44,6 +44,7 @@ public sealed class FleetStore
         Pools = new(store);
         Tags = new(store);
         Routes = new(store);
+        Restarts = new(store);
         PrimaryEndpoints = new(store);
         PublishedKeys = new(store);
         Deliveries = new(store);
@@ -137,6 +138,9 @@ public sealed class FleetStore
 
     /// <inheritdoc cref="RouteRepository"/>
     public RouteRepository Routes { get; }
+
+    /// <inheritdoc cref="RestartRepository"/>
+    public RestartRepository Restarts { get; }
 
     /// <inheritdoc cref="PublishedKeyRepository"/>
     public PublishedKeyRepository PublishedKeys { get; }

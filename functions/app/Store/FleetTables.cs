@@ -87,6 +87,9 @@ public static class FleetTables
     /// <summary>Where writes go, a <see cref="ClusterRoute"/> each: partition <see cref="Routes"/>, row the cluster.</summary>
     public const string Routes = "routes";
 
+    /// <summary>Rolling restarts: partition <see cref="Restarts"/>, row the cluster.</summary>
+    public const string Restarts = "restarts";
+
     /// <summary>What stores outside were given, a <see cref="ServiceDiscovery.PublishedKey"/> each: partition the store's name, row the key.</summary>
     public const string PublishedKeys = "publishedkeys";
 

@@ -19,6 +19,8 @@ public sealed class RoutedCluster(IReadOnlyList<string> service, string recipe, 
 
     public RouterProgram Router { get; } = new(recipe);
 
+    public ClusterAgents Agents { get; } = new();
+
     public IReadOnlyList<IDatabaseServer> Servers { get; private set; } = [];
 
     public WriterOptions Writing => IsPostgreSql ? WriterOptions.PostgreSql : new WriterOptions();
@@ -39,6 +41,7 @@ public sealed class RoutedCluster(IReadOnlyList<string> service, string recipe, 
         settings["DataFolder"] = Path.Combine(Router.Folder, "data");
         settings["RecoverMasterClusterFilters"] = new JsonArray("*");
         settings["RecoveryPeriodBlockSeconds"] = 0;
+        settings["AgentToken"] = NodeAgent.Token;
         await StartServersAsync(engine, settings);
         configure?.Invoke(settings);
         await File.WriteAllTextAsync(ConfigFile, settings.ToJsonString(), cancellationToken);
@@ -59,6 +62,46 @@ public sealed class RoutedCluster(IReadOnlyList<string> service, string recipe, 
     {
         _manager = await CompanionProcess.StartAsync([.. service, "up", "--config", ConfigFile], LogFile);
         await UntilItAnswersAsync("v2/clusters");
+    }
+
+    /// <summary>Returns when every agent has registered and the cluster is healthy.</summary>
+    public async Task StartAgentsAsync()
+    {
+        var manager = new Uri(_http.BaseAddress!, "/");
+        await (
+            _topology is PostgreSqlTopology nodes
+                ? Agents.StartAsync(nodes, manager)
+                : Agents.StartAsync((Topology)_topology!, manager)
+        );
+        await UntilAsync("the agents have registered", async () =>
+            JsonNode.Parse(await GetAsync("v2/agents"))!.AsArray().Count == Servers.Count
+        );
+        await UntilAsync("the cluster is healthy", async () =>
+            (await GetAsync(ClusterPath)).Contains("\"healthy\"", StringComparison.Ordinal)
+        );
+    }
+
+    /// <summary>Runs a <c>ham4db</c> command whose argument is this cluster, and returns its output.</summary>
+    /// <exception cref="TopologyException">The command failed.</exception>
+    public Task<string> RunAsync(string command, params string[] options) =>
+        Shell.RunAsync(
+            service[0],
+            [
+                .. service.Skip(1),
+                command,
+                $"{Servers[0].Host}:{Servers[0].Port}",
+                "--api",
+                $"{_http.BaseAddress}",
+                .. options,
+            ],
+            cancellationToken
+        );
+
+    /// <summary>The server to which the router sends writes.</summary>
+    public async Task<IDatabaseServer> FindWriterAsync()
+    {
+        var port = await FindPortAsync(Router.Port);
+        return Servers.Single(server => server.Port == port);
     }
 
     public void SignalManager(int signal) => ServerLauncher.Signal(_manager!, signal);
@@ -162,6 +205,7 @@ public sealed class RoutedCluster(IReadOnlyList<string> service, string recipe, 
     public async ValueTask DisposeAsync()
     {
         await StopManagerAsync(ServerLauncher.SignalKill);
+        await Agents.DisposeAsync();
         await Router.DisposeAsync();
         if (_topology is not null)
         {

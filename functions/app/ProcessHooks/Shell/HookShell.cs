@@ -41,7 +41,10 @@ public sealed class HookShell(Ham4DbOptions options, TimeProvider time, ILogger<
         CancellationToken cancellationToken
     )
     {
-        var seconds = options.ProcessesTimeoutSeconds;
+        var seconds = command.TimeoutSeconds ?? options.ProcessesTimeoutSeconds;
+        var setting = command.TimeoutSeconds is null
+            ? nameof(options.ProcessesTimeoutSeconds)
+            : nameof(options.RollingRestartTimeoutSeconds);
         var shell = ShellOf(options);
         var template = new ShellTemplate(shell, command.Script);
         var prefix = await PipeSignal.GetPrefixAsync();
@@ -62,7 +65,7 @@ public sealed class HookShell(Ham4DbOptions options, TimeProvider time, ILogger<
         {
             0 => "succeeded",
             124 or 137 when time.GetElapsedTime(started).TotalSeconds >= seconds =>
-                $"was killed after {seconds} s (ProcessesTimeoutSeconds)",
+                $"was killed after {seconds} s ({setting})",
             var status => $"failed with exit status {status}",
         };
         var altered =

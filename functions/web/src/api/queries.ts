@@ -18,6 +18,12 @@ export const useCluster = (id: string) =>
 export const useCheck = (id: string) =>
   useQuery({ queryKey: ['check', id], queryFn: ({ signal }) => get<T.CheckView>(paths.cluster(id, '/check'), signal), staleTime: Infinity, gcTime: 0, retry: false });
 
+export const useRollingRestart = (path: string) =>
+  useQuery({ queryKey: ['rolling-restart', path], queryFn: ({ signal }) => get<T.RollingRestartView>(path, signal), refetchInterval: ({ state }) => (state.data ? 1000 : false), gcTime: 0, retry: false });
+
+export const useRollingRestartPlan = (path: string) =>
+  useQuery({ queryKey: ['rolling-restart-plan', path], queryFn: ({ signal }) => dryRun<T.RollingRestartView>(path, {}, signal), gcTime: 0, retry: false });
+
 export const useDesiredState = (id: string) =>
   useQuery({ queryKey: ['desired', id], queryFn: ({ signal }) => get<T.DesiredStateView>(paths.cluster(id, '/desired'), signal), refetchInterval: 2000, gcTime: 0 });
 

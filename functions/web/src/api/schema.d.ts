@@ -2266,6 +2266,23 @@ export interface components {
             /** @description The source's certificate must name its host. */
             verifiesHost?: boolean;
         };
+        /**
+         * @description What a step of a rolling restart does.
+         * @enum {string}
+         */
+        RestartAction: "check" | "stop" | "hook" | "start" | "resume" | "switchover";
+        /**
+         * @description The state of a rolling restart.
+         * @enum {string}
+         */
+        RestartState: "planned" | "running" | "succeeded" | "failed" | "cancelled";
+        /** @description One step of a rolling restart. */
+        RestartStep: {
+            /** @description What it does. */
+            action: components["schemas"]["RestartAction"];
+            /** @description The server whose turn it is. */
+            instance: components["schemas"]["InstanceKey"];
+        };
         /** @description A role that somebody has. */
         RoleGrant: {
             /** @description The role. */
@@ -2279,6 +2296,23 @@ export interface components {
             instance: components["schemas"]["InstanceKey"];
             /** @description Its address: host:port. */
             address: string;
+        };
+        /** @description A rolling restart and its progress. */
+        RollingRestartView: {
+            /** @description Its id. */
+            uid: string;
+            /** @description The cluster. */
+            clusterId: string;
+            /** @description Its state. */
+            state: components["schemas"]["RestartState"];
+            /** @description All steps in order. */
+            steps: components["schemas"]["RestartStep"][];
+            /** @description The number of completed steps. */
+            completed: number;
+            /** @description What it waits for, or why it failed. */
+            message: string;
+            /** @description It ends before the next server. */
+            isCancelRequested: boolean;
         };
         /** @description The settings of a replica at one probe. */
         SeenSettings: {

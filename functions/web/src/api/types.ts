@@ -44,5 +44,6 @@ export type ClusterHealth = Full<Schemas['ClusterHealth']>;
 export type CheckView = Full<Schemas['CheckView']>;
 export type RebuildAnswer = Full<Schemas['RebuildAnswer']>;
 export type RebuildRecord = Full<Schemas['RebuildRecord']>;
+export type RollingRestartView = Full<Schemas['RollingRestartView']>;
 export type DesiredStateView = Full<Schemas['DesiredStateView']>;
 export type FailedSeed = Full<Schemas['FailedSeed']>;

@@ -13,6 +13,7 @@ import { useT } from '../i18n/I18n';
 import { InstanceDrawer } from '../instance/InstanceDrawer';
 import { ClusterSettings } from './ClusterSettings';
 import { DesiredDialog } from './DesiredDialog';
+import { RollingRestartDialog } from './RollingRestartDialog';
 import { dataCenterColors } from './dataCenters';
 import { judgeDrop } from './drop';
 import { chosenOf, judgeGroup } from './group';
@@ -35,6 +36,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
   const [compactText, setCompact] = useQueryValue('compact');
   const [move, setMove] = useState<Move | null>(null);
   const [settings, setSettings] = useState(false);
+  const [showsRestart, setShowsRestart] = useState(false);
   const [showsDesired, setShowsDesired] = useState(false);
   const [showsRebuilds, setShowsRebuilds] = useState(false);
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set());
@@ -88,6 +90,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
           <Link className="nav-link" href={`/clusters/${id}/history`}>{t('cluster.history')}</Link>
           <ActionButton role="viewer" variant="default" onClick={() => setShowsDesired(true)}>{t('desired.title')}</ActionButton>
           <ActionButton role="viewer" variant="default" onClick={() => setShowsRebuilds(true)}>{t('rebuild.title')}</ActionButton>
+          <ActionButton role="operator" variant="default" onClick={() => setShowsRestart(true)}>{t('rolling.title')}</ActionButton>
           <ActionButton role="operator" variant="default" onClick={() => setSettings(true)}>{t('cluster.settings')}</ActionButton>
         </Group>
       </div>
@@ -113,6 +116,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
       {chosen && <InstanceDrawer cluster={cluster} address={chosen} instance={instance} onClose={() => choose('')} onMove={(i) => setMove({ group: [i], target: null })} />}
       {group.length > 0 && <SelectionBar count={group.length} onMove={() => setMove({ group, target: null })} onClear={() => setSelected(new Set())} />}
       {move && <Moves clusterId={cluster.clusterId} members={members} move={move} onTarget={(target) => setMove({ ...move, target })} onClose={closeMove} />}
+      {showsRestart && <RollingRestartDialog clusterId={cluster.clusterId} onClose={() => setShowsRestart(false)} />}
       {showsDesired && <DesiredDialog clusterId={cluster.clusterId} onClose={() => setShowsDesired(false)} />}
       {showsRebuilds && <RebuildDialog clusterId={cluster.clusterId} onClose={() => setShowsRebuilds(false)} />}
       {settings && <ClusterSettings detail={detail} onClose={() => setSettings(false)} />}

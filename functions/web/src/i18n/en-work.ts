@@ -22,6 +22,7 @@ export const work = {
   'work.orchestration.RejoinInstance': 'Rejoin',
   'work.orchestration.OperateCluster': 'Operation',
   'work.orchestration.Decide': 'Decision',
+  'work.orchestration.RestartCluster': 'Rolling restart',
   'work.orchestration.DiscoverLater': 'Discovery',
   'work.managers': 'Managers that share the work',
   'work.address': 'Address',

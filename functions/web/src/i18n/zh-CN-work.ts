@@ -24,6 +24,7 @@ export const workZhCN: Record<keyof typeof work, string> = {
   'work.orchestration.RejoinInstance': '重新加入',
   'work.orchestration.OperateCluster': '操作',
   'work.orchestration.Decide': '决定',
+  'work.orchestration.RestartCluster': '滚动重启',
   'work.orchestration.DiscoverLater': '发现',
   'work.managers': '共同工作的管理进程',
   'work.address': '地址',

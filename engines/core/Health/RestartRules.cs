@@ -1,0 +1,73 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Reconciliation;
+
+namespace Ham4Db.Core.Health;
+
+/// <summary>Decides whether a rolling restart may continue. Each rule returns its objection, or null. Pure.</summary>
+public static class RestartRules
+{
+    /// <summary>Requires a healthy cluster. Manual failover and the shape of the topology are the operator's choice.</summary>
+    public static string? CheckHealth(ClusterHealth health) =>
+        health
+            .Reasons.FirstOrDefault(reason =>
+                reason.Code is not (HealthCode.FailoverNotAutomatic or HealthCode.TopologyWarning)
+            )
+            ?.Description;
+
+    /// <summary>Requires a member whose problems the verdict would show, and that a switchover can handle.</summary>
+    public static string? CheckMember(ClusterMember member)
+    {
+        if (MemberHealth.IsExcused(member))
+        {
+            return $"{member.Key} is in downtime or under maintenance. End that first.";
+        }
+
+        return member.Snapshot.GroupName.Length > 0
+            ? $"{member.Key} belongs to a replication group, which Ham4Db does not switch over."
+            : null;
+    }
+
+    /// <summary>Requires that the cluster keeps its primary and its durability without a replica.</summary>
+    public static string? CheckStop(ClusterTopology topology, InstanceKey replica)
+    {
+        if (
+            topology.Primary is not { } primary
+            || primary.Key == replica
+            || !topology.Members[replica].Snapshot.IsReplica
+        )
+        {
+            return $"{replica} is not a replica.";
+        }
+
+        if (
+            topology.Members.Values.FirstOrDefault(member =>
+                topology.CanonicalKey(member.Key) != replica && !member.IsLastCheckValid
+            ) is
+            { } absent
+        )
+        {
+            return $"{absent.Key} cannot be reached.";
+        }
+
+        var required = Math.Max(primary.Snapshot.SemiSync.CountRequired(), topology.Desired.Durability.Acknowledgers);
+        var left = AcknowledgingReplicas
+            .Of(topology, primary)
+            .Count(other => other.Key != replica && Acknowledges(other, primary));
+        return left < required
+            ? $"Commits wait for {required} of the replicas, and without {replica} only {left} would acknowledge them."
+            : null;
+    }
+
+    private static bool Acknowledges(ClusterMember replica, ClusterMember primary)
+    {
+        var settings = primary.Snapshot.SemiSync;
+        if (primary.Key.Engine != DatabaseEngine.PostgreSql)
+        {
+            return replica.Snapshot.SemiSync is { ReplicaEnabled: true, AwaitsReconnect: false };
+        }
+
+        var isStalled = settings.WaitsForReplay && AcknowledgingReplicas.HoldsBackReplay(replica);
+        return !isStalled
+            && StandbyNames.Parse(settings.SynchronousStandbyNames).Includes(replica.Snapshot.SemiSync.StandbyName);
+    }
+}

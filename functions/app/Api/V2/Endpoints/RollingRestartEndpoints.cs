@@ -1,0 +1,116 @@
+using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.RollingRestarts;
+using Ham4Db.Functions.Store;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace Ham4Db.Functions.Api.V2.Endpoints;
+
+/// <summary>Starts, shows and cancels the rolling restart of a cluster.</summary>
+internal sealed class RollingRestartEndpoints(
+    FleetLookup lookup,
+    FleetStore store,
+    RestartChecks checks,
+    RestartLauncher launcher,
+    Audit audit
+) : IEndpointGroup
+{
+    private const string Route = "/clusters/{id}/rolling-restart";
+
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet(Route, GetAsync).Named("GetRollingRestart", "The latest rolling restart of a cluster.");
+        group
+            .MapPost(Route, StartAsync)
+            .Named(
+                "StartRollingRestart",
+                "Restarts every server, the primary last, or returns the restart that is running. dryRun only plans.",
+                new() { Query = [DryRun.Query] }
+            );
+        group
+            .MapPost(Route + "/cancel", CancelAsync)
+            .Named("CancelRollingRestart", "Ends a rolling restart before the next server.");
+    }
+
+    private static JsonHttpResult<RollingRestartView> Show(RollingRestart restart) =>
+        TypedResults.Json(RollingRestartView.Of(restart), V2Json.Options);
+
+    private async Task<JsonHttpResult<RollingRestartView>> GetAsync(
+        string id,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
+        var restart = await store.Restarts.FindAsync(cluster.ClusterId, cancellationToken);
+        return Show(restart ?? throw OperationException.NotFound("The cluster has had no rolling restart."));
+    }
+
+    private async Task<JsonHttpResult<RollingRestartView>> StartAsync(
+        string id,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var isDryRun = DryRun.IsAsked(context.Request);
+        var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
+        var latest = await store.Restarts.FindAsync(cluster.ClusterId, cancellationToken);
+        if (latest is { State: RestartState.Running })
+        {
+            return Show(latest);
+        }
+
+        var caller = context.Caller();
+        var plan = await checks.PlanAsync(cluster.ClusterId, caller.Actor, cancellationToken);
+        if (isDryRun)
+        {
+            return Show(plan);
+        }
+
+        var restart = await store.Restarts.ChangeAsync(
+            cluster.ClusterId,
+            now => now is { State: RestartState.Running } ? now : plan with { State = RestartState.Running },
+            cancellationToken
+        );
+        if (restart!.Uid == plan.Uid)
+        {
+            await audit.WriteAsync(
+                RestartDriver.AuditKind,
+                plan.ClusterId,
+                plan.Primary,
+                caller,
+                "A rolling restart was requested."
+            );
+            await launcher.LaunchAsync(restart, caller.Client, CancellationToken.None);
+        }
+
+        return Show(restart);
+    }
+
+    private async Task<JsonHttpResult<RollingRestartView>> CancelAsync(
+        string id,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
+        var restart = await store.Restarts.ChangeAsync(
+            cluster.ClusterId,
+            now => now is { State: RestartState.Running } ? now with { IsCancelRequested = true } : null,
+            cancellationToken
+        ) ?? throw OperationException.Refused("No rolling restart is running.");
+        await audit.WriteAsync(
+            RestartDriver.AuditKind,
+            restart.ClusterId,
+            restart.Primary,
+            context.Caller(),
+            "The rolling restart ends before the next server."
+        );
+        return Show(restart);
+    }
+}
