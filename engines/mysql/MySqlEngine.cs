@@ -61,19 +61,14 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
                 }
             }
 
-            ServerConnection connection;
-            try
-            {
-                connection = await link.Carriers.OpenAsync(Left(), cancellationToken);
-            }
-            catch (InstanceUnreachableException exception)
-                when (exception.Failure.Kind == ProbeFailureKind.TooManyConnections
-                    && link.Liveness.TakeAny() is { } only
-                )
-            {
-                connection = only;
-            }
-
+            // The other half of the time is for the probe itself.
+            var connection = await OpenOrTakeAsync(
+                link,
+                link.Carriers.OpenAsync,
+                Left(),
+                Left() / 2,
+                cancellationToken
+            );
             return new(await ProbeOverAsync(connection, link, Left(), cancellationToken), null);
         }
         catch (InstanceUnreachableException exception)
@@ -158,10 +153,28 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
     private InstanceLink Link(InstanceKey key) =>
         _links.GetOrAdd(key, _ => new InstanceLink(key, _opener, options, logger));
 
-    /// <summary>Where clients hold all connections, the one that we keep is all that there is: servers reserve no more than one for an account like ours.</summary>
-    private async Task<ServerConnection> OpenOrTakeAsync(
+    private Task<ServerConnection> OpenOrTakeAsync(
         InstanceLink link,
         TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        OpenOrTakeAsync(
+            link,
+            (left, token) => _opener.OpenAsync(link.Key, left, token),
+            timeout,
+            timeout,
+            cancellationToken
+        );
+
+    /// <summary>
+    /// A full server reserves only one connection for the manager. If another caller is using it, this one waits for up
+    /// to <paramref name="patience"/>.
+    /// </summary>
+    private static async Task<ServerConnection> OpenOrTakeAsync(
+        InstanceLink link,
+        Func<TimeSpan, CancellationToken, Task<ServerConnection>> open,
+        TimeSpan timeout,
+        TimeSpan patience,
         CancellationToken cancellationToken
     )
     {
@@ -170,11 +183,7 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
         {
             try
             {
-                return await _opener.OpenAsync(
-                    link.Key,
-                    timeout - Stopwatch.GetElapsedTime(started),
-                    cancellationToken
-                );
+                return await open(timeout - Stopwatch.GetElapsedTime(started), cancellationToken);
             }
             catch (InstanceUnreachableException exception)
                 when (exception.Failure.Kind == ProbeFailureKind.TooManyConnections)
@@ -183,8 +192,8 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
                 {
                     return kept;
                 }
-                // It is being asked over.
-                if (Stopwatch.GetElapsedTime(started) + KeptPause >= timeout)
+
+                if (Stopwatch.GetElapsedTime(started) + KeptPause >= patience)
                 {
                     throw;
                 }

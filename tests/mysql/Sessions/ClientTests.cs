@@ -116,6 +116,8 @@ public sealed class ClientTests
 
         for (var i = 0; i < 3; i++)
         {
+            // The monitor and a recovery probe at the same time, and must take turns.
+            await Task.WhenAll(lab.ProbeAsync(lab.Primary), lab.ProbeAsync(lab.Primary));
             await using (var session = await lab.SessionAsync(lab.Primary))
             {
                 Assert.True(await session.TryLockAsync("ham4db", Lab.Second, Token));
