@@ -39,8 +39,11 @@ public sealed class MySqlAgentTests
         var key = new InstanceKey(DatabaseEngine.MySql, server.Host, server.Port);
         var data = Path.Combine(server.Folder, "data");
         await using var agent = await MySqlAgent.StartAsync(server, new Uri($"http://{app.Options.ListenAddress}"));
-        await app.WaitForAsync("the server is discovered", async () =>
-            (await app.Store.Clusters.ListAsync(Token)).Count > 0
+        // A first probe that times out is repeated only after 30 s.
+        await app.WaitForAsync(
+            "the server is discovered",
+            async () => (await app.Store.Clusters.ListAsync(Token)).Count > 0,
+            TimeSpan.FromSeconds(120)
         );
         var cluster = (await app.Store.Clusters.ListAsync(Token))[0].ClusterId;
         var first = server.Pid;

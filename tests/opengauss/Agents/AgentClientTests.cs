@@ -156,6 +156,7 @@ public sealed class AgentClientTests : IDisposable
     {
         using var agent = await StartAsync();
         var gate = Gate("build", "copying");
+        var accepted = new TaskCompletionSource();
         var work = _client.ActAsync(
             agent.Address,
             new()
@@ -165,10 +166,11 @@ public sealed class AgentClientTests : IDisposable
                 Epoch = 1,
             },
             TimeSpan.FromSeconds(180),
-            null,
+            new Progress<Operation>(_ => accepted.TrySetResult()),
             Token
         );
         await Eventually.BecomesAsync("the build runs", () => Task.FromResult(_programs.Changes.Count == 1));
+        await accepted.Task.WaitAsync(Generous, Token);
         agent.Kill();
         // Until the client has seen its connection end, a question still goes there.
         InstanceUnreachableException refused = null!;
