@@ -127,7 +127,7 @@ public sealed class ContentTests(BuiltPackages packages)
     [Theory]
     [InlineData("ham4db", "pkg:nuget/MySqlConnector@", "Meziantou")]
     [InlineData("ham4db", "pkg:npm/%40mantine/core@", "vitest")]
-    [InlineData("ham4db-agent", "pkg:nuget/Microsoft.NETCore.App.Runtime", "MySqlConnector")]
+    [InlineData("ham4db-agent", "pkg:nuget/Microsoft.NETCore.App.Runtime", "DurableTask")]
     public async Task The_SBOM_lists_what_is_shipped(string name, string shipped, string notShipped)
     {
         var listed = await Bash.RunAsync(
