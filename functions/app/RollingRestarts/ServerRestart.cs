@@ -130,9 +130,9 @@ internal sealed class ServerRestart(
     {
         var key = run.Step.Instance;
         var outcome = await engines.For(key).ProbeAsync(key, Evidence.Patient, run.Cancellation);
-        if (outcome.Succeeded)
+        if (outcome.Failure is not { Kind: ProbeFailureKind.Refused })
         {
-            throw OperationException.Refused($"{key} is running again, so the hook was not run.");
+            throw OperationException.Refused($"{key} is not known to be down, so the hook was not run.");
         }
     }
 
