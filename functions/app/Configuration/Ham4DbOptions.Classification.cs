@@ -2,56 +2,58 @@ namespace Ham4Db.Functions.Configuration;
 
 public sealed partial record Ham4DbOptions
 {
-    /// <summary>Lag in seconds above which a replica is a problem. Default 10.</summary>
+    /// <summary>Maximum lag of a healthy replica.</summary>
     [OptionRule(Min = 1)]
     public int ReasonableReplicationLagSeconds { get; init; } = 10;
 
-    /// <summary>Lag in seconds above which an instance is not moved and a planned takeover is refused. Default 20.</summary>
+    /// <summary>Maximum lag for moves and switchovers.</summary>
     [OptionRule(Min = 1)]
     public int ReasonableMaintenanceReplicationLagSeconds { get; init; } = 20;
 
-    /// <summary>Query on a replica that returns its lag in seconds, one number. Default none: the server's own figure. <c>SlaveLagQuery</c> is its older name.</summary>
+    /// <summary>Returns a replica's lag in seconds, replacing the server's figure.</summary>
     [OptionRule(Alias = "SlaveLagQuery")]
     public string ReplicationLagQuery { get; init; } = "";
 
-    /// <summary>Query on an instance that returns the alias of its cluster. Default none.</summary>
+    /// <summary>Returns the cluster's alias.</summary>
     public string DetectClusterAliasQuery { get; init; } = "";
 
-    /// <summary>Query on a primary that returns the name by which clients find it. Default none.</summary>
+    /// <summary>Returns the name by which clients find the primary.</summary>
     public string DetectClusterDomainQuery { get; init; } = "";
 
-    /// <summary>Query on an instance that returns its own alias. Default none.</summary>
+    /// <summary>Returns an instance's alias.</summary>
     public string DetectInstanceAliasQuery { get; init; } = "";
 
-    /// <summary>Query on an instance that returns its promotion rule: prefer, neutral, prefer_not or must_not. Default none.</summary>
+    /// <summary>Returns <c>prefer</c>, <c>neutral</c>, <c>prefer_not</c> or <c>must_not</c>.</summary>
     public string DetectPromotionRuleQuery { get; init; } = "";
 
-    /// <summary>Query on an instance that returns its data centre. Default none.</summary>
+    /// <summary>Returns an instance's data center.</summary>
     public string DetectDataCenterQuery { get; init; } = "";
 
-    /// <summary>Query on an instance that returns its region. Default none.</summary>
+    /// <summary>Returns an instance's region.</summary>
     public string DetectRegionQuery { get; init; } = "";
 
-    /// <summary>Query on an instance that returns its environment. Default none. <c>DetectEnvironmentQuery</c> is Ham4DB's name for it.</summary>
+    /// <summary>Returns an instance's environment.</summary>
     [OptionRule(Alias = "DetectEnvironmentQuery")]
     public string DetectPhysicalEnvironmentQuery { get; init; } = "";
 
-    /// <summary>Query on an instance that returns its priority as a semi-synchronous replica; 0 for an asynchronous one. Default none.</summary>
+    /// <summary>Returns a replica's semi-synchronous priority; 0 means asynchronous.</summary>
     public string DetectSemiSyncEnforcedQuery { get; init; } = "";
 
-    /// <summary>Pattern whose first group is the data centre in a host name; the query above is stronger. Default none.</summary>
+    /// <summary>
+    /// Host name pattern whose first group is the data center. <see cref="DetectDataCenterQuery"/> overrides it.
+    /// </summary>
     [OptionRule(Pattern = true)]
     public string DataCenterPattern { get; init; } = "";
 
-    /// <summary>Pattern whose first group is the region in a host name. Default none.</summary>
+    /// <summary>Host name pattern whose first group is the region.</summary>
     [OptionRule(Pattern = true)]
     public string RegionPattern { get; init; } = "";
 
-    /// <summary>Pattern whose first group is the environment in a host name. Default none. <c>EnvironmentPattern</c> is Ham4DB's name for it.</summary>
+    /// <summary>Host name pattern whose first group is the environment.</summary>
     [OptionRule(Pattern = true, Alias = "EnvironmentPattern")]
     public string PhysicalEnvironmentPattern { get; init; } = "";
 
-    /// <summary>Aliases of clusters where no instance tells one: pattern matched against the cluster's name, to alias. Default none.</summary>
+    /// <summary>Maps cluster name patterns to aliases, unless an instance reports one.</summary>
     [OptionRule(Pattern = true)]
     public IReadOnlyDictionary<string, string> ClusterNameToAlias { get; init; } =
         new Dictionary<string, string>(StringComparer.Ordinal);

@@ -2,59 +2,59 @@ namespace Ham4Db.Functions.Configuration;
 
 public sealed partial record Ham4DbOptions
 {
-    /// <summary>Run the commands of the <c>…Processes</c> settings (docs/hooks.md). While commands are configured and this is false, <c>ham4db check</c> fails. Default false.</summary>
+    /// <summary>Enables the <c>…Processes</c> commands.</summary>
     [OptionRule(Command = true)]
     public bool RunProcessHooks { get; init; }
 
-    /// <summary>The shell that runs each hook, with <c>-c</c>. Default <c>bash</c>.</summary>
+    /// <summary>Shell that runs each hook, with <c>-c</c>.</summary>
     [OptionRule(Command = true)]
     public string ProcessesShellCommand { get; init; } = "bash";
 
-    /// <summary>Seconds after which a hook is killed and counts as failed. Default 30.</summary>
+    /// <summary>Timeout after which a hook is killed and fails.</summary>
     [OptionRule(Min = 1, Max = 3600)]
     public int ProcessesTimeoutSeconds { get; init; } = 30;
 
-    /// <summary>Commands that run when a failure is detected. Default none.</summary>
+    /// <summary>Commands run when a failure is detected.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> OnFailureDetectionProcesses { get; init; } = [];
 
-    /// <summary>Commands that run before a switchover; a failure aborts it. Default none.</summary>
+    /// <summary>Commands run before a switchover; a failure aborts it.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PreGracefulTakeoverProcesses { get; init; } = [];
 
-    /// <summary>Commands that run before a failover or switchover; a failure aborts it. Default none.</summary>
+    /// <summary>Commands run before a failover or switchover; a failure aborts it.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PreFailoverProcesses { get; init; } = [];
 
-    /// <summary>Commands that run after a failover or switchover has promoted a primary. Default none.</summary>
+    /// <summary>Commands run after a promotion.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PostMasterFailoverProcesses { get; init; } = [];
 
-    /// <summary>Commands that run after the replicas of a lost intermediate source were moved. Default none.</summary>
+    /// <summary>Commands run after a lost source's replicas have moved.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PostIntermediateMasterFailoverProcesses { get; init; } = [];
 
-    /// <summary>Commands that run after any successful failover or switchover. Default none.</summary>
+    /// <summary>Commands run after any successful failover or switchover.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PostFailoverProcesses { get; init; } = [];
 
-    /// <summary>Commands that run after a failover or switchover has failed. Default none.</summary>
+    /// <summary>Commands run after a failed failover or switchover.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PostUnsuccessfulFailoverProcesses { get; init; } = [];
 
-    /// <summary>Commands that run at the end of a switchover. Default none.</summary>
+    /// <summary>Commands run after a switchover.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PostGracefulTakeoverProcesses { get; init; } = [];
 
-    /// <summary>Commands that run after a replica has changed places with its source. Default none.</summary>
+    /// <summary>Commands run after <c>take-master</c>.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PostTakeMasterProcesses { get; init; } = [];
 
-    /// <summary>Commands that a rolling restart runs while each server is down. A failure ends the restart. Default none.</summary>
+    /// <summary>Commands run while a rolling restart has a server down; a failure ends the restart.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> RollingRestartProcesses { get; init; } = [];
 
-    /// <summary>Seconds that a rolling restart waits for a hook, an agent or a healthy cluster before it fails. Default 600.</summary>
+    /// <summary>How long a rolling restart waits for a hook, an agent or a healthy cluster.</summary>
     [OptionRule(Min = 1, Max = 86_400)]
     public int RollingRestartTimeoutSeconds { get; init; } = 600;
 

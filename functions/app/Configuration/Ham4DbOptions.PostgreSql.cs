@@ -2,28 +2,28 @@ namespace Ham4Db.Functions.Configuration;
 
 public sealed partial record Ham4DbOptions
 {
-    /// <summary>Account on the PostgreSQL servers that are managed. Default none.</summary>
+    /// <summary>Account on managed PostgreSQL servers.</summary>
     public string PostgreSQLTopologyUser { get; init; } = "";
 
-    /// <summary>Its password. Default none.</summary>
+    /// <summary>Password of <see cref="PostgreSQLTopologyUser"/>.</summary>
     [OptionRule(Secret = true)]
     public string PostgreSQLTopologyPassword { get; init; } = "";
 
-    /// <summary>Database that the manager connects to on PostgreSQL servers; it touches nothing in it. Default postgres.</summary>
+    /// <summary>Database that the manager connects to.</summary>
     public string PostgreSQLTopologyDatabase { get; init; } = "postgres";
 
-    /// <summary>Encryption towards PostgreSQL servers, as libpq names it. Default prefer.</summary>
+    /// <summary>libpq's <c>sslmode</c>.</summary>
     [OptionRule(Allowed = ["disable", "prefer", "require", "verify-ca", "verify-full"])]
     public string PostgreSQLTopologySSLMode { get; init; } = "prefer";
 
-    /// <summary>PEM file of the authorities that PostgreSQL servers' certificates are checked against. Default none: the machine's own.</summary>
+    /// <summary>CAs for managed servers, instead of the system's.</summary>
     [OptionRule(File = true)]
     public string PostgreSQLTopologySSLCAFile { get; init; } = "";
 
-    /// <summary>Account that a former PostgreSQL primary replicates with, where no standby of its cluster tells one. Default none.</summary>
+    /// <summary>A former primary's replication account, if no standby supplies one.</summary>
     public string PostgreSQLReplicationUser { get; init; } = "";
 
-    /// <summary>Its password. Default none.</summary>
+    /// <summary>Password of <see cref="PostgreSQLReplicationUser"/>.</summary>
     [OptionRule(Secret = true)]
     public string PostgreSQLReplicationPassword { get; init; } = "";
 }

@@ -2,28 +2,25 @@ namespace Ham4Db.Functions.Configuration;
 
 public sealed partial record Ham4DbOptions
 {
-    /// <summary>
-    /// Write a Pseudo-GTID entry every 5 seconds on each writable primary whose cluster replicates without GTID; needs DROP on <c>_pseudo_gtid_</c>.
-    /// The pattern, the hint and the query below are not needed then. Default false.
-    /// </summary>
+    /// <summary>Writes and uses Pseudo-GTID entries in clusters without GTIDs.</summary>
     public bool AutoPseudoGTID { get; init; }
 
-    /// <summary>What the statements that somebody else writes as Pseudo-GTID entries match. Default none.</summary>
+    /// <summary>Pattern of entries that you write yourself.</summary>
     public string PseudoGTIDPattern { get; init; } = "";
 
-    /// <summary><see cref="PseudoGTIDPattern"/> is a text that the statements contain, and no regular expression. Default false.</summary>
+    /// <summary>Treats <see cref="PseudoGTIDPattern"/> as literal text.</summary>
     public bool PseudoGTIDPatternIsFixedSubstring { get; init; }
 
-    /// <summary>Statements that contain this text sort by their text as they were written, which makes finding one quicker. Default none.</summary>
+    /// <summary>Text that marks entries in ascending order, which speeds up searches.</summary>
     public string PseudoGTIDMonotonicHint { get; init; } = "";
 
-    /// <summary>Query on an instance that returns 1 where Pseudo-GTID entries are written. Default none: failovers do not count on them.</summary>
+    /// <summary>Returns 1 if failovers may rely on your own entries.</summary>
     public string DetectPseudoGTIDQuery { get; init; } = "";
 
-    /// <summary>Events of a binary or relay log that are read at once. Default 10000.</summary>
+    /// <summary>Log events read per query.</summary>
     [OptionRule(Min = 10, Max = 1_000_000)]
     public int BinlogEventsChunkSize { get; init; } = 10_000;
 
-    /// <summary>Events whose text contains one of these are left out when logs are compared. Default none.</summary>
+    /// <summary>Text of events to ignore when comparing logs.</summary>
     public IReadOnlyList<string> SkipBinlogEventsContaining { get; init; } = [];
 }

@@ -2,68 +2,64 @@ namespace Ham4Db.Functions.Configuration;
 
 public sealed partial record Ham4DbOptions
 {
-    /// <summary>Consul in whose key-value store the keys of primaries are kept too: <c>host:port</c>. Default none.</summary>
+    /// <summary>Prefix of the keys that name primaries.</summary>
+    public string KVClusterMasterPrefix { get; init; } = "mysql/master";
+
+    /// <summary>Consul's <c>host:port</c>.</summary>
     public string ConsulAddress { get; init; } = "";
 
-    /// <summary>How Consul is reached: <c>http</c> or <c>https</c>. Default <c>http</c>.</summary>
+    /// <summary>Either <c>http</c> or <c>https</c>.</summary>
     [OptionRule(Allowed = ["http", "https"])]
     public string ConsulScheme { get; init; } = "http";
 
-    /// <summary>ACL token for Consul. Default none.</summary>
+    /// <summary>ACL token for Consul.</summary>
     [OptionRule(Secret = true)]
     public string ConsulAclToken { get; init; } = "";
 
-    /// <summary>Write the keys to every datacentre that Consul knows, and not only to the agent's own. Default false.</summary>
+    /// <summary>Publishes to every Consul data center.</summary>
     public bool ConsulCrossDataCenterDistribution { get; init; }
 
-    /// <summary>PEM file of the certificate authorities that are trusted for Consul, in place of the system's. Implies https. Default none.</summary>
+    /// <summary>CAs for Consul, instead of the system's. Implies HTTPS.</summary>
     [OptionRule(File = true)]
     public string ConsulCAFile { get; init; } = "";
 
-    /// <summary>PEM file of the client certificate for Consul. Implies https. Default none.</summary>
+    /// <summary>Client certificate for Consul. Implies HTTPS.</summary>
     [OptionRule(File = true)]
     public string ConsulCertFile { get; init; } = "";
 
-    /// <summary>PEM file of the private key of <c>ConsulCertFile</c>. Default none.</summary>
+    /// <summary>Private key of <see cref="ConsulCertFile"/>.</summary>
     [OptionRule(File = true)]
     public string ConsulKeyFile { get; init; } = "";
 
-    /// <summary>ZooKeeper servers to which the keys of primaries are written: <c>host</c> or <c>host:port</c>, separated by commas. Default none.</summary>
+    /// <summary>Comma-separated ZooKeeper servers, as <c>host</c> or <c>host:port</c>.</summary>
     public string ZkAddress { get; init; } = "";
 
-    /// <summary>User for ZooKeeper's digest authentication. New nodes are then writable only by this user, and readable by all. Default none.</summary>
+    /// <summary>ZooKeeper digest user. New nodes are writable only by this user, and readable by all.</summary>
     public string ZkUser { get; init; } = "";
 
-    /// <summary>Password of <c>ZkUser</c>. Default none.</summary>
+    /// <summary>Password of <see cref="ZkUser"/>.</summary>
     [OptionRule(Secret = true)]
     public string ZkPassword { get; init; } = "";
 
-    /// <summary>Members of the etcd cluster in which the keys of primaries are kept too, each as <c>host:port</c> or with <c>http://</c> or <c>https://</c>. Default none.</summary>
+    /// <summary>etcd members, as <c>host:port</c> or URLs.</summary>
     public IReadOnlyList<string> EtcdAddresses { get; init; } = [];
 
-    /// <summary>PEM file of the certificate authorities that are trusted for etcd, in place of the system's. Implies https. Default none.</summary>
+    /// <summary>CAs for etcd, instead of the system's. Implies HTTPS.</summary>
     [OptionRule(File = true)]
     public string EtcdCAFile { get; init; } = "";
 
-    /// <summary>PEM file of the client certificate for etcd. Implies https. Default none.</summary>
+    /// <summary>Client certificate for etcd. Implies HTTPS.</summary>
     [OptionRule(File = true)]
     public string EtcdCertFile { get; init; } = "";
 
-    /// <summary>PEM file of the private key of <c>EtcdCertFile</c>. Default none.</summary>
+    /// <summary>Private key of <see cref="EtcdCertFile"/>.</summary>
     [OptionRule(File = true)]
     public string EtcdKeyFile { get; init; } = "";
 
-    /// <summary>User of etcd. Default none.</summary>
+    /// <summary>Account in etcd.</summary>
     public string EtcdUser { get; init; } = "";
 
-    /// <summary>Its password. Default none.</summary>
+    /// <summary>Password of <see cref="EtcdUser"/>.</summary>
     [OptionRule(Secret = true)]
     public string EtcdPassword { get; init; } = "";
-
-    /// <summary>
-    /// ProxySQL servers whose hostgroups follow the primaries: a list of <c>{"Address": "host:6032", "User": …, "Password": …, "Clusters": […], "WriterHostgroup": 10, "ReaderHostgroup": 20}</c>.
-    /// Default none.
-    /// </summary>
-    [OptionRule(Secret = true)]
-    public IReadOnlyList<ProxySqlAdmin> ProxySQLAdmins { get; init; } = [];
 }

@@ -2,13 +2,20 @@ namespace Ham4Db.Functions.Configuration;
 
 public sealed partial record Ham4DbOptions
 {
-    /// <summary>HAProxy servers whose backends follow a cluster: a list of <c>{"Address": "host:9999", "Clusters": […], "WriterBackend": …, "ReaderBackend": …}</c>. Default none.</summary>
+    /// <summary>HAProxy servers to update.</summary>
     public IReadOnlyList<HAProxyAdmin> HAProxyAdmins { get; init; } = [];
 
-    /// <summary>Where HAProxy's <c>agent-check</c> is answered, without authentication: an IP address and a port. Default none.</summary>
+    /// <summary>IP address and port for HAProxy's unauthenticated <c>agent-check</c>.</summary>
     public string HAProxyAgentCheckAddress { get; init; } = "";
 
-    /// <summary>PgBouncer servers whose databases follow a primary: a list of <c>{"Address": "host:6432", "User": …, "Password": …, "Clusters": […], "Databases": […], "ConfigFile": …}</c>. Default none.</summary>
+    /// <summary>PgBouncer servers to update.</summary>
     [OptionRule(Secret = true)]
     public IReadOnlyList<PgBouncerAdmin> PgBouncerAdmins { get; init; } = [];
+
+    /// <summary>ProxySQL servers to update.</summary>
+    [OptionRule(Secret = true)]
+    public IReadOnlyList<ProxySqlAdmin> ProxySQLAdmins { get; init; } = [];
+
+    /// <summary>Serves load balancer checks without authentication.</summary>
+    public bool AnonymousLoadBalancerChecks { get; init; }
 }

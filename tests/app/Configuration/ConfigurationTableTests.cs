@@ -13,6 +13,25 @@ public sealed partial class ConfigurationTableTests
 {
     private static readonly string DocumentPath = Path.Combine(SourceFolder.Path, "docs", "configuration.md");
 
+    // A topic lists the settings of its Ham4DbOptions.*.cs files, in source order.
+    private static readonly (string Heading, string[] Suffixes)[] Topics =
+    [
+        ("[Service](selfhosted.md)", ["", ".Managers"]),
+        ("[Failover and switchover](recovery.md)", [".Recovery"]),
+        ("[Discovery and probes](discovery.md)", [".Discovery"]),
+        ("[MySQL and MariaDB](mysql.md)", [".Connections"]),
+        ("[PostgreSQL](postgresql.md)", [".PostgreSql"]),
+        ("[Agents](agent.md)", [".Agents"]),
+        ("Lag, aliases and locations", [".Classification"]),
+        ("[Routers](routing.md)", [".Routing"]),
+        ("[Webhooks, alerts and key-value stores](integrations.md)", [".Alerts", ".Publishing"]),
+        ("[Hooks](hooks.md)", [".Hooks"]),
+        ("[Authentication and HTTPS](access.md)", [".Access", ".Tls"]),
+        ("[Operations](instance-operations.md)", [".Operations", ".Upkeep"]),
+        ("[Pseudo-GTID](pseudo-gtid.md)", [".PseudoGtid"]),
+        ("The store, in orchestrator's format", [".Backend"]),
+    ];
+
     private static readonly Dictionary<string, string> Summaries = XDocument
         .Load(Path.Combine(AppContext.BaseDirectory, "Ham4Db.Functions.xml"))
         .Descendants("member")
@@ -46,28 +65,48 @@ public sealed partial class ConfigurationTableTests
             OptionKey.All.Where(key => Summaries.GetValueOrDefault(key.Name, "").Length < 10).Select(key => key.Name)
         );
 
-    private static IEnumerable<string> InForce() =>
-        [
-            "| Key | Default | Reload | What it does |",
-            "| --- | --- | --- | --- |",
-            .. OptionKey.All.Select(key =>
-                $"| `{key.Name}`{(key.Rule.Alias is { } alias ? $", `{alias}`" : "")} | {Default(key)} | {(StartKeys.All.Contains(key.Name) ? "next start" : "at once")} | {Summaries[key.Name]} |"
-            ),
-        ];
+    [Fact]
+    public void Every_key_in_force_has_one_topic()
+    {
+        var listed = Topics.SelectMany(topic => topic.Suffixes).SelectMany(DeclaredIn).Select(key => key.Name);
+        Assert.Equal(OptionKey.All.Select(key => key.Name), listed.Order(StringComparer.Ordinal));
+    }
+
+    private static IEnumerable<string> InForce()
+    {
+        foreach (var (heading, suffixes) in Topics)
+        {
+            yield return $"### {heading}\n";
+            foreach (var key in suffixes.SelectMany(DeclaredIn))
+            {
+                yield return Entry(key);
+            }
+            yield return "";
+        }
+    }
+
+    private static IEnumerable<OptionKey> DeclaredIn(string suffix)
+    {
+        var path = Path.Combine(SourceFolder.Path, "functions", "app", "Configuration", $"Ham4DbOptions{suffix}.cs");
+        var source = File.ReadAllText(path);
+        int Position(OptionKey key) => source.IndexOf(" " + key.Name + " { get;", StringComparison.Ordinal);
+        return OptionKey.All.Where(key => Position(key) >= 0).OrderBy(Position);
+    }
+
+    private static string Entry(OptionKey key)
+    {
+        var restart = StartKeys.All.Contains(key.Name) ? "†" : "";
+        var alias = key.Rule.Alias is null ? "" : $" or `{key.Rule.Alias}`";
+        var value = key.Display(new Ham4DbOptions());
+        var initial = value is "" or "[]" or "{}" ? "" : $" (`{value}`)";
+        return $"- `{key.Name}`{restart}{alias}{initial}: {Summaries[key.Name]}";
+    }
 
     private static IEnumerable<string> WithoutEffect() =>
-        [
-            "| Key | Why, and what takes its place |",
-            "| --- | --- |",
-            .. KnownKeys
-                .All.OrderBy(pair => pair.Key, StringComparer.Ordinal)
-                .Select(pair =>
-                    $"| `{pair.Key}` | {char.ToUpperInvariant(pair.Value.Reason[0])}{pair.Value.Reason[1..]}. |"
-                ),
-        ];
-
-    private static string Default(OptionKey key) =>
-        key.Display(new Ham4DbOptions()) is { Length: > 0 } text ? $"`{text}`" : "empty";
+        KnownKeys
+            .All.OrderBy(pair => pair.Key, StringComparer.Ordinal)
+            .GroupBy(pair => pair.Value.Reason, pair => $"`{pair.Key}`", StringComparer.Ordinal)
+            .Select(names => $"- {string.Join(", ", names)}: {names.Key}.");
 
     private static string Replace(string document, string name, IEnumerable<string> lines)
     {
@@ -94,7 +133,7 @@ public sealed partial class ConfigurationTableTests
                     _ => "",
                 }
             );
-        return Blanks().Replace(string.Concat(parts), " ").Trim().Replace("|", "\\|", StringComparison.Ordinal);
+        return Blanks().Replace(string.Concat(parts), " ").Trim();
     }
 
     [GeneratedRegex(@"\s+", RegexOptions.None, 1000)]

@@ -7,11 +7,9 @@ public static class KnownKeys
     public static IReadOnlyDictionary<string, KnownKey> All { get; } =
         new (KnownKey Key, string Names)[]
         {
-            (new("a file of tables lies in DataFolder"), "SQLite3DataFile"),
+            (new("the SQLite store is in DataFolder"), "SQLite3DataFile"),
             (
-                new(
-                    "tables are made and kept up to date by themselves, and connections to them need no settings of their own"
-                ),
+                new("the store's tables and connections are managed automatically"),
                 """
                 SkipDatabaseUpdate SkipOrchestratorDatabaseUpdate PanicIfDifferentDatabaseDeploy DatabaselessMode__experimental MaxPoolConnections
                 MySQLReadTimeoutSeconds MySQLRejectReadOnly MySQLOrchestratorReadTimeoutSeconds MySQLOrchestratorRejectReadOnly
@@ -19,47 +17,29 @@ public static class KnownKeys
                 """
             ),
             (
-                new(
-                    "managers find each other in the Storage that they share, and need no list, port or folder for that"
-                ),
+                new("managers find each other through their shared Storage"),
                 "RaftBind RaftAdvertise RaftDataDir DefaultRaftPort RaftNodes ExpectFailureAnalysisConcensus ActiveNodeExpireSeconds"
             ),
             (
-                new("orchestrator has given it up"),
+                new("it is obsolete in orchestrator"),
                 "BinlogFileHistoryDays PseudoGTIDCoordinatesHistoryHeuristicMinutes BufferBinlogEvents HttpTimeoutSeconds AgentAutoDiscover"
             ),
-            (
-                new(
-                    "orchestrator never implemented oauth; AuthenticationMethod oidc with OidcAuthority and OidcAudiences is what it was meant to be"
-                ),
-                "OAuthClientId OAuthClientSecret OAuthScopes"
-            ),
-            (
-                new("tokens stand in AccessTokens and are not issued"),
-                "AccessTokenUseExpirySeconds AccessTokenExpiryMinutes"
-            ),
-            (
-                new(
-                    "what needs no role, such as /health/live and /api/lb-check, is answered without a certificate, and nothing else"
-                ),
-                "StatusOUVerify"
-            ),
-            (new("the service's own certificate is checked by those who call it"), "SSLSkipVerify"),
+            (new("use AuthenticationMethod oidc"), "OAuthClientId OAuthClientSecret OAuthScopes"),
+            (new("tokens are configured in AccessTokens"), "AccessTokenUseExpirySeconds AccessTokenExpiryMinutes"),
+            (new("only endpoints that need no role work without a client certificate"), "StatusOUVerify"),
+            (new("callers verify the service's certificate"), "SSLSkipVerify"),
             (
                 new("a new primary is always made writable and detached from its source", ["true"]),
                 "ApplyMySQLPromotionAfterMasterFailover"
             ),
             (
-                new("a new primary always forgets its source, so that nothing is left to detach"),
+                new("a new primary's source is always removed"),
                 "MasterFailoverDetachSlaveMasterHost MasterFailoverDetachReplicaMasterHost"
             ),
+            (new("discovery is limited only by the DiscoveryIgnore filters"), "AutoDiscover"),
+            (new("all engines are always enabled"), "EnableAdaptor"),
             (
-                new("topologies are always followed upwards and downwards; DiscoveryIgnore filters say where not"),
-                "AutoDiscover"
-            ),
-            (new("every engine that is built in is served"), "EnableAdaptor"),
-            (
-                new("probes are bounded by DiscoveryMaxConcurrency and need no queue, cache or pool of their own"),
+                new("probes need no tuning beyond DiscoveryMaxConcurrency"),
                 """
                 DiscoveryQueueCapacity DiscoveryQueueMaxStatisticsSize ReasonableInstanceCheckSeconds DiscoveryPollSeconds
                 RecoveryPollSeconds TLSCacheTTLFactor ConnectionLifetimeSeconds MySQLConnectionLifetimeSeconds MySQLTopologyMaxPoolConnections
@@ -67,36 +47,28 @@ public static class KnownKeys
                 SlaveStartPostWaitMilliseconds
                 """
             ),
+            (new("each replica is always matched independently"), "PseudoGTIDPreferIndependentMultiMatch"),
+            (new("each maintenance request names its owner"), "MaintenanceOwner"),
+            (new("past maintenance stays in the audit log for AuditPurgeDays"), "MaintenancePurgeDays"),
             (
-                new("each replica is matched by itself, which is safe and needs no choice"),
-                "PseudoGTIDPreferIndependentMultiMatch"
-            ),
-            (new("who begins a maintenance says who owns it"), "MaintenanceOwner"),
-            (
-                new("a maintenance that has ended is kept in the audit alone, for AuditPurgeDays"),
-                "MaintenancePurgeDays"
-            ),
-            (
-                new("audit rows are kept in Storage, and the log goes where the host sends it"),
+                new("the audit log is in Storage, and the host collects the service's log"),
                 "AuditLogFile AuditToSyslog AuditToBackendDB AuditPageSize EnableSyslog"
             ),
             (
-                new("the service listens on TCP, at ListenAddress, and tells its health in one form"),
+                new("the service listens only on ListenAddress and has one status format"),
                 "ListenSocket StatusSimpleHealth"
             ),
-            (new("the user interface does not need it"), "RemoveTextFromHostnameDisplay WebMessage"),
+            (new("the web UI does not use it"), "RemoveTextFromHostnameDisplay WebMessage"),
             (
-                new("the keys of a cluster are one transaction, and there are never more than six"),
+                new("a cluster's keys are always written in one transaction"),
                 "ConsulKVStoreProvider ConsulMaxKVsPerTransaction"
             ),
             (
-                new("metrics are read at /metrics or sent by OpenTelemetry"),
+                new("use /metrics or OpenTelemetry"),
                 "MonitorType GraphiteAddr GraphitePath GraphiteConvertHostnameDotsToUnderscores GraphitePollSeconds"
             ),
             (
-                new(
-                    "orchestrator-agent and its seeds are not supported: copies are made with the clone plugin or a backup tool"
-                ),
+                new("orchestrator-agent is not supported; use ham4db rebuild"),
                 """
                 ServeAgentsHttp AgentsServerPort AgentsUseSSL AgentsUseMutualTLS AgentSSLSkipVerify AgentSSLPrivateKeyFile AgentSSLCertFile AgentSSLCAFile
                 AgentSSLValidOUs AgentPollMinutes StaleSeedFailMinutes SeedAcceptableBytesDiff SeedWaitSecondsBeforeSend
