@@ -4,12 +4,17 @@
 # Exit 2: wrong usage, or what is given cannot be used. Exit 3: a tool is missing. Exit 4: something has been running for a minute; try again.
 set -euo pipefail
 umask 077
-usage='usage: backup.sh save <data folder> <new folder> | backup.sh restore <backup> <empty data folder>'
+name=${0##*/}
+usage="usage: $name save <data directory> <new directory> | $name restore <backup> <empty data directory>"
 fail() { # fail CODE TEXT
-  echo "backup.sh: $2" >&2
+  echo "$name: $2" >&2
   exit "$1"
 }
 
+if [[ ${1-} == --help || ${1-} == -h ]]; then
+  echo "$usage"
+  exit 0
+fi
 [ $# -eq 3 ] && [[ $1 == save || $1 == restore ]] || { echo "$usage" >&2; exit 2; }
 command -v sqlite3 >/dev/null || fail 3 "'sqlite3' is not in PATH; it is in the package of that name"
 action=$1 from=$2 to=$3

@@ -12,17 +12,40 @@ internal static class CommandGroups
         .. OperationRules.All.Select(rule => rule.Kind).TakeWhile(kind => kind != "start-replica"),
     ];
 
+    private static readonly string[] Common =
+    [
+        "status",
+        "clusters",
+        "topology",
+        "check",
+        "analysis",
+        "audit",
+        "switchover",
+        "failover",
+        "recoveries",
+        "ack",
+        "runbook",
+        "discover",
+        "replica",
+        "rebuild",
+        "rolling-restart",
+        "relocate",
+        "downtime",
+        "up",
+        "demo",
+        "configuration",
+    ];
+
     private static readonly (string Title, string[] Names)[] Groups =
     [
         (
-            "Most used",
-            ["status", "topology", "analysis", "plan", "recover", "switchover", "ack", "relocate", "discover", "up"]
-        ),
-        (
-            "Look",
+            "Inspect",
             [
+                "status",
                 "clusters",
+                "topology",
                 "check",
+                "analysis",
                 "desired",
                 "problems",
                 "history",
@@ -35,8 +58,23 @@ internal static class CommandGroups
                 "snapshot",
             ]
         ),
-        ("Recover", ["runbook", "takeover", "recoveries", "rejoin", "accept-primary", "candidates"]),
-        ("Add, rebuild and restart", ["replica", "rebuild", "rebuilds", "rolling-restart"]),
+        (
+            "Switch over and recover",
+            [
+                "switchover",
+                "failover",
+                "plan",
+                "recover",
+                "takeover",
+                "recoveries",
+                "ack",
+                "runbook",
+                "rejoin",
+                "accept-primary",
+                "candidates",
+            ]
+        ),
+        ("Add, rebuild and restart", ["discover", "replica", "rebuild", "rebuilds", "rolling-restart"]),
         ("Move replicas", [.. Moves, "can-replicate-from"]),
         (
             "One instance",
@@ -48,25 +86,30 @@ internal static class CommandGroups
                 "forget",
             ]
         ),
-        ("People and maintenance", ["downtime", "maintenance", "alias", "pool", "tags", "tagged", "tag", "untag"]),
+        ("Maintenance and labels", ["downtime", "maintenance", "alias", "pool", "tags", "tagged", "tag", "untag"]),
     ];
 
-    /// <summary>Writes the help of <c>ham4db</c> itself. Each command stands in the first group that names it, the rest under Service.</summary>
-    public static void WriteHelp(RootCommand root, TextWriter output)
+    /// <summary>Writes the help of <c>ham4db</c> itself. Each command is listed in the first group that names it, the rest under Manager.</summary>
+    public static void WriteHelp(RootCommand root, bool showsAll, TextWriter output)
     {
         Section(output, "Description", root.Description!.Split('\n'));
-        Section(output, "Usage", ["ham4db [command] [options]", "ham4db <command> --help"]);
-        var left = root.Subcommands.Where(command => !command.Hidden).ToList();
+        Section(output, "Usage", ["ham4db [command] [options]", "ham4db <command> --help", "ham4db --help --all"]);
+        var left = root
+            .Subcommands.Where(command => !command.Hidden && (showsAll || Common.Contains(command.Name)))
+            .ToList();
         foreach (var (title, names) in Groups)
         {
             var commands = left.Where(command => names.Contains(command.Name))
                 .OrderBy(command => Array.IndexOf(names, command.Name))
                 .ToList();
             left.RemoveAll(commands.Contains);
-            Section(output, title, Columns([.. commands.Select(Row)]));
+            if (commands.Count > 0)
+            {
+                Section(output, title, Columns([.. commands.Select(Row)]));
+            }
         }
 
-        Section(output, "Service", Columns([.. left.Select(Row)]));
+        Section(output, "Manager", Columns([.. left.Select(Row)]));
         Section(
             output,
             "Options",

@@ -26,7 +26,7 @@ internal static class CommandLine
         {
             var code = await RunAsync([StatusCommand.Name], environment, cancellationToken);
             await (code == ExitCodes.Ok ? environment.Output : environment.Error).WriteLineAsync(
-                "\nAll commands: ham4db --help"
+                "\nMore commands: ham4db --help"
             );
             return code;
         }
@@ -45,7 +45,7 @@ internal static class CommandLine
                 await environment.Error.WriteLineAsync(error.Message);
             }
             var path = CommandPath(parsed.CommandResult);
-            await environment.Error.WriteLineAsync($"'{path} --help' tells how it is used.");
+            await environment.Error.WriteLineAsync($"Run '{path} --help' for usage.");
             return ExitCodes.Usage;
         }
 
@@ -78,7 +78,7 @@ internal static class CommandLine
         {
             // Nobody foresaw it: whoever reports it has more from the whole than from a sentence.
             await environment.Error.WriteLineAsync(
-                $"This is a bug of ham4db: {SafeText.Clean(exception.ToString(), keepLines: true)}"
+                $"Internal error in ham4db: {SafeText.Clean(exception.ToString(), keepLines: true)}"
             );
             return ExitCodes.Failed;
         }
@@ -89,9 +89,8 @@ internal static class CommandLine
     {
         var root = new RootCommand(
             $"""
-            Ham4Db finds database topologies, watches them, and replaces primaries that die.
-
-            'up' serves the API; the other commands ask it. Its address is --api, else HAM4DB_API, else {ClientCommand.DefaultApi}.
+            Ham4Db monitors database clusters and replaces failed primaries.
+            'up' runs the manager. Other commands connect to it at --api, HAM4DB_API or {ClientCommand.DefaultApi}.
             With -c, commands and options are those of orchestrator-client: 'ham4db -c topology -i db1:3306'; '-c help' lists them.
             """
         )
@@ -108,6 +107,7 @@ internal static class CommandLine
             PlanCommand.Create(environment),
             SnapshotCommand.Create(environment),
             RecoverCommand.Create(environment),
+            FailoverCommand.Create(environment),
             SwitchoverCommand.Create(environment),
             RollingRestartCommand.Create(environment),
             TakeoverCommand.Create(environment),
@@ -147,9 +147,11 @@ internal static class CommandLine
         {
             root.Add(command);
         }
+        var all = new Option<bool>("--all") { Description = "With --help, list all commands." };
+        root.Add(all);
         foreach (var help in root.Options.OfType<HelpOption>())
         {
-            help.Action = new HelpWithExitCodes((HelpAction)help.Action!);
+            help.Action = new HelpWithExitCodes((HelpAction)help.Action!, all);
         }
         return root;
     }

@@ -35,7 +35,7 @@ internal static class ExitCodes
     /// <summary>The API asks for credentials and got none, or wrong ones.</summary>
     public const int Unauthorized = 10;
 
-    /// <summary>A switchover promoted its candidate, and left something for an operator to do.</summary>
+    /// <summary>A switchover or failover promoted its candidate, and left something for an operator to do.</summary>
     public const int Degraded = 11;
 
     /// <summary>Ended by Ctrl-C or SIGTERM before it was done.</summary>
@@ -44,18 +44,18 @@ internal static class ExitCodes
     /// <summary>All of them, for the help text.</summary>
     public const string Help = """
         Exit codes:
-            0  done
-            1  tried and failed
-            2  the command line makes no sense
-            3  nothing answers at the API's address
-            4  the cluster, instance or recovery is not known
-            5  refused, nothing was changed
-            6  the configuration cannot be used
-            7  the data folder cannot be used
-            8  the address cannot be listened on
-            9  another process uses the data folder
-           10  the API got no credentials, or wrong ones
-           11  switched over, but the cluster is degraded
+            0  success
+            1  the operation failed
+            2  invalid command line
+            3  the manager is unreachable
+            4  cluster, instance or recovery not found
+            5  refused; nothing was changed
+            6  invalid configuration
+            7  the data directory is unusable
+            8  cannot listen on the address
+            9  the data directory is in use by another process
+           10  missing or invalid credentials
+           11  a replica was promoted, but the cluster is degraded
           130  interrupted
         """;
 }

@@ -5,14 +5,18 @@ using System.CommandLine.Invocation;
 namespace Ham4Db.Cli;
 
 /// <summary>Help, with the exit codes below it.</summary>
-internal sealed class HelpWithExitCodes(HelpAction usual) : SynchronousCommandLineAction
+internal sealed class HelpWithExitCodes(HelpAction usual, Option<bool> all) : SynchronousCommandLineAction
 {
     public override int Invoke(ParseResult parseResult)
     {
         var code = ExitCodes.Ok;
         if (parseResult.CommandResult.Command is RootCommand root)
         {
-            CommandGroups.WriteHelp(root, parseResult.InvocationConfiguration.Output);
+            CommandGroups.WriteHelp(
+                root,
+                parseResult.GetResult(all) is { Implicit: false },
+                parseResult.InvocationConfiguration.Output
+            );
         }
         else
         {

@@ -8,23 +8,23 @@ public sealed class CommandLineTests
     [InlineData("runbook Nonsense more", "more")]
     [InlineData("nonsense", "nonsense")]
     [InlineData("discover", "Required argument")]
-    [InlineData("discover db1:port", "'db1:port' is not an instance's address")]
+    [InlineData("discover db1:port", "'db1:port' is not a valid instance address")]
     [InlineData("discover db1:65536", "a port from 1 to 65535")]
-    [InlineData("recover db1 --candidate db2:0", "'db2:0' is not an instance's address")]
-    [InlineData("clusters --api ftp://somewhere", "'ftp://somewhere' is not the address of an API")]
+    [InlineData("recover db1 --candidate db2:0", "'db2:0' is not a valid instance address")]
+    [InlineData("clusters --api ftp://somewhere", "'ftp://somewhere' is not a valid API URL")]
     [InlineData("clusters --nonsense", "--nonsense")]
-    [InlineData("plan shop --failed db1 --takeover db2", "Give one of --failed and --takeover.")]
+    [InlineData("plan shop --failed db1 --takeover db2", "Use only one of --failed and --takeover.")]
     [InlineData("ack shop", "--comment")]
     [InlineData("downtime begin db1 --reason x --for 10", "'10' is not a duration")]
     [InlineData("downtime begin db1 --reason x --for xm", "'xm' is not a duration")]
     [InlineData("topology --at 2026-11-25", "--at needs a cluster.")]
     [InlineData("maintenance begin db1", "--reason")]
-    [InlineData("maintenance end db1:x", "'db1:x' is neither an instance's address nor a number.")]
+    [InlineData("maintenance end db1:x", "'db1:x' is neither an instance address nor a number.")]
     [InlineData("candidates register db1 must", "must")]
-    [InlineData("audit db1:0", "'db1:0' is not an instance's address")]
+    [InlineData("audit db1:0", "'db1:0' is not a valid instance address")]
     [InlineData("audit --page -1", "-1")]
     [InlineData("pool", "Required command")]
-    [InlineData("up --listen nowhere", "'nowhere' is not an address to listen on")]
+    [InlineData("up --listen nowhere", "'nowhere' is not a valid listen address")]
     [InlineData("demo --engine oracle", "oracle")]
     [InlineData("demo --fault fire", "fire")]
     public async Task A_command_line_that_makes_no_sense_is_explained_and_ends_with_2(string line, string words)
@@ -58,11 +58,21 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public async Task Help_has_every_command_once_and_ten_of_them_first()
+    public async Task Help_lists_twenty_commands_and_points_to_the_rest()
     {
         var help = (await CliRun.OfAsync(["--help"])).Output;
+        var lines = help.Split('\n').SkipWhile(line => line != "Inspect:").TakeWhile(line => line != "Options:");
+
+        Assert.Equal(20, lines.Count(line => line.StartsWith(' ')));
+        Assert.Contains("--help --all", help, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_full_help_lists_every_command_once()
+    {
+        var help = (await CliRun.OfAsync(["--help", "--all"])).Output;
         var groups = help[
-            help.IndexOf("Most used:", StringComparison.Ordinal)..help.IndexOf("\n\nOptions:", StringComparison.Ordinal)
+            help.IndexOf("Inspect:", StringComparison.Ordinal)..help.IndexOf("\n\nOptions:", StringComparison.Ordinal)
         ]
             .Split("\n\n")
             .Select(group => group.Split('\n'))
@@ -81,7 +91,6 @@ public sealed class CommandLineTests
             root.Subcommands.Select(c => c.Name).Order(StringComparer.Ordinal),
             groups.Values.SelectMany(names => names).Order(StringComparer.Ordinal)
         );
-        Assert.Equal(10, groups["Most used:"].Count);
         Assert.Contains("move-up", groups["Move replicas:"]);
         Assert.Contains("stop-replica", groups["One instance:"]);
     }
@@ -115,7 +124,7 @@ public sealed class CommandLineTests
                 "5 instances",
                 "shop: down",
                 "ham4db runbook DeadMaster",
-                "ham4db recoveries enable --cluster c2",
+                "ham4db recoveries enable --cluster shop",
                 "03:14:00Z db0:3306 -> db1:3306",
                 "DATA LOST",
                 "--help",

@@ -34,8 +34,8 @@ public sealed class CredentialTests : IDisposable
 
     [Theory]
     [InlineData("HAM4DB_USER=dba", "", "The user dba has no password")]
-    [InlineData("", "--user a:b", "'a:b' is not the name of a user")]
-    [InlineData("", "--password-file {secret}", "'' is not the name of a user")]
+    [InlineData("", "--user a:b", "'a:b' is not a valid user name")]
+    [InlineData("", "--password-file {secret}", "'' is not a valid user name")]
     [InlineData("", "--token-file {missing}", "--token-file: ")]
     [InlineData("", "--token-file {empty}", "--token-file: ")]
     public async Task Half_of_them_are_an_error_and_nothing_is_sent(string environment, string options, string sentence)

@@ -32,7 +32,7 @@ public sealed class FailureTests
         ExitCodes.Refused,
         "Forbidden: this needs the role operator, and bob has viewer."
     )]
-    [InlineData(403, "<html>No</html>", ExitCodes.Refused, "The API answered 403.")]
+    [InlineData(403, "<html>No</html>", ExitCodes.Refused, "The API returned status 403.")]
     [InlineData(
         429,
         """{"Code":"ERROR","Message":"Too many requests: x","Details":null}""",
@@ -45,7 +45,7 @@ public sealed class FailureTests
         ExitCodes.Failed,
         "db1 cannot be reached."
     )]
-    [InlineData(503, "{}", ExitCodes.Failed, "The API answered 503.")]
+    [InlineData(503, "{}", ExitCodes.Failed, "The API returned status 503.")]
     [InlineData(
         500,
         """{"Code":"ERROR","Message":"Unable to determine cluster name. clusterHint=shop","Details":null}""",
@@ -84,7 +84,7 @@ public sealed class FailureTests
         """{"title":"Unauthorized","status":401,"detail":"Unauthorized: the token has expired."}""",
         "Unauthorized: the token has expired."
     )]
-    [InlineData("<html>Sign in</html>", "The API answered 401.")]
+    [InlineData("<html>Sign in</html>", "The API returned status 401.")]
     public async Task Missing_credentials_have_an_exit_code_of_their_own_and_a_hint(string body, string sentence)
     {
         await using var api = await FakeApi.StartAsync("/api/v2/clusters", body, 401);
@@ -93,7 +93,7 @@ public sealed class FailureTests
 
         Assert.Equal(ExitCodes.Unauthorized, run.ExitCode);
         Assert.StartsWith(
-            sentence + "\nCredentials are given by HAM4DB_TOKEN, or by HAM4DB_USER and HAM4DB_PASSWORD",
+            sentence + "\nSet HAM4DB_TOKEN, or HAM4DB_USER and HAM4DB_PASSWORD",
             run.Error,
             StringComparison.Ordinal
         );
@@ -129,7 +129,7 @@ public sealed class FailureTests
 
         Assert.Equal(ExitCodes.Unreachable, run.ExitCode);
         Assert.Contains(
-            "is not the API of Ham4Db: it answered 200 to /api/v2/clusters, and not in JSON",
+            "is not a Ham4Db API: /api/v2/clusters returned status 200 without JSON",
             run.Error,
             StringComparison.Ordinal
         );
@@ -143,11 +143,7 @@ public sealed class FailureTests
         var run = await CliRun.AskAsync(api.Address, "clusters");
 
         Assert.Equal(ExitCodes.Failed, run.ExitCode);
-        Assert.StartsWith(
-            "The API answered something that this version does not understand",
-            run.Error,
-            StringComparison.Ordinal
-        );
+        Assert.StartsWith("This version cannot read the API's response", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

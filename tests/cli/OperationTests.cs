@@ -21,7 +21,7 @@ public sealed class OperationTests
             Assert.Single(api.Bodies)
         );
         Assert.Contains(
-            "Operation u1 of db1:3306: relocate-replicas db3:3306 below db2:3306, succeeded",
+            "Operation u1 in cluster db1:3306: relocate-replicas db3:3306 below db2:3306, succeeded",
             run.Output,
             StringComparison.Ordinal
         );
@@ -110,7 +110,7 @@ public sealed class OperationTests
 
         var run = await CliRun.AskAsync(api.Address, "move-up", "db3", "--dry-run");
 
-        Assert.Equal(0, run.ExitCode);
+        Assert.Equal(ExitCodes.Refused, run.ExitCode);
         foreach (
             var part in new[]
             {
@@ -126,7 +126,7 @@ public sealed class OperationTests
 
     [Theory]
     [InlineData("relocate db3", "Option '--below' is required.")]
-    [InlineData("relocate db3 --below db2:0", "'db2:0' is not an instance's address")]
+    [InlineData("relocate db3 --below db2:0", "'db2:0' is not a valid instance address")]
     [InlineData("move-up db3 --below db2", "Unrecognized command or argument '--below'")]
     public async Task What_makes_no_sense_is_said_before_anything_is_asked(string line, string error)
     {

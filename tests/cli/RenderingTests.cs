@@ -65,12 +65,12 @@ public sealed class RenderingTests
         Assert.Equal(
             """
             mysql-1: 6 instances
-            db1:3306        primary       rw  ok         MariaDB 10.11.18  semi-sync
-            ├─ db2:3306     intermediate  ro  lag 0 s    MariaDB 10.11.18
-            │  ├─ db4:3306  replica       ro  lag 0 s    MariaDB 10.11.18  errant GTID 0-1-9, must not
-            │  ├─ db5:3306  replica       ro  broken     MariaDB 10.11.18  error connecting
-            │  └─ db6:3306  replica       ?   no answer  MariaDB 10.11.18  refused
-            └─ db3:3306     replica       ro  lag 0 s    MariaDB 10.11.18  downtimed by me until 2026-11-23 10:00:00Z: disk
+            db1:3306        primary       rw  ok           MariaDB 10.11.18  semi-sync
+            ├─ db2:3306     intermediate  ro  lag 0 s      MariaDB 10.11.18
+            │  ├─ db4:3306  replica       ro  lag 0 s      MariaDB 10.11.18  errant GTID 0-1-9, must not
+            │  ├─ db5:3306  replica       ro  broken       MariaDB 10.11.18  error connecting
+            │  └─ db6:3306  replica       ?   unreachable  MariaDB 10.11.18  refused
+            └─ db3:3306     replica       ro  lag 0 s      MariaDB 10.11.18  downtimed by me until 2026-11-23 10:00:00Z: disk
 
             """,
             run.Output
@@ -91,7 +91,10 @@ public sealed class RenderingTests
 
         var run = await CliRun.AskAsync(api.Address, "topology", "shop");
 
-        Assert.Matches(@"db1:3306 +detached +ro +apart +MariaDB 10\.11\.18 +demoted, only it has 0-1-9\n", run.Output);
+        Assert.Matches(
+            @"db1:3306 +detached +ro +not replicating +MariaDB 10\.11\.18 +demoted, diverged: 0-1-9\n",
+            run.Output
+        );
         Assert.Matches(@"db2:3306 +primary +rw +ok +MariaDB 10\.11\.18\n", run.Output);
     }
 
@@ -110,7 +113,7 @@ public sealed class RenderingTests
         var run = await CliRun.AskAsync(api.Address, "errant", "db1");
 
         Assert.Contains(
-            "db1:3306 (invalidated: it cannot rejoin) alone has 0-1-9",
+            "db1:3306 (diverged: it cannot rejoin) has errant transactions: 0-1-9",
             run.Output,
             StringComparison.Ordinal
         );
@@ -118,7 +121,7 @@ public sealed class RenderingTests
         Assert.Contains("DROP TABLE x[2J", run.Output, StringComparison.Ordinal);
         Assert.DoesNotContain(Escape, run.Output, StringComparison.Ordinal);
         Assert.Contains(
-            "Not by gtid-errant-inject-empty: Positions only go forward.",
+            "Cannot use gtid-errant-inject-empty: Positions only go forward.",
             run.Output,
             StringComparison.Ordinal
         );
@@ -241,7 +244,7 @@ public sealed class RenderingTests
         var run = await CliRun.AskAsync(api.Address, "recoveries", Uid);
 
         Assert.StartsWith(
-            $"Recovery {Uid} of db1:3306: DeadPrimary, succeeded\ndb1:3306 -> db2:3306, started 2026-11-23 10:00:00Z by ham4db, took 700 ms\n",
+            $"Recovery {Uid} of db1:3306: DeadPrimary, succeeded\ndb1:3306 -> db2:3306, started 2026-11-23 10:00:00Z by ham4db, took 900 ms\n",
             run.Output,
             StringComparison.Ordinal
         );
@@ -260,7 +263,7 @@ public sealed class RenderingTests
         var run = await CliRun.AskAsync(api.Address, "recoveries");
 
         Assert.Matches(
-            @"2026-11-23 10:00:00 +0123456789abcdef0123456789abcdef +DeadPrimary +db1:3306 +db2:3306 +700 ms +succeeded +no\n",
+            @"2026-11-23 10:00:00 +0123456789abcdef0123456789abcdef +DeadPrimary +db1:3306 +db2:3306 +900 ms +succeeded +no\n",
             run.Output
         );
     }
@@ -329,7 +332,7 @@ public sealed class RenderingTests
         "{}",
         "db1:3306 is downtimed for 10m."
     )]
-    [InlineData("downtime end db1", "/api/end-downtime/db1/3306", "{}", "db1:3306 is not downtimed any more.")]
+    [InlineData("downtime end db1", "/api/end-downtime/db1/3306", "{}", "db1:3306 is no longer downtimed.")]
     public async Task A_change_is_confirmed_in_words(string line, string path, string details, string words)
     {
         await using var api = await FakeApi.StartAsync(

@@ -23,7 +23,7 @@ public sealed class RequestTests
     [InlineData("plan shop --takeover db2:3307", "/api/v2/clusters/shop/plan?takeover=db2%3A3307")]
     [InlineData("recover db1", "/api/recover/db1/3306")]
     [InlineData("recover db1 --candidate db2", "/api/recover/db1/3306/db2/3306")]
-    [InlineData("takeover shop", "/api/graceful-master-takeover/shop")]
+    [InlineData("plan shop --takeover auto", "/api/v2/clusters/shop/plan?takeover=auto")]
     [InlineData("takeover shop --to db2", "/api/graceful-master-takeover/shop/db2/3306")]
     [InlineData("takeover shop --auto", "/api/graceful-master-takeover-auto/shop")]
     [InlineData("takeover shop --auto --to db2", "/api/graceful-master-takeover-auto/shop/db2/3306")]
@@ -185,9 +185,6 @@ public sealed class RequestTests
             variables: new Dictionary<string, string> { ["HAM4DB_API"] = api.Address + end }
         );
 
-        Assert.Equal(
-            (0, "No cluster is known; 'ham4db discover host:port' makes one known.\n"),
-            (run.ExitCode, run.Output)
-        );
+        Assert.Equal((0, "No clusters found. Add one with 'ham4db discover host:port'.\n"), (run.ExitCode, run.Output));
     }
 }

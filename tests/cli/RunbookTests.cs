@@ -62,6 +62,10 @@ public sealed partial class RunbookTests
         Assert.Equal(ExitCodes.Usage, (await CliRun.OfAsync(["runbook", "Nonsense"])).ExitCode);
     }
 
+    [Fact]
+    public async Task The_command_prints_no_Markdown() =>
+        Assert.DoesNotMatch(@"(?m)`|\*\*|^#|^\||\]\(", (await CliRun.OfAsync(["runbook"])).Output);
+
     [Theory]
     [InlineData("", "", "")]
     [InlineData("https://ha.example:3000/", "", "https://ha.example:3000/ui/runbook#deadprimary")]

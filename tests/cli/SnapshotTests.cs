@@ -41,7 +41,7 @@ public sealed class SnapshotTests : IDisposable
         // Cluster and dead primary are found where there is only one.
         Assert.Equal(run.Output, (await CliRun.OfAsync(["plan", "--snapshot", file])).Output);
         Assert.Contains(
-            "Planned takeover from db-a",
+            "Switchover from db-a",
             (await CliRun.OfAsync(["plan", "shop", "--snapshot", file, "--takeover"])).Output,
             StringComparison.Ordinal
         );
@@ -66,7 +66,7 @@ public sealed class SnapshotTests : IDisposable
         )
         {
             var shown = (await CliRun.OfAsync(["topology", .. cluster, "--snapshot", file])).Output;
-            Assert.Matches(@"db-a\.example\.com:3306 +primary +\? +no answer", shown);
+            Assert.Matches(@"db-a\.example\.com:3306 +primary +\? +unreachable", shown);
             Assert.Matches(@"─ db-b\.example\.com:3306 +replica +ro +broken", shown);
         }
     }
@@ -93,11 +93,11 @@ public sealed class SnapshotTests : IDisposable
         "nosuch:3306 is not an instance of cluster"
     )]
     [InlineData("plan --snapshot {0}.nosuch", ExitCodes.Usage, "cannot be read")]
-    [InlineData("plan", ExitCodes.Usage, "Name a cluster, or give --snapshot.")]
+    [InlineData("plan", ExitCodes.Usage, "Specify a cluster or --snapshot.")]
     [InlineData(
         "topology shop --at 2026-11-25T03:15:00Z --snapshot {0}",
         ExitCodes.Usage,
-        "Give one of --at and --snapshot."
+        "Use only one of --at and --snapshot."
     )]
     public async Task What_is_wrong_is_told(string line, int code, string message)
     {

@@ -8,16 +8,16 @@ public sealed class UpkeepRenderingTests
     private const string Db1 = """{"Hostname":"db1","Port":3306}""";
 
     [Theory]
-    [InlineData("maintenance", "/api/maintenance", "[]", "Nothing is under maintenance.")]
+    [InlineData("maintenance", "/api/maintenance", "[]", "No instances are under maintenance.")]
     [InlineData("candidates", "/api/bulk-promotion-rules", "[]", "No promotion rule is registered.")]
-    [InlineData("downtime list", "/api/downtimed", "[]", "Nothing is downtimed.")]
+    [InlineData("downtime list", "/api/downtimed", "[]", "No instances are downtimed.")]
     [InlineData("audit", "/api/audit/0", "[]", "The audit log is empty.")]
     [InlineData("detections", "/api/audit-failure-detection/0", "[]", "No failure was detected.")]
     [InlineData("changelog", "/api/replication-analysis-changelog", "[]", "Nothing has changed.")]
-    [InlineData("kv", "/api/v2/kv", "[]", "No key is written.")]
+    [InlineData("kv", "/api/v2/kv", "[]", "No keys have been published.")]
     [InlineData("webhooks", "/api/v2/webhooks", "[]", "No webhook is configured.")]
-    [InlineData("webhooks dead", "/api/v2/webhook-deliveries", "[]", "Nothing was given up.")]
-    [InlineData("webhooks queued", "/api/v2/webhook-deliveries?status=queued", "[]", "Nothing waits.")]
+    [InlineData("webhooks dead", "/api/v2/webhook-deliveries", "[]", "No deliveries have failed.")]
+    [InlineData("webhooks queued", "/api/v2/webhook-deliveries?status=queued", "[]", "No deliveries are queued.")]
     [InlineData("problems", "/api/problems", "[]", "No instance has a problem.")]
     [InlineData(
         "pool show shop",
@@ -130,7 +130,7 @@ public sealed class UpkeepRenderingTests
             answer
         );
         Assert.StartsWith(
-            "mysql-1 at 2026-11-25 03:15:00Z, as it was since 2026-11-25 03:00:00Z: 2 instances\n",
+            "mysql-1 at 2026-11-25 03:15:00Z, unchanged since 2026-11-25 03:00:00Z: 2 instances\n",
             shown,
             StringComparison.Ordinal
         );
@@ -151,7 +151,7 @@ public sealed class UpkeepRenderingTests
             """;
         var shown = await ShowAsync("history shop", "/api/v2/clusters/shop/history?size=100", answer);
         Assert.StartsWith(
-            "mysql-1: 1 changes, of a history that begins at 2026-11-20 00:00:00Z\n",
+            "mysql-1: 1 changes; the history begins at 2026-11-20 00:00:00Z\n",
             shown,
             StringComparison.Ordinal
         );

@@ -135,7 +135,7 @@ public sealed class LiveTests(Chromium chromium)
         await page.GotoAsync(
             $"/ui/clusters/{fleet.ClusterId}/plan?takeover={Uri.EscapeDataString(fleet.Key(1).ToString())}"
         );
-        var hand = visit.Button("Hand the role over");
+        var hand = visit.Button("Switch over");
         await Assertions.Expect(hand).ToBeDisabledAsync();
         await page.GetByLabel($"Type {fleet.Key(0)} to confirm").FillAsync(fleet.Key(0).ToString());
         await hand.ClickAsync();

@@ -43,21 +43,22 @@ public sealed class OpenGaussTests(Chromium chromium)
         await visit.OpenAsync($"clusters/gauss?instance={Uri.EscapeDataString(members[1].Key.ToString())}");
         await Assertions
             .Expect(visit.Button("Stop replication"))
-            .ToHaveAttributeAsync("aria-description", "A standby of openGauss finds its source by itself.");
+            .ToHaveAttributeAsync("aria-description", "An openGauss standby finds its source automatically.");
         await Assertions
             .Expect(visit.Button("Start the server …"))
             .ToHaveAttributeAsync("aria-description", "It runs.");
-        await visit.Button("Build it anew …").ClickAsync();
+        await visit.Button("Re-clone …").ClickAsync();
         await Assertions
             .Expect(visit.Text($"The cluster of {members[1].Key} has no primary that answers"))
             .ToBeVisibleAsync();
-        await Assertions.Expect(visit.Button("Build it anew")).ToBeDisabledAsync();
+        await Assertions.Expect(visit.Button("Re-clone")).ToBeDisabledAsync();
         await visit.PictureAsync("opengauss-build");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
 
         await visit.OpenAsync($"clusters/gauss?instance={Uri.EscapeDataString(members[3].Key.ToString())}");
-        await visit.Button("Set back and rejoin …").ClickAsync();
+        await visit.Button("Rewind and rejoin …").ClickAsync();
         await Assertions.Expect(visit.Text($"The agent beside {members[3].Key} does not answer.")).ToBeVisibleAsync();
+        await Assertions.Expect(visit.Button("Rewind and rejoin")).ToBeDisabledAsync();
         Assert.Equal([], visit.Problems);
     }
 
@@ -88,14 +89,14 @@ public sealed class OpenGaussTests(Chromium chromium)
         );
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync($"clusters/pg?instance={Uri.EscapeDataString(former.ToString())}");
-        await visit.Button("Set back and rejoin …").ClickAsync();
-        await Assertions.Expect(visit.Text("what that is cannot be told")).ToBeVisibleAsync();
+        await visit.Button("Rewind and rejoin …").ClickAsync();
+        await Assertions.Expect(visit.Text("they cannot be determined")).ToBeVisibleAsync();
         await Assertions.Expect(visit.Text(Problem)).ToBeVisibleAsync();
         await visit.PictureAsync("rejoin");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
         Assert.Equal("", Assert.Single((await fleet.Store.States.GetAsync("pg", Cancelled)).Demoted).ApprovalUid);
-        await visit.Button("Set back and rejoin").ClickAsync();
-        await Assertions.Expect(visit.Button("Set back and rejoin")).ToHaveCountAsync(0);
+        await visit.Button("Rewind and rejoin").ClickAsync();
+        await Assertions.Expect(visit.Button("Rewind and rejoin")).ToHaveCountAsync(0);
         Assert.NotEqual("", Assert.Single((await fleet.Store.States.GetAsync("pg", Cancelled)).Demoted).ApprovalUid);
         Assert.Equal([], visit.Problems);
     }

@@ -329,7 +329,7 @@ public sealed class PageTests(Chromium chromium)
         await visit.PictureAsync("palette");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
         await visit.Page.Keyboard.PressAsync("Enter");
-        await Assertions.Expect(visit.Button("Hand the role over")).ToBeDisabledAsync();
+        await Assertions.Expect(visit.Button("Switch over")).ToBeDisabledAsync();
         Assert.EndsWith("/plan?takeover=shop-db1.example.com%3A3306", visit.Page.Url, StringComparison.Ordinal);
         Assert.Empty(await fleet.Store.Operations.ListAsync(Cancelled).ToListAsync(Cancelled));
         Assert.Equal([], visit.Problems);

@@ -9,7 +9,7 @@ namespace Ham4Db.Web.Tests;
 public sealed class RebuildTests(Chromium chromium)
 {
     [Fact]
-    public async Task A_replica_is_rebuilt_after_its_plan_is_confirmed()
+    public async Task A_diverged_replica_is_inspected_rebuilt_stopped_and_started()
     {
         Assert.SkipUnless(
             Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1",
@@ -31,6 +31,10 @@ public sealed class RebuildTests(Chromium chromium)
         await using var visit = await chromium.VisitAsync(address);
 
         await visit.OpenAsync($"clusters/{fleet.ClusterId}?instance={fleet.Key(1)}");
+        await fleet.Topology.Servers[1].ExecuteAsync("SET gtid_domain_id = 7; CREATE DATABASE stray", token);
+        await visit.Button("Show the transactions").ClickAsync();
+        await Assertions.Expect(visit.Text("CREATE DATABASE stray")).ToBeVisibleAsync();
+        await visit.PictureAsync("errant");
         await visit.Button("Rebuild …").ClickAsync();
         await visit.Button("Show the plan").ClickAsync();
         await visit.Page.GetByLabel("Replace the data on").CheckAsync();
@@ -41,5 +45,13 @@ public sealed class RebuildTests(Chromium chromium)
             .ToBeVisibleAsync(new() { Timeout = 120_000 });
         Assert.NotEqual(pid, fleet.Topology.Servers[1].Pid);
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
+
+        foreach (var (action, next) in new[] { ("Stop", "Start"), ("Start", "Stop") })
+        {
+            await visit.OpenAsync($"clusters/{fleet.ClusterId}?instance={fleet.Key(1)}");
+            await visit.Button($"{action} the server …").ClickAsync();
+            await visit.Button($"{action} the server").ClickAsync();
+            await Assertions.Expect(visit.Button($"{next} the server …")).ToBeEnabledAsync(new() { Timeout = 60_000 });
+        }
     }
 }

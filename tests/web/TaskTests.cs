@@ -22,7 +22,7 @@ public sealed class TaskTests(Chromium chromium)
         var page = visit.Page;
         await page.APIRequest.GetAsync($"/api/set-cluster-alias/{fleet.ClusterId}?alias=shop");
 
-        await InThreeClicksAsync("Planned takeover", "Hand the role over", hasPreflight: true);
+        await InThreeClicksAsync("Switchover", "Switch over", hasPreflight: true);
         await fleet.WaitForAsync("all follow the new primary", async () =>
             (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled)).Count(m =>
                 m.Snapshot.Replication is { IsRunning: true }

@@ -110,7 +110,7 @@ static class PlanSteps
                 PlanStepKind.DemoteOldPrimary,
                 old,
                 null,
-                $"End the connections of clients to {old} and make it read-only."
+                $"Make {old} read-only and kill its client connections."
             )
         );
         // In a circle the old primary may hold back what another has written: it has to pass that on first.

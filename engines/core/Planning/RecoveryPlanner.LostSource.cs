@@ -42,7 +42,7 @@ public static partial class RecoveryPlanner
             Kind = kind,
             ClusterId = topology.ClusterId,
             OldPrimary = failed,
-            Loss = new DataLoss(topology.Durability, "", "Nothing: the primary stays."),
+            Loss = new DataLoss(topology.Durability, "", "None, because the primary stays."),
             Omissions = policy.Omissions,
         };
         if (!topology.Members.TryGetValue(failed, out var member))

@@ -11,7 +11,7 @@ public static partial class RecoveryPlanner
             Kind = kind,
             ClusterId = topology.ClusterId,
             OldPrimary = primary,
-            Loss = new DataLoss(topology.Durability, "", "Nothing: no role changes."),
+            Loss = new DataLoss(topology.Durability, "", "None, because no role changes."),
         };
 
     /// <summary>Why an instance is no primary whose settings could be changed; null when it is.</summary>

@@ -16,13 +16,13 @@ internal sealed record ApiAnswer(HttpStatusCode Status, string Text, JsonElement
         try
         {
             var json = IsEnvelope ? Json.GetProperty("Details") : Json;
-            return json.Deserialize<T>(ApiJson.Options) ?? throw new JsonException("it is null");
+            return json.Deserialize<T>(ApiJson.Options) ?? throw new JsonException("the response is null");
         }
         catch (JsonException exception)
         {
             throw new CliException(
                 ExitCodes.Failed,
-                $"The API answered something that this version does not understand: {exception.Message}",
+                $"This version cannot read the API's response: {exception.Message}",
                 exception
             );
         }

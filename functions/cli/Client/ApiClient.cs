@@ -89,7 +89,7 @@ internal sealed class ApiClient : IDisposable
         {
             throw new CliException(
                 ExitCodes.Unreachable,
-                $"{Address} did not answer within {ReadTimeout.TotalSeconds:F0} s.",
+                $"{Address} did not respond within {ReadTimeout.TotalSeconds:F0} s.",
                 exception
             );
         }
@@ -143,7 +143,7 @@ internal sealed class ApiClient : IDisposable
         {
             throw new CliException(
                 ExitCodes.Unreachable,
-                $"Nothing answers at {Address}: {Reason(exception)}. Start the service with 'ham4db up', or tell where it is with --api or HAM4DB_API.",
+                $"Cannot connect to {Address}: {Reason(exception)}. Start the manager with 'ham4db up', or set its address with --api or HAM4DB_API.",
                 exception
             );
         }
@@ -165,7 +165,7 @@ internal sealed class ApiClient : IDisposable
             }
             throw new CliException(
                 ExitCodes.Unreachable,
-                $"{Address} is not the API of Ham4Db: it answered {(int)response.StatusCode} to /{response.RequestMessage?.RequestUri?.PathAndQuery.TrimStart('/')}, and not in JSON.",
+                $"{Address} is not a Ham4Db API: /{response.RequestMessage?.RequestUri?.PathAndQuery.TrimStart('/')} returned status {(int)response.StatusCode} without JSON.",
                 exception
             );
         }

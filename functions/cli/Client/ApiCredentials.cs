@@ -40,14 +40,14 @@ internal sealed record ApiCredentials(AuthenticationHeaderValue? Header)
         {
             throw new CliException(
                 ExitCodes.Usage,
-                $"'{name}' is not the name of a user; give one with --user or {UserVariable}."
+                $"'{name}' is not a valid user name; specify one with --user or {UserVariable}."
             );
         }
         if (password.Length == 0)
         {
             throw new CliException(
                 ExitCodes.Usage,
-                $"The user {name} has no password; give it with --password-file or {PasswordVariable}."
+                $"The user {name} has no password; specify it with --password-file or {PasswordVariable}."
             );
         }
         return Basic(name, password);

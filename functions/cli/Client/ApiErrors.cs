@@ -16,13 +16,13 @@ internal static class ApiErrors
     ];
 
     private const string Hint =
-        $"Credentials are given by {ApiCredentials.TokenVariable}, or by {ApiCredentials.UserVariable} and {ApiCredentials.PasswordVariable}, or by options; --help names them.";
+        $"Set {ApiCredentials.TokenVariable}, or {ApiCredentials.UserVariable} and {ApiCredentials.PasswordVariable}. See --help for the equivalent options.";
 
     private static readonly string[] Refused = ["Recovery not attempted", "Unauthorized"];
 
     public static CliException From(ApiAnswer answer)
     {
-        var message = answer.Message.Length > 0 ? answer.Message : $"The API answered {(int)answer.Status}.";
+        var message = answer.Message.Length > 0 ? answer.Message : $"The API returned status {(int)answer.Status}.";
         return new(ExitCode(answer), answer.Status == HttpStatusCode.Unauthorized ? $"{message}\n{Hint}" : message);
     }
 

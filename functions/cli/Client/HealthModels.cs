@@ -7,7 +7,7 @@ internal sealed record HealthModel(string State, IReadOnlyList<HealthReasonModel
 
     /// <summary>What is shown for a service that is older than the verdict.</summary>
     public static HealthModel Unknown { get; } =
-        new("unknown", [new("This version of the service gives no verdict.", "ham4db analysis")]);
+        new("unknown", [new("This version of the manager does not report health.", "ham4db analysis")]);
 
     /// <summary>Higher is worse.</summary>
     public int Severity =>

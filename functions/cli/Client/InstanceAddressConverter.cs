@@ -14,7 +14,7 @@ internal sealed class InstanceAddressConverter : JsonConverter<InstanceAddress>
             var text = reader.GetString();
             return InstanceKey.TryParse(text, DatabaseEngine.MySql, defaultPort: 0, out var key)
                 ? new InstanceAddress(key.Host, key.Port)
-                : throw new JsonException($"'{text}' is not an instance's address");
+                : throw new JsonException($"'{text}' is not a valid instance address");
         }
 
         using var document = JsonDocument.ParseValue(ref reader);

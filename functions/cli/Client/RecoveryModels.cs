@@ -7,6 +7,8 @@ internal sealed record RecoveryModel
 
     public string ClusterName { get; init; } = "";
 
+    public string ClusterAlias { get; init; } = "";
+
     public string Kind { get; init; } = "";
 
     public string Code { get; init; } = "";
@@ -22,6 +24,9 @@ internal sealed record RecoveryModel
     public DateTimeOffset StartedAt { get; init; }
 
     public DateTimeOffset? EndedAt { get; init; }
+
+    /// <summary>Measured from detection, as in the web UI; null while the recovery runs.</summary>
+    public TimeSpan? Duration => EndedAt - (NoticedAt ?? StartedAt);
 
     public string Status { get; init; } = "";
 

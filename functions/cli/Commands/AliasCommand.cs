@@ -12,7 +12,7 @@ internal static class AliasCommand
         var cluster = ClusterArgument.Create("The cluster.");
         var alias = new Argument<string>("alias")
         {
-            Description = "The new alias. Leave it out to return to the detected one.",
+            Description = "The new alias. Omit it to restore the detected alias.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         return ClientCommand.Create(
@@ -31,7 +31,9 @@ internal static class AliasCommand
                     _ =>
                         run.Screen.Line(
                             SafeText.Markup(
-                                text.Length > 0 ? $"{name} is called {text}." : $"{name} has no alias by hand any more."
+                                text.Length > 0
+                                    ? $"{name} is called {text}."
+                                    : $"The manual alias of {name} was removed."
                             )
                         )
                 );

@@ -10,11 +10,11 @@ internal static class AnalysisCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var cluster = ClusterArgument.Create("Look at this cluster only.", isOptional: true);
+        var cluster = ClusterArgument.Create("Show only this cluster.", isOptional: true);
         var snapshot = SnapshotOption.Create();
         return ClientCommand.Create(
             "analysis",
-            "Show failures and weaknesses of the topology.",
+            "Show findings and warnings about the topology.",
             environment,
             [cluster, snapshot],
             async (run, cancellationToken) =>

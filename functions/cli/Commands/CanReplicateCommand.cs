@@ -10,12 +10,12 @@ internal static class CanReplicateCommand
     public static Command Create(CliEnvironment environment)
     {
         var instance = AddressArgument.Create("The instance that would replicate.");
-        var below = AddressArgument.CreateOption("--below", "The instance that it would replicate from.");
+        var below = AddressArgument.CreateOption("--below", "The proposed source.");
         below.Required = true;
-        var byGtid = new Option<bool>("--gtid") { Description = "Also by GTID, not by the settings alone." };
+        var byGtid = new Option<bool>("--gtid") { Description = "Check GTID compatibility as well as the settings." };
         return ClientCommand.Create(
             "can-replicate-from",
-            "Tell whether an instance could replicate from another. Changes nothing.",
+            "Check whether an instance could replicate from another. Changes nothing.",
             environment,
             [instance, below, byGtid],
             async (run, cancellationToken) =>

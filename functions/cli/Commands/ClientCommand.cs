@@ -35,11 +35,11 @@ internal static class ClientCommand
     )
     {
         var api = ApiOption();
-        var json = new Option<bool>("--json") { Description = "Print the API's JSON as it is." };
+        var json = new Option<bool>("--json") { Description = "Print the API's JSON response." };
         var user = new Option<string>("--user")
         {
             Description =
-                $"User who asks. Default: {ApiCredentials.UserVariable}. The password: --password-file, else {ApiCredentials.PasswordVariable}.",
+                $"User name. Default: {ApiCredentials.UserVariable}. The password is read from --password-file or {ApiCredentials.PasswordVariable}.",
             HelpName = "name",
         };
         var passwordFile = new Option<string>("--password-file")
@@ -50,7 +50,7 @@ internal static class ClientCommand
         var tokenFile = new Option<string>("--token-file")
         {
             Description =
-                $"File with a bearer token, in place of user and password. Default: {ApiCredentials.TokenVariable} holds the token itself.",
+                $"File with a bearer token to use instead of a password. Default: the token in {ApiCredentials.TokenVariable}.",
             HelpName = "file",
         };
         foreach (var option in (Option[])[api, json, user, passwordFile, tokenFile])
@@ -81,7 +81,7 @@ internal static class ClientCommand
         var option = new Option<string>("--api")
         {
             Description =
-                $"Address of the API; of several managers, with spaces between them, the first that answers. Default: HAM4DB_API, else {DefaultApi}.",
+                $"Manager URL, or several separated by spaces; the first reachable one is used. Default: HAM4DB_API, or {DefaultApi}.",
             HelpName = "url",
         };
         option.Validators.Add(result =>
@@ -105,7 +105,7 @@ internal static class ClientCommand
     }
 
     private static string NoAddress(string place, string text) =>
-        $"{place}: '{text}' is not the address of an API; write one such as {DefaultApi}.";
+        $"{place}: '{text}' is not a valid API URL; use one such as {DefaultApi}.";
 
     private static void Add(Command command, Symbol symbol)
     {

@@ -10,13 +10,10 @@ internal static class DemoCommand
 
     public static Command Create(CliEnvironment environment)
     {
-        var once = new Option<bool>("--once")
-        {
-            Description = "Stop everything at the end instead of serving on until Ctrl-C.",
-        };
+        var once = new Option<bool>("--once") { Description = "Exit after the demo instead of running until Ctrl-C." };
         var engine = Choice(
             "--engine",
-            "Database server; opengauss is a stand-in, all is one cluster of MariaDB, PostgreSQL and that each. Default: mariadb.",
+            "Database engine. opengauss is simulated; all starts one cluster each of MariaDB, PostgreSQL and simulated openGauss. Default: mariadb.",
             "mariadb",
             "mysql",
             "postgresql",
@@ -30,12 +27,12 @@ internal static class DemoCommand
             "hang"
         );
         var listen = ListenOption.Create(
-            "Address to serve on. Default: 127.0.0.1:3000, or any free port where that is taken."
+            "Address to listen on. Default: 127.0.0.1:3000, or a free port if that one is in use."
         );
         var managers = new Option<int>("--managers")
         {
             Description =
-                "Managers that share the work, 1 to 5. With several, the one in charge is killed together with the primary. Default: 1.",
+                "Number of managers, 1 to 5. With several, the cluster's manager is killed along with the primary. Default: 1.",
             HelpName = "count",
             DefaultValueFactory = _ => 1,
         };
@@ -48,7 +45,7 @@ internal static class DemoCommand
         });
         var json = new Option<bool>("--json")
         {
-            Description = "Print one JSON document and nothing else; the story goes to standard error.",
+            Description = "Print only a JSON document; progress goes to standard error.",
         };
         var verbose = new Option<bool>("--verbose") { Description = "Print the log to standard error." };
         var command = new Command(
@@ -71,7 +68,7 @@ internal static class DemoCommand
                 {
                     throw new CliException(
                         ExitCodes.Usage,
-                        "--managers goes with --engine mariadb and mysql: agents report to one manager."
+                        "--managers requires --engine mariadb or mysql, because agents report to one manager."
                     );
                 }
                 var options = new DemoOptions
@@ -106,7 +103,7 @@ internal static class DemoCommand
         var file = folders.Select(folder => Path.Combine(folder, ToolFile)).FirstOrDefault(File.Exists)
             ?? throw new CliException(
                 ExitCodes.Failed,
-                $"The demo is not installed: there is no {ToolFile} beside ham4db. Install the .deb, .rpm or tarball, or run './ham4db demo' in a clone of the sources."
+                $"The demo is not installed: there is no {ToolFile} in the directory of ham4db. Install the .deb, .rpm or tarball, or run './ham4db demo' in a clone of the sources."
             );
         return (IDemoTool)
             Activator.CreateInstance(Assembly.LoadFrom(file).GetTypes().Single(typeof(IDemoTool).IsAssignableFrom))!;

@@ -9,10 +9,10 @@ internal static class DiscoverCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var instance = AddressArgument.Create("One instance of a cluster; the others are found from it.");
+        var instance = AddressArgument.Create("Any instance of the cluster.");
         return ClientCommand.Create(
             "discover",
-            "Add an instance; the rest of its cluster is found from it.",
+            "Add an instance and discover the rest of its cluster.",
             environment,
             [instance],
             async (run, cancellationToken) =>
@@ -24,7 +24,7 @@ internal static class DiscoverCommand
                     var source = found.MasterKey is { IsGiven: true } ? $", a replica of {found.MasterKey}" : "";
                     run.Screen.Line(
                         SafeText.Markup(
-                            $"{found.Key} is {found.FlavorName} {found.Version}{source}. Its neighbours are being looked for: see 'ham4db topology'."
+                            $"{found.Key} is {found.FlavorName} {found.Version}{source}. The rest of its cluster is being discovered: see 'ham4db topology'."
                         )
                     );
                 });

@@ -26,7 +26,7 @@ internal static class DowntimeCommand
         };
         var duration = new Option<string>("--for")
         {
-            Description = "How long: a number and s, m, h, d or w.",
+            Description = "Duration: a number followed by s, m, h, d or w.",
             HelpName = "duration",
             DefaultValueFactory = _ => "10m",
         };
@@ -35,7 +35,9 @@ internal static class DowntimeCommand
             var text = result.GetValueOrDefault<string>() ?? "";
             if (text.Length < 2 || !"smhdw".Contains(text[^1]) || !uint.TryParse(text[..^1], out _))
             {
-                result.AddError($"--for: '{text}' is not a duration; write a number and s, m, h, d or w, such as 30m.");
+                result.AddError(
+                    $"--for: '{text}' is not a duration; use a number followed by s, m, h, d or w, such as 30m."
+                );
             }
         });
         return ClientCommand.Create(
@@ -69,14 +71,14 @@ internal static class DowntimeCommand
             var address = run.Parsed.GetRequiredValue(instance);
             await run.ShowAsync(
                 await run.Api.ChangeAsync(ApiClient.Path(["end-downtime", .. address.Parts]), cancellationToken),
-                _ => run.Screen.Line(SafeText.Markup($"{address} is not downtimed any more."))
+                _ => run.Screen.Line(SafeText.Markup($"{address} is no longer downtimed."))
             );
         });
     }
 
     private static Command List(CliEnvironment environment)
     {
-        var cluster = ClusterArgument.Create("Of this cluster only.", isOptional: true);
+        var cluster = ClusterArgument.Create("Show only this cluster.", isOptional: true);
         return ClientCommand.Create(
             "list",
             "Show which instances are downtimed.",
@@ -90,7 +92,7 @@ internal static class DowntimeCommand
                     answer =>
                         RowsView.Show(
                             run.Screen,
-                            "Nothing is downtimed.",
+                            "No instances are downtimed.",
                             ["Cluster", "Instance", "Until (UTC)", "Owner", "Reason"],
                             answer
                                 .Read<List<ListedInstanceModel>>()

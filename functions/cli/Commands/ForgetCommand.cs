@@ -12,7 +12,7 @@ internal static class ForgetCommand
         var instance = AddressArgument.Create("The instance.");
         return ClientCommand.Create(
             "forget",
-            "Stop watching an instance. It is found again if others still replicate with it.",
+            "Stop monitoring an instance. It is rediscovered if it still takes part in replication.",
             environment,
             [instance],
             async (run, cancellationToken) =>

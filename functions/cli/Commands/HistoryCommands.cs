@@ -22,12 +22,12 @@ internal static class HistoryCommands
         var cluster = ClusterArgument.Create("The cluster.");
         var size = new Option<int>("--size")
         {
-            Description = "Most changes to show. Default: 100.",
+            Description = "Maximum number of changes to show. Default: 100.",
             DefaultValueFactory = _ => 100,
         };
         return ClientCommand.Create(
             "history",
-            "Show when a cluster changed, newest first; 'topology --at' shows it as it was.",
+            "Show a cluster's changes, newest first. 'topology --at' shows a past topology.",
             environment,
             [cluster, size],
             async (run, cancellationToken) =>
@@ -59,12 +59,12 @@ internal static class HistoryCommands
 
     private static Command Audit(CliEnvironment environment)
     {
-        var instance = AddressArgument.Create("What is about this instance only.");
+        var instance = AddressArgument.Create("Show only entries for this instance.");
         instance.Arity = ArgumentArity.ZeroOrOne;
         var page = PageOption();
         return ClientCommand.Create(
             "audit",
-            "Show what was done and by whom, newest first.",
+            "Show the audit log, newest first.",
             environment,
             [instance, page],
             async (run, cancellationToken) =>
@@ -96,7 +96,7 @@ internal static class HistoryCommands
 
     private static Command Detections(CliEnvironment environment)
     {
-        var alias = TextArgument.Create("alias", "Of the cluster with this alias only.", isOptional: true);
+        var alias = TextArgument.Create("alias", "Show only the cluster with this alias.", isOptional: true);
         var page = PageOption();
         return ClientCommand.Create(
             "detections",

@@ -9,7 +9,7 @@ internal static class KeyCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var key = TextArgument.Create("key", "Print the value of this key alone.", isOptional: true);
+        var key = TextArgument.Create("key", "Print only the value of this key.", isOptional: true);
         return ClientCommand.Create(
             "kv",
             "Show the service discovery keys of the primaries.",
@@ -33,7 +33,7 @@ internal static class KeyCommand
                 await run.ShowAsync(all, answer =>
                     RowsView.Show(
                         run.Screen,
-                        "No key is written.",
+                        "No keys have been published.",
                         ["Key", "Value"],
                         answer.Read<List<PairModel>>().Select(pair => (string?[])[pair.Key, pair.Value])
                     )
@@ -47,7 +47,7 @@ internal static class KeyCommand
         var cluster = ClusterArgument.Create("Write the keys of this cluster only.", isOptional: true);
         return ClientCommand.Create(
             "submit",
-            "Write the keys now, as is done every minute and at each recovery.",
+            "Publish the keys now. They are also published every minute and after each recovery.",
             environment,
             [cluster],
             async (run, cancellationToken) =>

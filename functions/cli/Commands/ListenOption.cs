@@ -14,7 +14,7 @@ internal static class ListenOption
             if (result.GetValueOrDefault<string>() is { } text && !ListenEndpoint.TryParse(text, out _))
             {
                 result.AddError(
-                    $"--listen: '{text}' is not an address to listen on; write address:port, localhost:port, or :port for all interfaces."
+                    $"--listen: '{text}' is not a valid listen address; use address:port, localhost:port, or :port for all interfaces."
                 );
             }
         });

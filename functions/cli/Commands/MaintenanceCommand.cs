@@ -11,14 +11,14 @@ internal static class MaintenanceCommand
     public static Command Create(CliEnvironment environment) =>
         ClientCommand.Create(
             "maintenance",
-            "Show, begin or end maintenance: the analysis skips such instances.",
+            "Show, begin or end maintenance, which excludes an instance from analysis.",
             environment,
             [Begin(environment), End(environment)],
             async (run, cancellationToken) =>
                 await run.ShowAsync(await run.Api.GetAsync(ApiClient.Path("maintenance"), cancellationToken), answer =>
                     RowsView.Show(
                         run.Screen,
-                        "Nothing is under maintenance.",
+                        "No instances are under maintenance.",
                         ["Number", "Instance", "Since (UTC)", "Owner", "Reason"],
                         answer
                             .Read<List<MaintenanceModel>>()
@@ -47,7 +47,7 @@ internal static class MaintenanceCommand
         };
         return ClientCommand.Create(
             "begin",
-            "Begin a maintenance; it ends by itself after MaintenanceExpireMinutes.",
+            "Begin maintenance. It expires after MaintenanceExpireMinutes.",
             environment,
             [instance, reason, owner],
             async (run, cancellationToken) =>
@@ -68,17 +68,15 @@ internal static class MaintenanceCommand
 
     private static Command End(CliEnvironment environment)
     {
-        var what = TextArgument.Create("instance|number", "The instance, or the number of the maintenance.");
+        var what = TextArgument.Create("instance|number", "The instance, or the maintenance number.");
         what.Validators.Add(result =>
         {
             if (Path(result.GetValueOrDefault<string>()) is null)
             {
-                result.AddError(
-                    $"'{result.GetValueOrDefault<string>()}' is neither an instance's address nor a number."
-                );
+                result.AddError($"'{result.GetValueOrDefault<string>()}' is neither an instance address nor a number.");
             }
         });
-        return ClientCommand.Create("end", "End a maintenance.", environment, [what], async (run, cancellationToken) =>
+        return ClientCommand.Create("end", "End maintenance.", environment, [what], async (run, cancellationToken) =>
         {
             var answer = await run.Api.ChangeAsync(Path(run.Parsed.GetRequiredValue(what))!, cancellationToken);
             await run.ShowAsync(answer, done => run.Screen.Line(SafeText.Markup(done.Message)));

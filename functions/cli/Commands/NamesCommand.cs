@@ -9,7 +9,7 @@ internal static class NamesCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var command = new Command("names", "Show the names that hosts are known by.")
+        var command = new Command("names", "Show resolved host names.")
         {
             Reset(environment),
             Resolve(environment),
@@ -40,7 +40,7 @@ internal static class NamesCommand
             async (run, cancellationToken) =>
                 await run.ShowAsync(
                     await run.Api.ChangeAsync(ApiClient.Path("reset-hostname-resolve-cache"), cancellationToken),
-                    _ => run.Screen.Line("The names are forgotten.")
+                    _ => run.Screen.Line("The host name cache was cleared.")
                 )
         );
 
@@ -49,7 +49,7 @@ internal static class NamesCommand
         var instance = AddressArgument.Create("An address.");
         return ClientCommand.Create(
             "resolve",
-            "Connect to an address and tell the name of the instance there.",
+            "Connect to an address and show the instance's name.",
             environment,
             [instance],
             async (run, cancellationToken) =>
@@ -68,8 +68,7 @@ internal static class NamesCommand
         var instance = AddressArgument.Create("The instance.");
         var name = new Argument<string>("name")
         {
-            Description =
-                "The host under which replicas are to find it: a virtual address, or its name in their network.",
+            Description = "The host name for replicas to use, such as a virtual address.",
         };
         return ClientCommand.Create(
             "register",
@@ -84,7 +83,7 @@ internal static class NamesCommand
                         ApiClient.Path(["register-hostname-unresolve", .. address.Parts, host]),
                         cancellationToken
                     ),
-                    _ => run.Screen.Line(SafeText.Markup($"Replicas are to find {address} as {host}."))
+                    _ => run.Screen.Line(SafeText.Markup($"Replicas will connect to {address} as {host}."))
                 );
             }
         );
@@ -95,7 +94,7 @@ internal static class NamesCommand
         var instance = AddressArgument.Create("The instance.");
         return ClientCommand.Create(
             "deregister",
-            "Let replicas find an instance under its own name again.",
+            "Make replicas use an instance's own host name again.",
             environment,
             [instance],
             async (run, cancellationToken) =>
@@ -106,7 +105,7 @@ internal static class NamesCommand
                         ApiClient.Path(["deregister-hostname-unresolve", .. address.Parts]),
                         cancellationToken
                     ),
-                    _ => run.Screen.Line(SafeText.Markup($"Replicas are to find {address} under its own name."))
+                    _ => run.Screen.Line(SafeText.Markup($"Replicas will connect to {address} by its own host name."))
                 );
             }
         );

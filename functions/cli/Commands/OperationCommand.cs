@@ -30,15 +30,15 @@ internal static class OperationCommand
 
     private static Command Create(IOperationRule rule, CliEnvironment environment)
     {
-        var instance = AddressArgument.Create("The instance that is operated on.");
+        var instance = AddressArgument.Create("The instance to change.");
         var below = AddressArgument.CreateOption("--below", rule.TargetSummary);
         below.Required = rule.NeedsTarget;
         var pattern = new Option<string>("--pattern")
         {
-            Description = "Regular expression that chooses among the replicas by host:port. Default: all.",
+            Description = "Regular expression that selects replicas by host:port. Default: all.",
             HelpName = "regex",
         };
-        var isDryRun = new Option<bool>("--dry-run") { Description = "Show what would be done, and change nothing." };
+        var isDryRun = DryRunOption.Create();
         var arguments = rule
             .Arguments.Select(a => new Option<string>("--" + a.Name)
             {
@@ -108,6 +108,12 @@ internal static class OperationCommand
             cancellationToken
         );
         await run.ShowAsync(answer, a => OperationView.ShowPlan(run.Screen, a.Read<OperationPlanModel>()));
+
+        // Existing scripts read the refusals from the JSON and expect exit code 0.
+        if (!run.AsJson && answer.Read<OperationPlanModel>().Refusals.Count > 0)
+        {
+            throw new CliException(ExitCodes.Refused, "The operation would be refused.");
+        }
     }
 
     private static async Task RunAsync(

@@ -11,12 +11,13 @@ internal static class OperationsCommand
     {
         var which = new Argument<string>("operation")
         {
-            Description = "Id of an operation, to see its steps. Default: the latest of all.",
+            Description =
+                "Show the steps of this operation: its ID, or a unique prefix. Default: list recent operations.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var cluster = new Option<string>("--cluster")
         {
-            Description = "Only those of this cluster: its id, name, alias, or one of its instances.",
+            Description = "Show only this cluster. Specify its ID, name, alias, or one of its instances.",
         };
         return ClientCommand.Create(
             "operations",
@@ -25,8 +26,14 @@ internal static class OperationsCommand
             [which, cluster],
             async (run, cancellationToken) =>
             {
-                if (run.Parsed.GetValue(which) is { } uid)
+                if (run.Parsed.GetValue(which) is { } text)
                 {
+                    var uid = await IdPrefix.ExpandAsync(
+                        run.Api,
+                        ApiClient.Path("v2", "operations"),
+                        text,
+                        cancellationToken
+                    );
                     await run.ShowAsync(
                         await run.Api.GetAsync(ApiClient.Path("v2", "operations", uid), cancellationToken),
                         a => OperationView.Show(run.Screen, a.Read<OperationDetailModel>())

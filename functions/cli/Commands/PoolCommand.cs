@@ -8,7 +8,7 @@ namespace Ham4Db.Cli.Commands;
 internal static class PoolCommand
 {
     public static Command Create(CliEnvironment environment) =>
-        new("pool", "Pools: instances that are used as one.")
+        new("pool", "Manage pools, which are named groups of instances.")
         {
             Show(environment),
             Submit(environment),
@@ -48,7 +48,7 @@ internal static class PoolCommand
         var pool = TextArgument.Create("pool", "Name of the pool.");
         var instances = new Argument<string[]>("instances")
         {
-            Description = "Its instances; none to remove the pool.",
+            Description = "The pool's instances. Omit them to remove the pool.",
             HelpName = "host[:port]",
             Arity = ArgumentArity.ZeroOrMore,
         };
@@ -75,7 +75,7 @@ internal static class PoolCommand
         var (cluster, pool) = Target();
         return ClientCommand.Create(
             "lag",
-            "Show the greatest lag in seconds of the pooled instances of a cluster that answer.",
+            "Show the maximum lag, in seconds, of a cluster's reachable pooled instances.",
             environment,
             [cluster, pool],
             async (run, cancellationToken) =>

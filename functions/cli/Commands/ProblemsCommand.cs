@@ -12,10 +12,10 @@ internal static class ProblemsCommand
 
     private static Command Problems(CliEnvironment environment)
     {
-        var cluster = ClusterArgument.Create("Of this cluster only.", isOptional: true);
+        var cluster = ClusterArgument.Create("Show only this cluster.", isOptional: true);
         return ClientCommand.Create(
             "problems",
-            "Show instances with problems, without those that are downtimed.",
+            "Show instances with problems, excluding downtimed instances.",
             environment,
             [cluster],
             async (run, cancellationToken) =>

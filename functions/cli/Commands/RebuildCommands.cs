@@ -38,7 +38,7 @@ internal static class RebuildCommands
         var instance = TextArgument.Create("instance", "The server, as host or host:port.");
         var cluster = new Option<string>("--cluster")
         {
-            Description = "The cluster, if it is not evident.",
+            Description = "The cluster, if it cannot be inferred.",
             HelpName = "cluster",
         };
         var donor = new Option<string>("--donor")
@@ -49,7 +49,7 @@ internal static class RebuildCommands
         var other = new Option<bool>($"--{variant.Mode}") { Description = variant.Description };
         var confirm = new Option<bool>("--confirm") { Description = "Replace the data that the server holds." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Show the plan and change nothing." };
-        var noWait = new Option<bool>("--no-wait") { Description = "Return as soon as it has started." };
+        var noWait = new Option<bool>("--no-wait") { Description = "Return as soon as the rebuild has started." };
         return ClientCommand.Create(
             mode,
             description,
@@ -80,7 +80,11 @@ internal static class RebuildCommands
     private static Command List(CliEnvironment environment)
     {
         var cluster = ClusterArgument.Create("The cluster.");
-        var cancel = new Option<string>("--cancel") { Description = "Cancel this rebuild.", HelpName = "uid" };
+        var cancel = new Option<string>("--cancel")
+        {
+            Description = "Cancel the rebuild with this ID or unique prefix.",
+            HelpName = "uid",
+        };
         return ClientCommand.Create(
             "rebuilds",
             "Show or cancel the rebuilds of a cluster.",
@@ -89,7 +93,10 @@ internal static class RebuildCommands
             async (run, cancellationToken) =>
             {
                 var path = PathOf(run.Parsed.GetRequiredValue(cluster));
-                var answer = run.Parsed.GetValue(cancel) is { } uid
+                var uid = run.Parsed.GetValue(cancel) is { } text
+                    ? await IdPrefix.ExpandAsync(run.Api, path, text, cancellationToken)
+                    : null;
+                var answer = uid is not null
                     ? await run.Api.PostAsync($"{path}/{Uri.EscapeDataString(uid)}/cancel", "{}", cancellationToken)
                     : await run.Api.GetAsync(path, cancellationToken);
                 var lines = answer

@@ -12,7 +12,7 @@ internal static class ReplicaLinesCommand
         var instance = AddressArgument.Create("The instance.");
         return ClientCommand.Create(
             "locate-gtid-errant",
-            "Name the binary logs that hold errant transactions of an instance.",
+            "List the binary logs that contain an instance's errant transactions.",
             environment,
             [instance],
             (run, cancellationToken) =>
@@ -29,7 +29,7 @@ internal static class ReplicaLinesCommand
         var instance = AddressArgument.Create("The replica.");
         var query = new Option<string>("--query")
         {
-            Description = "The statement to put in between.",
+            Description = "The statement to run while replication is stopped.",
             DefaultValueFactory = _ => "",
         };
         return ClientCommand.Create(

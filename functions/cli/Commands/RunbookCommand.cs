@@ -1,12 +1,12 @@
 using System.CommandLine;
-using System.Text.RegularExpressions;
+using Ham4Db.Cli.Rendering;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Functions.Webhooks;
 
 namespace Ham4Db.Cli.Commands;
 
 /// <summary><c>runbook</c>: what to do about a finding.</summary>
-internal static partial class RunbookCommand
+internal static class RunbookCommand
 {
     public static Command Create(CliEnvironment environment)
     {
@@ -17,10 +17,7 @@ internal static partial class RunbookCommand
             HelpName = "finding",
         };
         finding.CompletionSources.Add([.. Enum.GetValues<AnalysisCode>().Select(FailureAnalysis.LegacyName)]);
-        var command = new Command("runbook", "Show what to check and type for a finding. Needs no service.")
-        {
-            finding,
-        };
+        var command = new Command("runbook", "Show how to resolve a finding. Works without a manager.") { finding };
         command.SetAction(
             async (parsed, _) =>
             {
@@ -31,19 +28,10 @@ internal static partial class RunbookCommand
                             $"Unknown finding '{name}'. 'ham4db runbook' shows all."
                         )
                     : Runbook.Read();
-                await environment.Output.WriteLineAsync(Link().Replace(text, Plain).TrimEnd());
+                await environment.Output.WriteLineAsync(PlainMarkdown.Render(text));
                 return ExitCodes.Ok;
             }
         );
         return command;
     }
-
-    // Nobody can click in a terminal.
-    private static string Plain(Match link) =>
-        link.Groups["to"].Value is ['#', .. var section]
-            ? $"{link.Groups["text"]} (ham4db runbook {section})"
-            : $"{link.Groups["text"]} (docs/{link.Groups["to"]})";
-
-    [GeneratedRegex(@"\[(?<text>[^\]]+)\]\((?<to>[^)]+)\)", RegexOptions.CultureInvariant, 10_000)]
-    private static partial Regex Link();
 }

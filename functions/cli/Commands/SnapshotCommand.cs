@@ -10,11 +10,11 @@ internal static class SnapshotCommand
 {
     public static Command Create(CliEnvironment environment)
     {
-        var cluster = ClusterArgument.Create("Of this cluster only.", isOptional: true);
+        var cluster = ClusterArgument.Create("Export only this cluster.", isOptional: true);
         var hide = new Option<bool>("--anonymize")
         {
             Description =
-                "Replace hosts, aliases, owners, reasons and errors; versions, GTIDs, server ids and data centres stay.",
+                "Replace hosts, aliases, owners, reasons and errors; versions, GTIDs, server IDs and data centers are kept.",
         };
         return ClientCommand.Create(
             "snapshot",
@@ -38,7 +38,7 @@ internal static class SnapshotCommand
         }
         catch (SnapshotException exception)
         {
-            throw new CliException(ExitCodes.Failed, $"The API's answer {exception.Message}", exception);
+            throw new CliException(ExitCodes.Failed, $"The API's response {exception.Message}", exception);
         }
     }
 }

@@ -33,7 +33,7 @@ internal static class TagCommands
     {
         var query = TextArgument.Create(
             "query",
-            "Terms between commas that all hold: name, name=value, ~name (without that tag), ~name=value (with another value)."
+            "Comma-separated terms that must all match: name, name=value, ~name (without that tag), ~name=value (with another value)."
         );
         return ClientCommand.Create(
             "tagged",
@@ -57,7 +57,7 @@ internal static class TagCommands
         var tag = TextArgument.Create("tag", "The tag: name or name=value.");
         return ClientCommand.Create(
             "tag",
-            "Put a tag on an instance, in place of one of the same name.",
+            "Set a tag on an instance, replacing any tag of the same name.",
             environment,
             [instance, tag],
             async (run, cancellationToken) =>
@@ -81,7 +81,7 @@ internal static class TagCommands
         );
         return ClientCommand.Create(
             "untag",
-            "Take a tag off an instance, or a tag with a value off all.",
+            "Remove a tag from an instance, or a name=value tag from all instances.",
             environment,
             [tag, from],
             async (run, cancellationToken) =>

@@ -14,14 +14,13 @@ internal static class TopologyCommand
         var cluster = ClusterArgument.Create("Show this cluster only.", isOptional: true);
         var at = new Option<string>("--at")
         {
-            Description =
-                "Show the cluster as it was at this time (UTC unless it says otherwise), such as 2026-11-25T03:15:00Z.",
+            Description = "Show the cluster as it was at this time (UTC by default), such as 2026-11-25T03:15:00Z.",
             HelpName = "time",
         };
         var snapshot = SnapshotOption.Create();
         var command = ClientCommand.Create(
             "topology",
-            "Show who replicates from whom.",
+            "Show the replication topology.",
             environment,
             [cluster, at, snapshot],
             async (run, cancellationToken) =>
@@ -66,7 +65,7 @@ internal static class TopologyCommand
             }
             if (result.GetResult(at) is not null && result.GetResult(snapshot) is not null)
             {
-                result.AddError("Give one of --at and --snapshot.");
+                result.AddError("Use only one of --at and --snapshot.");
             }
         });
         return command;

@@ -54,7 +54,7 @@ internal sealed class AppHost : IAsyncDisposable
         {
             throw new CliException(
                 ExitCodes.Configuration,
-                $"ListenAddress '{options.ListenAddress}' is not an address to listen on."
+                $"ListenAddress '{options.ListenAddress}' is not a valid listen address."
             );
         }
         WritableFolder.Ensure(options.DataFolder);
@@ -82,7 +82,7 @@ internal sealed class AppHost : IAsyncDisposable
             {
                 throw new CliException(
                     ExitCodes.DataFolder,
-                    "The tables are a copy that is not whole. Run 'ham4db storage copy' again as it was given; it goes on where it ended."
+                    "The store is an incomplete copy. Run the same 'ham4db storage copy' command again to resume."
                 );
             }
             await host.StartAsync(cancellationToken);

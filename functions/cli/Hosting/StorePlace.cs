@@ -69,7 +69,7 @@ internal sealed class StorePlace : IAsyncDisposable
         {
             throw new CliException(
                 ExitCodes.Usage,
-                "Tables can be copied between a data folder and an address that begins with mysql://, mariadb:// or postgresql://."
+                "Tables can be copied between a data directory and a URL that begins with mysql://, mariadb:// or postgresql://."
             );
         }
         var path = Path.GetFullPath(
@@ -89,7 +89,7 @@ internal sealed class StorePlace : IAsyncDisposable
             return new(
                 file,
                 new SqliteTableStore(file),
-                "Start the manager with this data folder, and Storage set to sqlite.",
+                "Start the manager with this data directory, and Storage set to sqlite.",
                 folderLock
             );
         }

@@ -26,7 +26,7 @@ internal static class WritableFolder
         {
             throw new CliException(
                 ExitCodes.DataFolder,
-                $"The data folder '{folder}' cannot be written: {exception.Message} Choose another one with --data.",
+                $"The data directory '{folder}' cannot be written: {exception.Message} Choose another one with --data.",
                 exception
             );
         }

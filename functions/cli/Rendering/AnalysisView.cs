@@ -12,11 +12,11 @@ internal static class AnalysisView
     {
         if (findings.Count == 0)
         {
-            screen.Line("[green]No problem is known.[/]");
+            screen.Line("[green]No problems found.[/]");
             return;
         }
 
-        var table = new Table().SimpleBorder().AddColumns("Instance", "Analysis", "In words");
+        var table = new Table().SimpleBorder().AddColumns("Instance", "Analysis", "Description");
         foreach (var finding in findings)
         {
             var warnings = finding.StructureAnalysis ?? [];
@@ -46,7 +46,7 @@ internal static class AnalysisView
         }
         if (finding.SkippableDueToDowntime)
         {
-            yield return "downtimed, so nothing is done about it";
+            yield return "downtimed, so automatic recovery is suspended";
         }
     }
 

@@ -8,7 +8,7 @@ internal static class ClustersView
 {
     private const string NotAutomatic = "not-automatic";
 
-    public const string NothingKnown = "No cluster is known; 'ham4db discover host:port' makes one known.";
+    public const string NothingKnown = "No clusters found. Add one with 'ham4db discover host:port'.";
 
     public static void Show(Screen screen, IReadOnlyList<ClusterModel> clusters)
     {
@@ -20,7 +20,7 @@ internal static class ClustersView
 
         var table = new Table()
             .SimpleBorder()
-            .AddColumns("Cluster", "Alias", "Primary", "Instances", "Replication", "If it died now", "State");
+            .AddColumns("Cluster", "Alias", "Primary", "Instances", "Replication", "Failover candidate", "State");
         foreach (var cluster in clusters)
         {
             table.AddRow(
@@ -42,13 +42,13 @@ internal static class ClustersView
         {
             null => "",
             { Candidate: { } candidate, Blockers: [{ Code: NotAutomatic }] } =>
-                $"{SafeText.Markup(candidate.ToString())} [red]by hand only[/]",
+                $"{SafeText.Markup(candidate.ToString())} [red]manual only[/]",
             { Blockers: { Count: > 0 } blockers } => SafeText.Markup(
                 "blocked: " + string.Join(", ", blockers.Select(b => b.Code)),
                 "red"
             ),
             { Candidate: { } candidate } => SafeText.Markup(candidate.ToString()),
-            _ => "[red]nobody[/]",
+            _ => "[red]none[/]",
         };
 
     private static string State(ClusterModel cluster)

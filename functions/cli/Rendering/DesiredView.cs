@@ -22,7 +22,7 @@ internal static class DesiredView
 
         if (state.Differences.Count == 0)
         {
-            screen.Line("No difference is known.");
+            screen.Line("No differences found.");
         }
 
         foreach (var difference in state.Differences)

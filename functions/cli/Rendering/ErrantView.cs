@@ -20,7 +20,7 @@ internal static class ErrantView
         }
 
         screen.Line(
-            $"[bold]{instance}[/]{(report.IsInvalidated ? " [red](invalidated: it cannot rejoin)[/]" : "")} alone has [yellow]{SafeText.Markup(report.GtidSet)}[/]"
+            $"[bold]{instance}[/]{(report.IsInvalidated ? " [red](diverged: it cannot rejoin)[/]" : "")} has errant transactions: [yellow]{SafeText.Markup(report.GtidSet)}[/]"
         );
         if (report.Transactions.Count > 0)
         {
@@ -67,7 +67,7 @@ internal static class ErrantView
         if (way.Refusals.Count > 0)
         {
             screen.Line(
-                $"[yellow]Not by {SafeText.Markup(way.Request.Kind)}:[/] {SafeText.Markup(string.Join(' ', way.Refusals))}"
+                $"[yellow]Cannot use {SafeText.Markup(way.Request.Kind)}:[/] {SafeText.Markup(string.Join(' ', way.Refusals))}"
             );
             return;
         }

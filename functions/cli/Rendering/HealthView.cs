@@ -16,12 +16,13 @@ internal static class HealthView
             }
         );
 
-    public static void ShowReasons(Screen screen, HealthModel health)
+    public static void ShowReasons(Screen screen, ClusterModel cluster, string name)
     {
-        foreach (var reason in health.Reasons)
+        foreach (var reason in cluster.Health.Reasons)
         {
             var next = reason.Command.Length > 0 ? $" Next: {reason.Command}" : "";
-            screen.Line("  " + SafeText.Markup(reason.Description + next));
+            var words = (reason.Description + next).Split(' ').Select(word => word == cluster.ClusterId ? name : word);
+            screen.Line("  " + SafeText.Markup(string.Join(' ', words)));
         }
     }
 

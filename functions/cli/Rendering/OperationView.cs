@@ -37,7 +37,7 @@ internal static class OperationView
     {
         var operation = detail.Operation;
         screen.Line(
-            $"Operation [bold]{SafeText.Markup(operation.Uid)}[/] of {SafeText.Markup(operation.ClusterName)}: {SafeText.Markup(What(operation))}, {Status(operation)}"
+            $"Operation [bold]{SafeText.Markup(operation.Uid)}[/] in cluster {SafeText.Markup(operation.ClusterName)}: {SafeText.Markup(What(operation))}, {Status(operation)}"
         );
         screen.Line(
             SafeText.Markup(
@@ -80,7 +80,7 @@ internal static class OperationView
     {
         if (operations.Count == 0)
         {
-            screen.Line("There was no operation.");
+            screen.Line("No operations found.");
             return;
         }
 

@@ -11,7 +11,7 @@ internal static class PastTopologyView
     {
         screen.Line(
             SafeText.Markup(
-                $"{past.ClusterId} at {past.At:u}, as it was since {past.ChangedAt:u}: {past.Instances.Count} instances"
+                $"{past.ClusterId} at {past.At:u}, unchanged since {past.ChangedAt:u}: {past.Instances.Count} instances"
             )
         );
         var table = new Table().NoBorder().HideHeaders().AddColumns("", "", "", "", "");
@@ -34,7 +34,7 @@ internal static class PastTopologyView
     {
         screen.Line(
             SafeText.Markup(
-                $"{history.ClusterId}: {history.Changes.Count} changes, of a history that begins at {history.FirstAt:u}"
+                $"{history.ClusterId}: {history.Changes.Count} changes; the history begins at {history.FirstAt:u}"
             )
         );
         var table = new Table().NoBorder().HideHeaders().AddColumns("", "", "", "", "");
@@ -74,7 +74,7 @@ internal static class PastTopologyView
             { IsAnswering: false } => "[red]no answer[/]",
             { IsDemoted: true } => "[yellow]demoted[/]",
             { Source.IsGiven: true, IsReplicating: true } => "[green]replicates[/]",
-            { Source.IsGiven: true } => "[red]does not replicate[/]",
+            { Source.IsGiven: true } => "[red]not replicating[/]",
             _ => "[green]ok[/]",
         };
 }

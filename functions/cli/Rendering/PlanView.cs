@@ -8,10 +8,10 @@ internal static class PlanView
 {
     public static void Show(Screen screen, PlanModel plan)
     {
-        var what = plan.Kind == "plannedTakeover" ? "Planned takeover from" : "Failover of";
+        var what = plan.Kind == "plannedTakeover" ? "Switchover from" : "Failover of";
         var outcome = plan.Candidate is { } candidate
             ? $"to [bold]{SafeText.Markup(candidate.ToString())}[/]"
-            : "[red]to nobody[/]";
+            : "[red]has no candidate[/]";
         screen.Line($"{what} [bold]{SafeText.Markup(plan.OldPrimary.ToString())}[/] {outcome}");
         screen.Line($"Loss: {SafeText.Markup(plan.Loss.Description)}");
         if (plan.Commits is { Outcome: not "acknowledged" } commits)
@@ -59,7 +59,7 @@ internal static class PlanView
 
     private static Table Verdicts(PlanModel plan)
     {
-        var table = new Table().SimpleBorder().AddColumns("Instance", "Verdict", "Why");
+        var table = new Table().SimpleBorder().AddColumns("Instance", "Verdict", "Reason");
         foreach (var verdict in plan.Verdicts)
         {
             var word = verdict switch

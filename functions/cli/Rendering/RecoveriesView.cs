@@ -10,13 +10,22 @@ internal static class RecoveriesView
     {
         if (recoveries.Count == 0)
         {
-            screen.Line("No recovery is known.");
+            screen.Line("No recoveries found.");
             return;
         }
 
         var table = new Table()
             .SimpleBorder()
-            .AddColumns("Started (UTC)", "Uid", "Why", "Old primary", "New primary", "Took", "Status", "Acknowledged");
+            .AddColumns(
+                "Started (UTC)",
+                "ID",
+                "Reason",
+                "Old primary",
+                "New primary",
+                "Took",
+                "Status",
+                "Acknowledged"
+            );
         foreach (var recovery in recoveries)
         {
             table.AddRow(
@@ -25,7 +34,7 @@ internal static class RecoveriesView
                 RecoveryView.Why(recovery),
                 SafeText.Markup(recovery.Failed.ToString()),
                 SafeText.Markup(recovery.Successor?.ToString()),
-                recovery.EndedAt is { } end ? Milliseconds.Text(end - recovery.StartedAt) : "",
+                recovery.Duration is { } duration ? Milliseconds.Text(duration) : "",
                 RecoveryView.Status(recovery),
                 recovery.Acknowledgement is { } ack ? SafeText.Markup($"{ack.By}: {ack.Comment}") : "no"
             );

@@ -9,19 +9,17 @@ internal static class RecoveryView
     public static void Show(Screen screen, RecoveryDetailModel detail)
     {
         var recovery = detail.Recovery;
+        var cluster = recovery.ClusterAlias.Length > 0 ? recovery.ClusterAlias : recovery.ClusterName;
         screen.Line(
-            $"Recovery [bold]{SafeText.Markup(recovery.Uid)}[/] of {SafeText.Markup(recovery.ClusterName)}: {Why(recovery)}, {Status(recovery)}"
+            $"Recovery [bold]{SafeText.Markup(recovery.Uid)}[/] of {SafeText.Markup(cluster)}: {Why(recovery)}, {Status(recovery)}"
         );
         screen.Line(
             SafeText.Markup(
-                $"{recovery.Failed} -> {recovery.Successor?.ToString() ?? "nobody"}, started {recovery.StartedAt:u} by {recovery.Actor}"
-                    + (detail.DurationMilliseconds is { } duration ? $", took {Milliseconds.Text(duration)}" : "")
+                $"{recovery.Failed} -> {recovery.Successor?.ToString() ?? "no successor"}, started {recovery.StartedAt:u} by {recovery.Actor}"
+                    + (recovery.Duration is { } duration ? $", took {Milliseconds.Text(duration)}" : "")
             )
         );
-        if (recovery is { Successor: not null, Plan.Loss: { Verdict: not null } loss })
-        {
-            screen.Line(SafeText.Markup($"Loss: {loss.Description}"));
-        }
+        ShowLoss(screen, recovery);
         foreach (var error in recovery.Errors)
         {
             screen.Line(SafeText.Markup(error, "red"));
@@ -37,8 +35,16 @@ internal static class RecoveryView
         screen.Write(Timeline(detail));
     }
 
+    public static void ShowLoss(Screen screen, RecoveryModel recovery)
+    {
+        if (recovery is { Successor: not null, Plan.Loss: { Verdict: not null } loss })
+        {
+            screen.Line(SafeText.Markup($"Loss: {loss.Description}"));
+        }
+    }
+
     public static string Why(RecoveryModel recovery) =>
-        recovery.Kind == "plannedTakeover" ? "planned" : SafeText.Markup(Words.Code(recovery.Code));
+        recovery.Kind == "plannedTakeover" ? "switchover" : SafeText.Markup(Words.Code(recovery.Code));
 
     public static string Status(RecoveryModel recovery) =>
         recovery.Result switch

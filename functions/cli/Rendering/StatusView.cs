@@ -29,7 +29,7 @@ internal static class StatusView
         {
             screen.Line();
             screen.Line($"{SafeText.Markup(cluster.Alias, "bold")}: {HealthView.Verdict(cluster.Health)}");
-            HealthView.ShowReasons(screen, cluster.Health);
+            HealthView.ShowReasons(screen, cluster, NameInCommands(cluster, clusters));
         }
 
         if (troubled.Count > Most)
@@ -75,7 +75,7 @@ internal static class StatusView
             screen.Line(
                 "  "
                     + SafeText.Markup(
-                        $"{r.StartedAt:u} {r.Failed} -> {r.Successor?.ToString() ?? "nobody"}, {r.Result}{loss}: ham4db recoveries {r.Uid}"
+                        $"{r.StartedAt:u} {r.Failed} -> {r.Successor?.ToString() ?? "no successor"}, {r.Result}{loss}: ham4db recoveries {r.Uid}"
                     )
             );
         }
@@ -84,6 +84,16 @@ internal static class StatusView
         {
             screen.Line("And more: ham4db recoveries");
         }
+    }
+
+    // An alias can come from a managed server, and the suggested command is pasted into a shell.
+    private static string NameInCommands(ClusterModel cluster, IReadOnlyList<ClusterModel> clusters)
+    {
+        var alias = cluster.Alias;
+        var isPlain = alias is [not '-', ..] && alias.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.');
+        var isSubcommand = alias is "enable" or "disable" or "status";
+        var isUnique = clusters.Count(other => other.Alias == alias || other.ClusterId == alias) == 1;
+        return isPlain && isUnique && !isSubcommand ? alias : cluster.ClusterId;
     }
 
     private static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";

@@ -10,8 +10,13 @@ internal static class TopologyView
     private const int Columns = 6;
 
     /// <summary>Shows a cluster.</summary>
-    public static void Show(Screen screen, ClusterDetailModel cluster) =>
-        Show(screen, cluster.Members, cluster.State.Demoted);
+    public static void Show(Screen screen, ClusterDetailModel detail)
+    {
+        var cluster = detail.Cluster;
+        var hasAlias = cluster.Alias.Length > 0 && cluster.Alias != cluster.Name;
+        screen.Line(Title(cluster.ClusterId, detail.Members, hasAlias ? cluster.Alias : null));
+        screen.Write(Tree([.. detail.Members], detail.State.Demoted));
+    }
 
     /// <summary>Shows clusters one below the other.</summary>
     /// <param name="screen">Where.</param>
@@ -30,9 +35,9 @@ internal static class TopologyView
         }
     }
 
-    private static string Title(string clusterId, IReadOnlyList<InstanceModel> instances)
+    private static string Title(string clusterId, IReadOnlyList<InstanceModel> instances, string? alias = null)
     {
-        var alias = instances.Select(i => i.Snapshot.ClusterAlias).FirstOrDefault(a => a.Length > 0);
+        alias ??= instances.Select(i => i.Snapshot.ClusterAlias).FirstOrDefault(a => a.Length > 0);
         var troubled = instances.Count(i => i.Problems.Count > 0);
         return $"[bold]{SafeText.Markup(alias ?? clusterId)}[/]{(alias is null ? "" : $" ({SafeText.Markup(clusterId)})")}: {instances.Count} {(instances.Count == 1 ? "instance" : "instances")}"
             + (troubled == 0 ? "" : $", [red]{troubled} with problems[/]");
@@ -107,7 +112,7 @@ internal static class TopologyView
     {
         if (!instance.Freshness.IsLastCheckValid)
         {
-            return "[red]no answer[/]";
+            return "[red]unreachable[/]";
         }
         if (!instance.Freshness.IsRecentlyChecked)
         {
@@ -115,7 +120,7 @@ internal static class TopologyView
         }
         if (instance.Snapshot.Replication is not { Source.IsGiven: true } replication)
         {
-            return instance.Role is "primary" or "coPrimary" ? "[green]ok[/]" : "[yellow]apart[/]";
+            return instance.Role is "primary" or "coPrimary" ? "[green]ok[/]" : "[yellow]not replicating[/]";
         }
         if (!instance.IsReplicating)
         {
@@ -125,7 +130,7 @@ internal static class TopologyView
         }
         if (instance.Problems.Contains("not_receiving"))
         {
-            return "[red]receives nothing[/]";
+            return "[red]not receiving[/]";
         }
         return instance.Snapshot.LagSeconds switch
         {
@@ -140,7 +145,7 @@ internal static class TopologyView
         var (snapshot, replication) = (instance.Snapshot, instance.Snapshot.Replication);
         if (snapshot.SemiSync.SourceEnabled && instance.Role == "primary")
         {
-            yield return snapshot.SemiSync.SourceActive ? "semi-sync" : "[yellow]semi-sync waits for nobody[/]";
+            yield return snapshot.SemiSync.SourceActive ? "semi-sync" : "[yellow]semi-sync inactive[/]";
         }
         if (!instance.Freshness.IsLastCheckValid)
         {
@@ -159,7 +164,7 @@ internal static class TopologyView
         }
         if (!string.IsNullOrEmpty(demoted?.ErrantGtidSet))
         {
-            yield return SafeText.Markup($"only it has {demoted.ErrantGtidSet}", "red");
+            yield return SafeText.Markup($"diverged: {demoted.ErrantGtidSet}", "red");
         }
         else if (!string.IsNullOrEmpty(instance.ErrantGtidSet))
         {
@@ -167,7 +172,7 @@ internal static class TopologyView
         }
         if (demoted is { OwnLog.Length: > 0 })
         {
-            yield return SafeText.Markup($"only it has {demoted.OwnLog}", "red");
+            yield return SafeText.Markup($"diverged: {demoted.OwnLog}", "red");
         }
         if (instance.PromotionRule is not ("" or "neutral"))
         {

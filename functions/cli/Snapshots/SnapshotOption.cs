@@ -15,7 +15,7 @@ internal static class SnapshotOption
         new("--snapshot")
         {
             Description =
-                "Answer of this file, which 'ham4db snapshot' wrote, and ask no service. --json prints it as /api/v2 would.",
+                "Read this file from 'ham4db snapshot' instead of querying a manager. --json prints the format of /api/v2.",
             HelpName = "file",
         };
 

@@ -17,7 +17,7 @@ public class TakeoverPlanTests
         );
         Assert.True(plan.IsExecutable);
         Assert.Equal(RecoveryKind.PlannedTakeover, plan.Kind);
-        Assert.StartsWith("Nothing", plan.Loss.Description, StringComparison.Ordinal);
+        Assert.StartsWith("None", plan.Loss.Description, StringComparison.Ordinal);
     }
 
     [Theory]

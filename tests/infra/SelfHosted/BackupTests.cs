@@ -25,6 +25,9 @@ public sealed class BackupTests : IDisposable
         Assert.Contains(expected, run.Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Help_succeeds() => Assert.Equal(0, (await ProgramRun.OfAsync(Program, ["--help"])).Code);
+
     // A recovery that a restored backup went on with, days later, would change servers that have changed since.
     [Fact]
     public async Task It_waits_until_nothing_runs()

@@ -80,12 +80,12 @@ static class InstanceRules
         new InstanceRule("set-writeable", "Make the cluster's primary writable.", WriteRules.Writable, Force),
         new InstanceRule(
             "fence-writes",
-            "Make an instance read-only and end the connections of its clients.",
+            "Make an instance read-only and kill its client connections.",
             FenceRules.Writes
         ),
         new InstanceRule(
             "unfence-writes",
-            "Let the cluster's primary take writes again.",
+            "Make the cluster's fenced primary writable again.",
             FenceRules.UnfenceWrites,
             Force
         ),

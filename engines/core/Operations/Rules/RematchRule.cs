@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Operations.Rules;
 sealed class RematchRule : IOperationRule
 {
     public string Kind => "rematch";
-    public string Summary => "Find a replica's place in the binary log of its own source anew, by Pseudo-GTID.";
+    public string Summary => "Recompute a replica's position in its source's binary log by Pseudo-GTID.";
     public bool NeedsTarget => false;
 
     public void Plan(OperationContext context, OperationDraft draft)

@@ -17,7 +17,7 @@ static class LossEstimate
             return new DataLoss(
                 durability,
                 "",
-                $"Nothing: {context.Old.Key} stops writes and {candidate.Key} applies all of them before it is promoted."
+                $"None, because {context.Old.Key} stops writes and {candidate.Key} applies all of them before it is promoted."
             )
             {
                 Verdict = LossVerdict.None,

@@ -40,7 +40,7 @@ internal static class AddressArgument
             return address;
         }
         result.AddError(
-            $"'{text}' is not an instance's address: write host or host:port, with a port from 1 to 65535."
+            $"'{text}' is not a valid instance address: use host or host:port, with a port from 1 to 65535."
         );
         return null;
     }

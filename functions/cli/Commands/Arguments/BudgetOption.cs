@@ -32,7 +32,7 @@ internal static class BudgetOption
             return (int)(value * unit);
         }
 
-        result.AddError($"'{text}' is not a budget: write a time from 500ms to 600s.");
+        result.AddError($"'{text}' is not a valid budget: use a duration from 500ms to 600s.");
         return null;
     }
 }

@@ -8,7 +8,7 @@ internal static class ClusterArgument
     public static Argument<string> Create(string description, bool isOptional = false) =>
         new("cluster")
         {
-            Description = description + " Its id, name, alias, or one of its instances.",
+            Description = description + " Specify its ID, name, alias, or one of its instances.",
             Arity = isOptional ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne,
         };
 }

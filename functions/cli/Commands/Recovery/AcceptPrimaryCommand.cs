@@ -39,7 +39,7 @@ internal static class AcceptPrimaryCommand
 
         if (accepted.IsReadOnly)
         {
-            screen.Line($"It is still read-only: ham4db set-writeable {instance}");
+            screen.Line($"The server is still read-only: ham4db set-writeable {instance}");
         }
     }
 }

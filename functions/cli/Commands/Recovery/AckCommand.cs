@@ -11,7 +11,7 @@ internal static class AckCommand
     {
         var what = new Argument<string>("cluster|uid")
         {
-            Description = "A recovery's uid, or a cluster whose recoveries are all acknowledged.",
+            Description = "A recovery's ID or a unique prefix of it, or a cluster to acknowledge all its recoveries.",
         };
         var comment = new Option<string>("--comment")
         {
@@ -26,14 +26,19 @@ internal static class AckCommand
             async (run, cancellationToken) =>
             {
                 var target = run.Parsed.GetRequiredValue(what);
-                var path = RecoveryUid.Is(target)
-                    ? ApiClient.Path("ack-recovery", "uid", target)
+                var uid = await IdPrefix.FindRecoveryAsync(run.Api, target, cancellationToken);
+                var path = uid is not null
+                    ? ApiClient.Path("ack-recovery", "uid", uid)
                     : ApiClient.Path("ack-recovery", "cluster", target);
                 var query = "?comment=" + Uri.EscapeDataString(run.Parsed.GetRequiredValue(comment));
                 await run.ShowAsync(await run.Api.ChangeAsync(path + query, cancellationToken), answer =>
-                    run.Screen.Line(SafeText.Markup(answer.Message))
+                    run.Screen.Line(SafeText.Markup(Singular(answer.Message)))
                 );
             }
         );
     }
+
+    // The route keeps its wording for orchestrator's clients.
+    private static string Singular(string message) =>
+        message.Replace(" 1 recoveries", " 1 recovery", StringComparison.Ordinal);
 }

@@ -10,7 +10,7 @@ internal static class CandidateCommand
     public static Command Create(CliEnvironment environment) =>
         ClientCommand.Create(
             "candidates",
-            "Show promotion rules that are registered.",
+            "Show registered promotion rules.",
             environment,
             [Register(environment)],
             async (run, cancellationToken) =>

@@ -12,16 +12,16 @@ internal static class PlanCommand
     public static Command Create(CliEnvironment environment)
     {
         var cluster = ClusterArgument.Create(
-            "The cluster; with --snapshot the only one, or the one of the instance that is named, where none is given.",
+            "The cluster. Optional with --snapshot if it can be inferred.",
             isOptional: true
         );
         var failed = AddressArgument.CreateOption(
             "--failed",
-            "What if this primary were dead. Default: the cluster's primary."
+            "Plan for the failure of this instance. Default: the cluster's primary."
         );
         var takeover = AddressArgument.CreateOption(
             "--takeover",
-            "What a planned takeover would do. Default: the planner chooses."
+            "Plan a switchover to this replica. Default, or 'auto': the best candidate."
         );
         takeover.Arity = ArgumentArity.ZeroOrOne;
         var snapshot = SnapshotOption.Create();
@@ -32,7 +32,10 @@ internal static class PlanCommand
             [cluster, failed, takeover, snapshot],
             async (run, cancellationToken) =>
             {
-                var (lost, next) = (run.Parsed.GetValue(failed), run.Parsed.GetValue(takeover));
+                var lost = run.Parsed.GetValue(failed);
+                var next = run.Parsed.GetResult(takeover) is { Tokens: [{ Value: "auto" }] }
+                    ? null
+                    : run.Parsed.GetValue(takeover);
                 var isTakeover = run.Parsed.GetResult(takeover) is not null;
                 var answer = run.Parsed.GetValue(snapshot) is { } file
                     ? await SnapshotOption.AnswerAsync(
@@ -55,11 +58,11 @@ internal static class PlanCommand
         {
             if (result.GetResult(failed) is not null && result.GetResult(takeover) is not null)
             {
-                result.AddError("Give one of --failed and --takeover.");
+                result.AddError("Use only one of --failed and --takeover.");
             }
             if (result.GetResult(snapshot) is null && result.GetResult(cluster) is not { Tokens.Count: > 0 })
             {
-                result.AddError("Name a cluster, or give --snapshot.");
+                result.AddError("Specify a cluster or --snapshot.");
             }
         });
         return command;
@@ -120,5 +123,5 @@ internal static class PlanCommand
         ?? throw NoPrimary(hint);
 
     private static CliException NoPrimary(string cluster) =>
-        new(ExitCodes.Refused, $"Cluster {cluster} has no known primary: name the dead one with --failed.");
+        new(ExitCodes.Refused, $"Cluster {cluster} has no known primary: specify the failed primary with --failed.");
 }

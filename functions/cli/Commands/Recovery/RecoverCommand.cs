@@ -10,20 +10,39 @@ internal static class RecoverCommand
     public static Command Create(CliEnvironment environment)
     {
         var instance = AddressArgument.Create(
-            "The instance that is in trouble: a dead primary or intermediate, a primary whose commits wait or that is read-only."
+            "The instance to recover: a failed primary or intermediate primary, or a primary that is read-only or cannot commit."
         );
         var candidate = AddressArgument.CreateOption(
             "--candidate",
-            "The instance to take over. Default: the best one."
+            "The replica to promote. Default: the best candidate."
         );
+        var dryRun = DryRunOption.Create();
         return ClientCommand.Create(
             "recover",
             "Recover a failed instance now, even if automatic recovery is blocked.",
             environment,
-            [instance, candidate],
+            [instance, candidate, dryRun],
             async (run, cancellationToken) =>
             {
                 var failed = run.Parsed.GetRequiredValue(instance);
+                if (run.Parsed.GetValue(dryRun))
+                {
+                    var body = new Dictionary<string, object?>
+                    {
+                        ["instance"] = failed.ToString(),
+                        ["candidate"] = run.Parsed.GetValue(candidate)?.ToString(),
+                    };
+                    await RecoveryRun.PostAsync(
+                        run,
+                        failed.ToString(),
+                        "recover",
+                        body,
+                        isDryRun: true,
+                        cancellationToken
+                    );
+                    return;
+                }
+
                 var path = ApiClient.Path(["recover", .. failed.Parts, .. run.Parsed.GetValue(candidate)?.Parts ?? []]);
                 await run.ShowAsync(await run.ChangeAsync(path, $"Recovering {failed}", cancellationToken), done =>
                     OutcomeView.Show(run.Screen, Sentence(failed, done.Read<InstanceAddress>()), done.Message)

@@ -11,12 +11,12 @@ internal static class RecoveriesCommand
     {
         var what = new Argument<string>("cluster|uid")
         {
-            Description = "A cluster, or the recovery whose timeline is shown.",
+            Description = "A cluster, or a recovery's ID or a unique prefix of it.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         return ClientCommand.Create(
             "recoveries",
-            "Show recoveries, or one and its timeline.",
+            "List recoveries, or show the timeline of one.",
             environment,
             [
                 what,
@@ -35,9 +35,10 @@ internal static class RecoveriesCommand
 
     private static async Task ShowAsync(CommandRun run, string? what, CancellationToken cancellationToken)
     {
-        if (what is not null && RecoveryUid.Is(what))
+        var uid = what is null ? null : await IdPrefix.FindRecoveryAsync(run.Api, what, cancellationToken);
+        if (uid is not null)
         {
-            var one = await run.Api.GetAsync(ApiClient.Path("v2", "recoveries", what), cancellationToken);
+            var one = await run.Api.GetAsync(ApiClient.Path("v2", "recoveries", uid), cancellationToken);
             await run.ShowAsync(one, answer => RecoveryView.Show(run.Screen, answer.Read<RecoveryDetailModel>()));
             return;
         }
@@ -51,7 +52,7 @@ internal static class RecoveriesCommand
     {
         var cluster = new Option<string>("--cluster")
         {
-            Description = "Of this cluster alone. Its id, name, alias, or one of its instances.",
+            Description = "Apply to this cluster only. Specify its ID, name, alias, or one of its instances.",
         };
         return ClientCommand.Create(name, description, environment, [cluster], async (run, cancellationToken) =>
         {
@@ -62,7 +63,9 @@ internal static class RecoveriesCommand
             await run.ShowAsync(await run.Api.ChangeAsync(path, cancellationToken), answer =>
                 run.Screen.Line(
                     SafeText.Markup(
-                        one is null ? $"Automatic recoveries are {answer.Read<string>()}." : $"{answer.Message}."
+                        one is null
+                            ? $"Automatic recoveries are {answer.Read<string>()}."
+                            : $"{answer.Message.TrimEnd('.')}."
                     )
                 )
             );

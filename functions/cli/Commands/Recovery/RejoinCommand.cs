@@ -12,7 +12,7 @@ internal static class RejoinCommand
         var instance = AddressArgument.Create("The former primary.");
         var discards = new Option<bool>("--discard")
         {
-            Description = "Rejoin, and discard the transactions that only this instance has.",
+            Description = "Rejoin, and discard the instance's errant transactions.",
         };
         return ClientCommand.Create(
             "rejoin",
@@ -37,9 +37,9 @@ internal static class RejoinCommand
         screen.Line(
             rejoin.Discarded switch
             {
-                null => $"What [bold]{instance}[/] has alone is not known.",
-                "" => $"[bold]{instance}[/] has nothing alone that is known.",
-                var alone => $"[bold]{instance}[/] alone has [yellow]{SafeText.Markup(alone)}[/]",
+                null => $"Whether [bold]{instance}[/] has errant transactions is unknown.",
+                "" => $"[bold]{instance}[/] has no known errant transactions.",
+                var alone => $"[bold]{instance}[/] has errant transactions: [yellow]{SafeText.Markup(alone)}[/]",
             }
         );
         if (rejoin.Problem.Length > 0)
@@ -49,8 +49,8 @@ internal static class RejoinCommand
         var source = rejoin.Source is null ? "the primary" : SafeText.Markup(rejoin.Source.ToString()!);
         screen.Line(
             rejoin.IsAccepted
-                ? $"[green]It is set back, and follows {source} then.[/]"
-                : $"With --discard it is set back and follows {source}; that is gone then."
+                ? $"[green]The server will be rewound and will replicate from {source}.[/]"
+                : $"With --discard, the server loses any errant transactions and replicates from {source}."
         );
     }
 }

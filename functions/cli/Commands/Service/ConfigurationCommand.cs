@@ -17,7 +17,7 @@ internal static class ConfigurationCommand
             Description = "Validate this file without starting. Exit code 6: it would not start.",
             HelpName = "file",
         };
-        var command = new Command("configuration", "Show the running configuration, and keys that have no effect.")
+        var command = new Command("configuration", "Show the running configuration, and settings that have no effect.")
         {
             Reload(environment),
             file,
@@ -43,12 +43,12 @@ internal static class ConfigurationCommand
     {
         var file = new Option<string>("--config")
         {
-            Description = "An extra file on the service's machine that overrides the others until the next start.",
+            Description = "An extra file on the manager's host that overrides the others until the next start.",
             HelpName = "file",
         };
         return ClientCommand.Create(
             "reload",
-            "Read the configuration files again; tells which keys changed and which wait for the next start.",
+            "Reload the configuration files, and show which settings changed and which need a restart.",
             environment,
             [file],
             async (run, cancellationToken) =>
@@ -59,7 +59,11 @@ internal static class ConfigurationCommand
                     path += "?config=" + Uri.EscapeDataString(Path.GetFullPath(further));
                 }
                 await run.ShowAsync(await run.Api.ChangeAsync(path, cancellationToken), answer =>
-                    run.Screen.Line(SafeText.Markup(answer.Message))
+                    run.Screen.Line(
+                        SafeText.Markup(
+                            $"{answer.Message} Changes to environment variables (ham4db.env) need a restart."
+                        )
+                    )
                 );
             }
         );

@@ -30,11 +30,11 @@ internal static class ReceiveHooksCommand
             Required = true,
         };
         var listen = ListenOption.Create(
-            "Address to serve on. Default: ListenAddress of the configuration, else 127.0.0.1:3000."
+            "Address to listen on. Default: the ListenAddress setting, or 127.0.0.1:3000."
         );
         var command = new Command(
             "receive-hooks",
-            "Run hooks on this host for a manager's signed webhooks. Ends with Ctrl-C."
+            "Run hooks on this host for a manager's signed webhooks. Stop with Ctrl-C."
         )
         {
             config,

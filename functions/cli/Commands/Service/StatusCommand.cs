@@ -12,7 +12,7 @@ internal static class StatusCommand
     public static Command Create(CliEnvironment environment) =>
         ClientCommand.Create(
             Name,
-            "Show what needs attention, and what to type. The default command.",
+            "Show what needs attention, and what to run next. The default command.",
             environment,
             [],
             async (run, cancellationToken) =>

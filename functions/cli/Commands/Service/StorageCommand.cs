@@ -11,25 +11,22 @@ namespace Ham4Db.Cli.Commands;
 internal static class StorageCommand
 {
     private const string Places =
-        "a data folder, or an address such as mysql://user:password@host:3306/ham4db. ${NAME} in it is the environment variable.";
+        "a data directory, or a URL such as mysql://user:password@host:3306/ham4db. ${NAME} expands to an environment variable.";
 
     public static Command Create(CliEnvironment environment) =>
-        new("storage", "Move the tables from a data folder to a database that managers share, or back.")
-        {
-            Copy(environment),
-        };
+        new("storage", "Move the store between a data directory and a shared database.") { Copy(environment) };
 
     private static Command Copy(CliEnvironment environment)
     {
         var from = new Option<string>("--from")
         {
-            Description = $"Where the tables are: {Places}",
+            Description = $"The source: {Places}",
             HelpName = "place",
             Required = true,
         };
         var to = new Option<string>("--to")
         {
-            Description = $"Where they go, which must be empty: {Places}",
+            Description = $"The destination, which must be empty: {Places}",
             HelpName = "place",
             Required = true,
         };
@@ -77,7 +74,7 @@ internal static class StorageCommand
             {
                 throw new CliException(
                     ExitCodes.Refused,
-                    $"What is in {source.Name} is itself a copy that is not whole. Nothing was changed."
+                    $"The store in {source.Name} is an incomplete copy. Nothing was changed."
                 );
             }
             result = await screen.BusyAsync($"Copying from {source.Name} to {target.Name}", remarks =>
@@ -93,7 +90,7 @@ internal static class StorageCommand
         {
             throw new CliException(
                 ExitCodes.DataFolder,
-                $"{exception.Message} The copy is not whole; give the command again and it goes on.",
+                $"{exception.Message} The copy is incomplete; run the command again to resume.",
                 exception
             );
         }
@@ -102,14 +99,14 @@ internal static class StorageCommand
         {
             throw new CliException(
                 ExitCodes.Refused,
-                $"There are tables in {target.Name} already. Nothing was changed; choose an empty place."
+                $"There are tables in {target.Name} already. Nothing was changed; choose an empty destination."
             );
         }
         if (result.Outcome == CopyOutcome.ChangedMeanwhile)
         {
             throw new CliException(
                 ExitCodes.Failed,
-                "Something was written while the tables were copied. Stop the managers that use them and give the command again."
+                "The store changed during the copy. Stop its managers and run the command again."
             );
         }
         if (asJson)

@@ -20,15 +20,17 @@ internal static class UpCommand
             HelpName = "file",
         };
         var listen = ListenOption.Create(
-            "Address to serve on. Default: ListenAddress of the configuration, else 127.0.0.1:3000."
+            "Address to listen on. Default: the ListenAddress setting, or 127.0.0.1:3000."
         );
         var data = new Option<string>("--data")
         {
-            Description =
-                "Folder for everything that is kept. Default: DataFolder of the configuration, else ~/.local/state/ham4db.",
+            Description = "Data directory. Default: the DataFolder setting, or ~/.local/state/ham4db.",
             HelpName = "folder",
         };
-        var command = new Command("up", "Serve the API, watch the fleet, recover it. Ends with Ctrl-C.")
+        var command = new Command(
+            "up",
+            "Run the manager: monitoring, recovery, the API and the web UI. Stop with Ctrl-C."
+        )
         {
             config,
             listen,
@@ -79,7 +81,7 @@ internal static class UpCommand
 
         throw new CliException(
             ExitCodes.DataFolder,
-            $"The data in {options.DataFolder} cannot be written any more; the log says why."
+            $"The data in {options.DataFolder} can no longer be written; see the log."
         );
     }
 

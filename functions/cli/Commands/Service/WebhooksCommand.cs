@@ -12,17 +12,23 @@ internal static class WebhooksCommand
     public static Command Create(CliEnvironment environment) =>
         ClientCommand.Create(
             "webhooks",
-            "Show the webhooks, and how many deliveries to each wait or were given up.",
+            "Show the webhooks with their numbers of queued and failed deliveries.",
             environment,
             [
                 Deliveries(
                     "dead",
-                    "Show deliveries that were given up, the latest first.",
+                    "Show failed deliveries, newest first.",
                     "",
-                    "Nothing was given up.",
+                    "No deliveries have failed.",
                     environment
                 ),
-                Deliveries("queued", "Show deliveries that wait.", "?status=queued", "Nothing waits.", environment),
+                Deliveries(
+                    "queued",
+                    "Show queued deliveries.",
+                    "?status=queued",
+                    "No deliveries are queued.",
+                    environment
+                ),
                 Replay(environment),
                 Test(environment),
             ],
@@ -33,7 +39,7 @@ internal static class WebhooksCommand
                         RowsView.Show(
                             run.Screen,
                             "No webhook is configured.",
-                            ["Name", "Address", "Format", "Events", "Clusters", "Waiting", "Given up"],
+                            ["Name", "Address", "Format", "Events", "Clusters", "Queued", "Failed"],
                             answer
                                 .Read<List<WebhookModel>>()
                                 .Select(w =>
@@ -78,15 +84,15 @@ internal static class WebhooksCommand
 
     private static Command Replay(CliEnvironment environment)
     {
-        var id = TextArgument.Create("id", "Id of the delivery. Default: all that were given up.", isOptional: true);
+        var id = TextArgument.Create("id", "The delivery ID. Default: all failed deliveries.", isOptional: true);
         var endpoint = new Option<string>("--webhook")
         {
-            Description = "Only those to this webhook.",
+            Description = "Only deliveries to this webhook.",
             HelpName = "name",
         };
         return ClientCommand.Create(
             "replay",
-            "Retry failed deliveries, with their original ids.",
+            "Retry failed deliveries, with their original IDs.",
             environment,
             [id, endpoint],
             async (run, cancellationToken) =>
@@ -98,7 +104,7 @@ internal static class WebhooksCommand
                 await ShowAsync(
                     run,
                     await run.Api.PostAsync(path, Nothing, cancellationToken),
-                    "Nothing was given up."
+                    "No deliveries have failed."
                 );
             }
         );
@@ -128,7 +134,7 @@ internal static class WebhooksCommand
     private static Task ShowAsync(CommandRun run, ApiAnswer answer, string nothing) => run.ShowAsync(answer, shown =>
         {
             var ids = shown.Read<ReplayModel>().Replayed;
-            RowsView.Lines(run.Screen, ids.Count == 0 ? [nothing] : ids.Select(id => $"{id} is on its way."));
+            RowsView.Lines(run.Screen, ids.Count == 0 ? [nothing] : ids.Select(id => $"{id} is queued."));
         });
 
     private static string Some(IReadOnlyList<string> names) => names.Count == 0 ? "all" : string.Join(", ", names);

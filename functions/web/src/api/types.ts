@@ -47,3 +47,4 @@ export type RebuildRecord = Full<Schemas['RebuildRecord']>;
 export type RollingRestartView = Full<Schemas['RollingRestartView']>;
 export type DesiredStateView = Full<Schemas['DesiredStateView']>;
 export type FailedSeed = Full<Schemas['FailedSeed']>;
+export type ErrantReport = Full<Schemas['ErrantReport']>;

@@ -10,7 +10,7 @@ export function WhoAmI() {
   const role = t(`role.${me.role}`);
   return (
     <Tooltip label={`${me.name ?? t('me.anonymous')} · ${t('me.role', { role })}`}>
-      <Link href="/status" className="nav-link" style={{ maxWidth: 200 }}>
+      <Link href="/status" className="nav-link" style={{ maxWidth: 200, gap: 6 }}>
         {me.name && <bdi className="short" style={{ maxWidth: 100 }}>{me.name}</bdi>} <Badge variant="default" tt="none">{role}</Badge>
       </Link>
     </Tooltip>

@@ -1,4 +1,4 @@
-import { Badge, Group, SegmentedControl, Stack, Switch, Text, TextInput, Title } from '@mantine/core';
+import { Badge, Button, Group, SegmentedControl, Stack, Switch, Text, TextInput, Title } from '@mantine/core';
 import { useMediaQuery } from '@mantine/hooks';
 import { lazy, Suspense, useCallback, useMemo, useState } from 'react';
 import { Link, useLocation } from 'wouter';
@@ -18,6 +18,7 @@ import { dataCenterColors } from './dataCenters';
 import { judgeDrop } from './drop';
 import { chosenOf, judgeGroup } from './group';
 import { Headline } from './Headline';
+import { Legend } from './Legend';
 import { MemberList } from './MemberList';
 import { Moves, type Move } from './Moves';
 import { RebuildDialog } from './RebuildDialog';
@@ -83,11 +84,11 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
           <Title order={1} size="h2" miw={0}><Name short text={cluster.alias} /></Title>
           <Badge variant="default" tt="none" title={t(`durability.${cluster.durability}.help`)}>{t(`durability.${cluster.durability}`)}</Badge>
         </Group>
-        <Group gap={2}>
-          <Link className="nav-link" href={`/clusters/${id}/plan?takeover=auto`}>{t('search.takeOver')}</Link>
-          <Link className="nav-link" href={`/clusters/${id}/plan`}>{t('cluster.plan')}</Link>
-          <Link className="nav-link" href={`/recoveries?cluster=${id}`}>{t('cluster.recoveries')}</Link>
-          <Link className="nav-link" href={`/clusters/${id}/history`}>{t('cluster.history')}</Link>
+        <Group gap={4}>
+          <Button component={Link} size="compact-sm" variant="default" href={`/clusters/${id}/plan?takeover=auto`}>{t('search.takeOver')}</Button>
+          <Button component={Link} size="compact-sm" variant="default" href={`/clusters/${id}/plan`}>{t('cluster.plan')}</Button>
+          <Button component={Link} size="compact-sm" variant="default" href={`/recoveries?cluster=${id}`}>{t('cluster.recoveries')}</Button>
+          <Button component={Link} size="compact-sm" variant="default" href={`/clusters/${id}/history`}>{t('cluster.history')}</Button>
           <ActionButton role="viewer" variant="default" onClick={() => setShowsDesired(true)}>{t('desired.title')}</ActionButton>
           <ActionButton role="viewer" variant="default" onClick={() => setShowsRebuilds(true)}>{t('rebuild.title')}</ActionButton>
           <ActionButton role="operator" variant="default" onClick={() => setShowsRestart(true)}>{t('rolling.title')}</ActionButton>
@@ -110,6 +111,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
       ) : (
         <Suspense fallback={<div style={{ height: 400 }} />}>
           <Diagram key={cluster.clusterId} clusterId={cluster.clusterId} members={members} tags={tags} isCompact={isCompact} chosen={chosen} selected={selected} mayDrag={mayNot === null} onOpen={open} onToggle={toggle} onDrop={drop} />
+          <Legend members={members} />
           <Text size="xs" c="dimmed" className="wide-only">{t('cluster.dragHint')} {t('group.hint')}</Text>
         </Suspense>
       )}

@@ -1,6 +1,6 @@
 import { keyText } from '../api/key';
 import type { InstanceView } from '../api/types';
-import { duration } from '../common/time';
+import { clockText, duration } from '../common/time';
 import type { Translate } from '../i18n/I18n';
 import type { Say } from '../i18n/service/sentences';
 
@@ -29,8 +29,9 @@ export function marksOf(i: InstanceView, t: Translate, say: Say = (text) => text
   const add = (symbol: string, text: string, color?: string) => marks.push(color ? { symbol, text, color } : { symbol, text });
   if (!i.freshness.isLastCheckValid) add('✕', `${t('mark.unreachable')}: ${say(i.lastCheckError)}`, 'red');
   if (s.replication && !s.replication.isRunning && i.role !== 'primary') add('▮▮', `${t('mark.notReplicating')} ${s.replication.receiverError} ${s.replication.applierError}`.trim(), 'red');
-  if (s.isReadOnly) add('RO', t('mark.readOnly'));
-  else add('RW', t('mark.writable'), i.role === 'primary' || i.role === 'coPrimary' ? 'blue' : 'orange');
+  // The last known mode of an unreachable server may no longer hold.
+  if (i.freshness.isLastCheckValid && s.isReadOnly) add('RO', t('mark.readOnly'));
+  else if (i.freshness.isLastCheckValid) add('RW', t('mark.writable'), i.role === 'primary' || i.role === 'coPrimary' ? 'blue' : 'orange');
   const c = s.condition;
   if (c?.managedBy) add('⚙', t('mark.managedBy', { manager: c.managedBy }), 'gray');
   if (c?.isCascade) add('⇊', t('mark.cascade'));
@@ -39,7 +40,7 @@ export function marksOf(i: InstanceView, t: Translate, say: Say = (text) => text
   if (s.semiSync.replicaActive) add('◎', t('mark.semiSyncReplica'));
   if (i.errantGtidSet) add('⚠ GTID', t('mark.errant', { set: i.errantGtidSet }), 'red');
   if (i.isDemoted) add('⤓', t('mark.demoted'), 'orange');
-  if (i.downtime) add('☾', t('mark.downtime', { until: new Date(i.downtime.endsAt).toLocaleString(), owner: i.downtime.owner, reason: i.downtime.reason }), 'gray');
+  if (i.downtime) add('☾', t('mark.downtime', { until: clockText(i.downtime.endsAt), owner: i.downtime.owner, reason: i.downtime.reason }), 'gray');
   if (i.maintenance) add('⚒', t('mark.maintenance', { owner: i.maintenance.owner, reason: i.maintenance.reason }), 'gray');
   if (i.promotionRule !== 'neutral') add(i.promotionRule.startsWith('m') && i.promotionRule !== 'must' ? '⊘' : i.promotionRule === 'preferNot' ? '▽' : '△', t('mark.rule', { rule: t(`rule.${i.promotionRule}`) }));
   if (s.replication?.hasFilters) add('⊂', t('mark.filters'), 'orange');

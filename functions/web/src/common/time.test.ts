@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { ago, duration, timeSpan } from './time';
+import { ago, clockText, duration, timeSpan } from './time';
+
+it('shows the year only if it is not the current one', () => {
+  const year = new Date().getFullYear();
+  expect(clockText(`${year}-06-15T12:00:00Z`)).not.toContain(`${year}`);
+  expect(clockText(`${year + 1}-06-15T12:00:00Z`)).toContain(`${year + 1}`);
+});
 
 describe('duration', () => {
   it.each([

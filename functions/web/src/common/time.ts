@@ -1,5 +1,18 @@
 import type { MessageName } from '../i18n/en';
 
+const formats = new Map<string, Intl.DateTimeFormat>();
+
+/** A time with its zone, and with its year unless that is the current one. */
+export function clockText(at: string, language = globalThis.document?.documentElement.lang || 'en'): string {
+  const moment = new Date(at);
+  if (Number.isNaN(moment.getTime())) return '';
+  const year = moment.getFullYear() === new Date().getFullYear() ? undefined : 'numeric';
+  const key = `${language} ${year}`;
+  const format = formats.get(key) ?? new Intl.DateTimeFormat(language, { year, month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZoneName: 'short' });
+  formats.set(key, format);
+  return format.format(moment);
+}
+
 /** How long ago, as a message and its number. */
 export function ago(from: Date, now: Date): [MessageName, number] {
   const s = Math.max(0, Math.round((now.getTime() - from.getTime()) / 1000));

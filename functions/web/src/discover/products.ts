@@ -63,7 +63,7 @@ export const products: Product[] = [
 export const engines = {
   mysql: {
     port: 3306,
-    settings: { MySQLTopologyUser: 'ham4db', MySQLTopologyPassword: '${TOPOLOGY_PASSWORD}', MySQLReplicationUser: 'replication', MySQLReplicationPassword: '${REPLICATION_PASSWORD}' },
+    settings: { MySQLTopologyUser: 'ham4db', MySQLTopologyPassword: '${HAM4DB_TOPOLOGY_PASSWORD}', MySQLReplicationUser: 'replication', MySQLReplicationPassword: '${HAM4DB_REPLICATION_PASSWORD}' },
     anyOf: ['MySQLTopologyUser', 'MySQLTopologyCredentials', 'MySQLTopologyCredentialsConfigFile'],
   },
   postgresql: { port: 5432, settings: { PostgreSQLTopologyUser: 'ham4db', PostgreSQLTopologyPassword: '${PG_PASSWORD}' }, anyOf: ['PostgreSQLTopologyUser'] },

@@ -1,4 +1,5 @@
 import { createContext, use, useEffect, useMemo, useState, type ReactNode } from 'react';
+import { clockText } from '../common/time';
 import { en, type Messages, type MessageName } from './en';
 import { zhCN } from './zh-CN';
 import { fill, type Values } from './fill';
@@ -36,7 +37,6 @@ export function I18nProvider({ children }: { children: ReactNode }) {
   useEffect(() => {
     if (language === 'zh-CN') import('./service/zh-CN').then(setChinese, () => undefined);
   }, [language]);
-  const clock = useMemo(() => new Intl.DateTimeFormat(language, { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZoneName: 'short' }), [language]);
   const value = useMemo<I18n>(
     () => ({
       language,
@@ -46,9 +46,9 @@ export function I18nProvider({ children }: { children: ReactNode }) {
       },
       t: (name, values) => fill(catalogues[language][name], values),
       say: language === 'zh-CN' && chinese ? chinese.say : (text) => text,
-      clock: (at) => (Number.isNaN(Date.parse(at)) ? '' : clock.format(new Date(at))),
+      clock: (at) => clockText(at, language),
     }),
-    [language, chinese, clock],
+    [language, chinese],
   );
   return <Context value={value}>{children}</Context>;
 }

@@ -26,7 +26,7 @@ export const groups = {
   'recover.forceHelp': 'A forced failover fences the primary if it can, then replaces it. Transactions that only it has are lost.',
   'recover.title': 'Recover by hand',
   'kind.deadPrimary': 'failover',
-  'kind.plannedTakeover': 'planned takeover',
+  'kind.plannedTakeover': 'switchover',
   'kind.deadIntermediate': 'failover of an intermediate',
   'kind.deadGroupMember': 'failover of a group member',
   'kind.semiSyncReplicas': 'semi-sync replicas put right',

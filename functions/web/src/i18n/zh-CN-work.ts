@@ -47,7 +47,7 @@ export const workZhCN: Record<keyof typeof work, string> = {
   'action.switchOver': '与上级备库互换位置……',
   'why.findsItself': 'openGauss 的备库自己寻找上游。',
   'why.serverRuns': '它正在运行。',
-  'why.demoted': '它在一次恢复中失去了角色：请通过重新加入让它回来。',
+  'why.demoted': '此服务器已被降级。请将其重新加入或重建，或在其主机上启动它。',
   'why.notCascade': '它不是级联备库。',
   'search.kind.action': '操作',
   'search.takeOver': '计划内切换……',

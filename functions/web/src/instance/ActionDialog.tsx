@@ -11,7 +11,7 @@ import { useT } from '../i18n/I18n';
 import type { MessageName } from '../i18n/en';
 import { RunProgress } from '../plan/RunProgress';
 import { OperationDryRun } from './OperationDryRun';
-import { RejoinDryRun } from './RejoinDryRun';
+import { RejoinDryRun, useRejoinPlan } from './RejoinDryRun';
 
 const operations = { startReplica: 'start-replica', stopReplica: 'stop-replica', restartReplica: 'restart-replica', setReadOnly: 'set-read-only', setWriteable: 'set-writeable', startServer: 'start', stopServer: 'stop', restartServer: 'restart', build: 'build', switchOver: 'switchover' } as const;
 
@@ -66,7 +66,8 @@ export function ActionDialog({ action, instance, onClose }: { action: InstanceAc
   const field = (name: keyof Values) => ({ value: values[name], onChange: (e: { currentTarget: { value: string } }) => setValues({ ...values, [name]: e.currentTarget.value }) });
   const needsReason = action === 'downtime' || action === 'maintenance';
   const isRefused = useInstanceOperationPlan(instance.key, isOperation(action) && !uid ? operations[action] : null).data?.isExecutable === false;
-  const isReady = !isRefused && (!needsReason || values.reason.trim() !== '') && (action !== 'tag' || values.name.trim() !== '');
+  const rejoin = useRejoinPlan(instance, action === 'rejoin');
+  const isReady = !isRefused && (action !== 'rejoin' || rejoin.isSuccess) && (!needsReason || values.reason.trim() !== '') && (action !== 'tag' || values.name.trim() !== '');
   const name = t(`action.${action}` as MessageName).replace(/ ?…+$/, '');
   return (
     <Dialog onClose={onClose} size={isOperation(action) ? 'lg' : undefined} title={<bdi className="untrusted">{t('action.title', { action: name, instance: keyText(instance.key) })}</bdi>}>

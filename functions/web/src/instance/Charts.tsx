@@ -46,10 +46,10 @@ export function Charts({ instance }: { instance: InstanceView }) {
         {chart(t('field.probe'), 'ms', (s) => (s.unanswered ? null : s.probe))}
       </SimpleGrid>
       <Text size="xs" c="dimmed" mt={4}>
-        {samples.length > 0 && t('charts.since', { time: new Date(from).toLocaleTimeString() })}
+        {samples.length > 0 && t('charts.since', { time: new Date(from).toLocaleTimeString(undefined, { hourCycle: 'h23' }) })}
         {marks.length > 0 && ` ${t('charts.unanswered', { n: marks.length })}`}
       </Text>
-      {why && <Text size="xs" c="dimmed"><Name text={t(why, { prober: stored.data!.prober, process: stored.data!.process, time: new Date(stored.data!.points.at(-1)?.at ?? checkedAt).toLocaleTimeString() })} /></Text>}
+      {why && <Text size="xs" c="dimmed"><Name text={t(why, { prober: stored.data!.prober, process: stored.data!.process, time: new Date(stored.data!.points.at(-1)?.at ?? checkedAt).toLocaleTimeString(undefined, { hourCycle: 'h23' }) })} /></Text>}
       {stored.error && <Text size="xs" c="red">{t('charts.notRead')} <Name text={stored.error.message} /></Text>}
       <Text size="xs" c="dimmed">{t('charts.note')}</Text>
     </section>

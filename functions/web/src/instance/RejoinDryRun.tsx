@@ -9,11 +9,15 @@ import { Name } from '../common/Name';
 import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
 
+export function useRejoinPlan(instance: InstanceView, enabled: boolean) {
+  const path = paths.instance(instance.key, '/rejoin');
+  return useQuery({ queryKey: ['rejoin', path], queryFn: ({ signal }) => dryRun<RejoinView>(path, undefined, signal), enabled, retry: false });
+}
+
 /** What would be discarded if a former primary was set back, and why it has not rejoined by itself. */
 export function RejoinDryRun({ instance }: { instance: InstanceView }) {
   const t = useT();
-  const path = paths.instance(instance.key, '/rejoin');
-  const plan = useQuery({ queryKey: ['rejoin', path], queryFn: ({ signal }) => dryRun<RejoinView>(path, undefined, signal), retry: false });
+  const plan = useRejoinPlan(instance, true);
   return (
     <Loaded query={plan}>
       {(p) => (

@@ -1,7 +1,8 @@
 import { keyText } from '../api/key';
 import type { InstanceKey, InstanceView } from '../api/types';
+import { productNames } from '../common/engineNames';
 import { known } from '../common/known';
-import { duration, timeSpan } from '../common/time';
+import { clockText, duration, timeSpan } from '../common/time';
 import type { Translate } from '../i18n/I18n';
 import type { Say } from '../i18n/service/sentences';
 
@@ -23,10 +24,10 @@ export function groupsOf(i: InstanceView, t: Translate, say: Say): FactGroup[] {
     {
       title: t('instance.server'),
       facts: [
-        [t('field.address'), keyText(i.key)], [t('field.alias'), s.instanceAlias], [t('field.reportedHost'), s.reportedHost], [t('field.flavor'), `${s.flavor} ${s.versionComment}`],
-        [t('field.version'), s.version], [t('field.serverId'), `${s.serverId} (${s.serverNumber})`], [t('field.uptime'), duration(s.uptimeSeconds * 1000 + Math.max(0, Date.parse(i.freshness.seenAt) - Date.parse(s.seenAt)))],
+        [t('field.address'), keyText(i.key)], [t('field.alias'), s.instanceAlias], [t('field.reportedHost'), s.reportedHost], [t('field.flavor'), `${productNames[s.flavor] ?? s.flavor}${s.versionComment && ` (${s.versionComment})`}`],
+        [t('field.version'), s.version], [t('field.serverId'), s.serverId.startsWith('unknown/') ? `${s.serverNumber}` : `${s.serverId} (${s.serverNumber})`], [t('field.uptime'), duration(s.uptimeSeconds * 1000 + Math.max(0, Date.parse(i.freshness.seenAt) - Date.parse(s.seenAt)))],
         [t('field.readOnly'), s.isSuperReadOnly ? 'super_read_only' : yes(s.isReadOnly)], [t('field.binlog'), s.logBin ? `${s.binlogFormat} ${s.binlogRowImage} ${position(s.binlogPosition)}` : t('none')],
-        [t('field.logUpdates'), yes(s.logReplicaUpdates)], [t('field.seen'), new Date(i.freshness.seenAt).toLocaleString()], [t('field.probe'), duration(timeSpan(s.probeDuration))],
+        [t('field.logUpdates'), yes(s.logReplicaUpdates)], [t('field.seen'), clockText(i.freshness.seenAt)], [t('field.probe'), duration(timeSpan(s.probeDuration))],
         [t('field.lastError'), say(i.lastCheckError)], [t('field.problems'), i.problems.map((p) => known('problem', p, t)).join(', ')], [t('field.replicas'), (s.replicas as InstanceKey[]).map(keyText).join('\n')],
       ],
     },
@@ -51,7 +52,7 @@ export function groupsOf(i: InstanceView, t: Translate, say: Say): FactGroup[] {
       title: t('instance.decisions'),
       facts: [
         [t('field.promotion'), t(`rule.${i.promotionRule}`)],
-        [t('field.downtime'), i.downtime ? t('mark.downtime', { until: new Date(i.downtime.endsAt).toLocaleString(), owner: i.downtime.owner, reason: i.downtime.reason }) : ''],
+        [t('field.downtime'), i.downtime ? t('mark.downtime', { until: clockText(i.downtime.endsAt), owner: i.downtime.owner, reason: i.downtime.reason }) : ''],
         [t('field.maintenance'), i.maintenance ? t('mark.maintenance', { owner: i.maintenance.owner, reason: i.maintenance.reason }) : ''],
       ],
     },

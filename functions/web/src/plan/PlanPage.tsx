@@ -28,10 +28,12 @@ export function PlanPage({ id }: { id: string }) {
   const plan = usePlan(id, isTakeover ? { takeover, budgetMilliseconds: budget || undefined } : { failed });
   const members = detail.data?.members ?? [];
   const options = members.map((m) => ({ value: keyText(m.key), label: `${keyText(m.key)} (${t(`role.${m.role}`)})` }));
+  const needsRecovery = detail.data?.cluster.answers.some((a) => keyText(a.instance) === failed);
+  const recover = !isTakeover && detail.data && failed && <RecoverConfirm key={failed} detail={detail.data} failed={failed} onStarted={setStarted} />;
   return (
     <Stack gap="sm">
       <Group align="baseline">
-        <Title order={1} size="h2">{t(isTakeover ? 'plan.takeover' : started || detail.data?.cluster.answers.some((a) => keyText(a.instance) === failed) ? 'recover.title' : 'plan.title')}</Title>
+        <Title order={1} size="h2">{t(isTakeover ? 'plan.takeover' : started || needsRecovery ? 'recover.title' : 'plan.title')}</Title>
         <Link className="link" href={`/clusters/${encodeURIComponent(id)}`}><Name text={detail.data?.cluster.alias ?? id} /></Link>
       </Group>
       <Group align="end">
@@ -47,12 +49,13 @@ export function PlanPage({ id }: { id: string }) {
         <Loaded query={plan}>
           {(p) => (
             <RecoveryPlanView plan={p}>
-              {!isTakeover && detail.data && failed && <RecoverConfirm key={failed} detail={detail.data} failed={failed} onStarted={setStarted} />}
+              {needsRecovery && recover}
               {isTakeover && detail.data && p.candidate && <TakeoverConfirm cluster={detail.data.cluster} plan={p} onStarted={setStarted} />}
             </RecoveryPlanView>
           )}
         </Loaded>
       )}
+      {!started && !needsRecovery && plan.isSuccess && recover}
     </Stack>
   );
 }

@@ -21,7 +21,9 @@ export function RecoverConfirm({ detail: { cluster, members }, failed, onStarted
   const isPrimary = members.some((m) => keyText(m.key) === failed && sameKey(m.key, cluster.primary));
   const recover = { path: paths.cluster(cluster.clusterId, '/recover'), body: { instance: failed } };
   const force = { path: paths.cluster(cluster.clusterId, '/force-failover'), body: {} };
-  const refusal = useRefusal(recover.path, recover.body, mayNot === null && failed !== '');
+  const isHealthy = !cluster.findings.some((f) => keyText(f.instance) === failed && f.code !== 'noProblem');
+  const refused = useRefusal(recover.path, recover.body, mayNot === null && !isHealthy);
+  const refusal = isHealthy ? t('recover.notNeeded') : refused;
   const forceRefusal = useRefusal(force.path, force.body, mayNot === null && isPrimary);
   const isMeant = typed === cluster.alias;
   return (

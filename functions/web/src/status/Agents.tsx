@@ -26,6 +26,7 @@ export function Agents() {
                   <Table.Td>
                     <span className="mono"><Name text={a.id} /></span>
                     {a.nodeName && <Text size="xs" c="dimmed"><Name text={[a.nodeName, a.clusterName].filter(Boolean).join(' · ')} /></Text>}
+                    {a.state === 'lost' && <Text size="xs">{t('agents.check')}</Text>}
                     {a.warnings.map((w) => <Text key={w} size="xs" c="orange"><Name text={w} /></Text>)}
                   </Table.Td>
                   <Table.Td className="mono">{a.instance ? (a.clusterId ? <Link className="link" href={`/clusters/${encodeURIComponent(a.clusterId)}?instance=${encodeURIComponent(keyText(a.instance))}`}><Name text={keyText(a.instance)} /></Link> : <Name text={keyText(a.instance)} />) : '–'}</Table.Td>

@@ -66,7 +66,7 @@ internal sealed class RecoverEndpoints(
         }
         return await StartAsync(
             cluster,
-            view => Task.FromResult(RecoveryPreview.Fails(view, failed)),
+            PreviewAsync,
             recoveries.RecoverAsync(failed, candidate, context.Caller(), cancellationToken),
             context,
             cancellationToken
@@ -86,7 +86,7 @@ internal sealed class RecoverEndpoints(
         var budget = SwitchoverBudget.Parse($"{body.BudgetMilliseconds}");
         return await StartAsync(
             cluster,
-            view => preflight.PlanAsync(view.Topology, to, body.Auto, budget, cancellationToken),
+            (view, _) => preflight.PlanAsync(view.Topology, to, body.Auto, budget, cancellationToken),
             recoveries.TakeOverAsync(cluster, to, body.Auto, budget, context.Caller(), cancellationToken),
             context,
             cancellationToken
@@ -105,23 +105,19 @@ internal sealed class RecoverEndpoints(
         var candidate = await KeyAsync(body.Candidate, context, cancellationToken);
         return await StartAsync(
             cluster,
-            view =>
-                Task.FromResult(
-                    RecoveryPreview.Fails(
-                        view,
-                        view.Primary?.Key
-                            ?? throw OperationException.Refused($"Cluster {cluster.Name} has no known primary.")
-                    )
-                ),
+            PreviewAsync,
             recoveries.ForceAsync(cluster, candidate, context.Caller(), cancellationToken),
             context,
             cancellationToken
         );
     }
 
+    private static Task<RecoveryPlan> PreviewAsync(ClusterView view, AcceptedOperation wanted) =>
+        Task.FromResult(RecoveryPreview.Of(view, wanted.Recovery!));
+
     private async Task<IResult> StartAsync(
         ClusterRecord cluster,
-        Func<ClusterView, Task<RecoveryPlan>> plan,
+        Func<ClusterView, AcceptedOperation, Task<RecoveryPlan>> plan,
         Task<AcceptedOperation> wanted,
         HttpContext context,
         CancellationToken cancellationToken
@@ -131,7 +127,7 @@ internal sealed class RecoverEndpoints(
         if (DryRun.IsAsked(context.Request))
         {
             var view = await reader.ReadAsync(cluster, cancellationToken);
-            return TypedResults.Json(await plan(view), V2Json.Options);
+            return TypedResults.Json(await plan(view, accepted), V2Json.Options);
         }
         var started = await recoveries.StartAsync(
             accepted,

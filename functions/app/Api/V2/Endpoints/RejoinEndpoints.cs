@@ -46,7 +46,7 @@ internal sealed class RejoinEndpoints(
         if (setBack is null && !demoted.AwaitsDecision)
         {
             throw OperationException.Refused(
-                $"{key} rejoins by itself when it has no transactions of its own; GET /api/v2/instances/{key}/errant shows them, and the ways out."
+                $"{key} rejoins automatically unless it has errant transactions. List them with 'ham4db errant {key}', and repair the server with 'ham4db rebuild {key}'."
             );
         }
         await agents.RefreshAsync(cancellationToken);
