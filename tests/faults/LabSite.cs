@@ -34,7 +34,8 @@ internal sealed class LabSite(LabNetwork network) : IAsyncDisposable
         _managers = await ManagerGroup.CreateAsync(round, network, _fleets);
         await _managers.StartAsync();
         await _fleets[0].StartAgentsAsync([.. _managers.All.Select(manager => manager.Address)]);
-        return await Waits.ForAsync(IsFoundAsync, FoundWithin);
+        var isFound = await Waits.ForAsync(IsFoundAsync, FoundWithin);
+        return isFound && await Waits.ForAsync(() => !round.ExpectsSelfFencing || HasAllWitnesses(round), FoundWithin);
     }
 
     public async ValueTask DisposeAsync()
@@ -48,6 +49,14 @@ internal sealed class LabSite(LabNetwork network) : IAsyncDisposable
             await fleet.DisposeAsync();
         }
         network.Dispose();
+    }
+
+    private bool HasAllWitnesses(Round round)
+    {
+        var file = Path.Combine(_fleets[0].Servers[0].DataFolder, "..", "agent", "lease.json");
+        using var lease = File.Exists(file) ? JsonDocument.Parse(File.ReadAllText(file)) : null;
+        return lease?.RootElement.GetProperty("Witnesses").GetArrayLength()
+            == round.SourceOf.Count(source => source == 0);
     }
 
     private async Task<bool> IsFoundAsync()

@@ -571,13 +571,16 @@ end:
 #undef SETTING
 #define SETTING(name, preset) c_code { name = getenv(#name) ? atoi(getenv(#name)) : preset; };
 
+#include "lease.pml"
+
 init {
     atomic {
 #include "switches.pml"
         faultsLeft = faults;
         recoveriesLeft = recoveries;
-        run Manager(0);
-        run Manager(1);
-        run Environment()
+        if
+        :: agents -> run Lease()
+        :: else -> run Manager(0); run Manager(1); run Environment()
+        fi
     }
 }

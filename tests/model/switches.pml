@@ -37,6 +37,20 @@ SAFEGUARD(doubt_does_not_fence)      /* It is not fenced for that reason either.
 SAFEGUARD(rejoin_checks_source)      /* A demotion alone does not move the replicas of the demoted server. */
 SAFEGUARD(rejoin_takes_lock)         /* A rejoin leaves alone a server that another manager has locked. */
 
+/* Self-fencing (lease.pml) */
+SAFEGUARD(self_fencing)              /* The agent suspends a primary whose write lease has expired. */
+SAFEGUARD(lease_needs_half)          /* Half of the replicas must renew the lease; off, one is enough. */
+SAFEGUARD(lease_all_managers)        /* Or all managers must; off, one is enough. */
+SAFEGUARD(lease_asks_replicas)       /* The replicas are asked; off, a stale connection counts. */
+SAFEGUARD(lease_withheld)            /* A manager that runs a failover does not renew the lease. */
+SAFEGUARD(lease_from_request)        /* An answer counts from its request, not from its arrival. */
+SAFEGUARD(lease_waited_out)          /* The promotion waits a whole term after the receivers have stopped. */
+SAFEGUARD(lease_by_replicas)         /* Replicas can renew the lease without a manager. */
+SETTING(agents, 0)                   /* Checks the write lease instead of the rest of the protocol. */
+SETTING(lease_replicas, 3)           /* From 1 to 4. */
+SETTING(shared_store, 0)             /* Manager 1 has the shared store, and manager 0 has lost it. */
+SETTING(reach_resume, 0)             /* Goal: a suspended primary resumes. */
+
 /* The cluster */
 SETTING(policy_require, 0)           /* The data loss policy is `require`. */
 SETTING(synchronous, 0)              /* A commit waits for one replica, without a timeout. */

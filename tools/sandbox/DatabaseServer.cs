@@ -10,7 +10,6 @@ public sealed class DatabaseServer : IDatabaseServer
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
     private readonly ServerInstallation _installation;
     private readonly Func<int, string> _configuration;
-    private readonly NetworkHost? _networkHost;
     private readonly string _folder;
     private Process? _process;
 
@@ -26,7 +25,7 @@ public sealed class DatabaseServer : IDatabaseServer
     {
         _installation = installation;
         _configuration = configuration;
-        _networkHost = networkHost;
+        NetworkHost = networkHost;
         _folder = folder;
         ServerNumber = index + 1;
         Host = host;
@@ -40,6 +39,9 @@ public sealed class DatabaseServer : IDatabaseServer
 
     /// <summary>Its process, also when that has ended.</summary>
     public int Pid { get; private set; }
+
+    /// <summary>The host that it runs on; null for this machine's own network.</summary>
+    public NetworkHost? NetworkHost { get; }
 
     /// <summary>Its server_id: 1 for the primary, then in the order of the layout.</summary>
     public int ServerNumber { get; }
@@ -269,7 +271,7 @@ public sealed class DatabaseServer : IDatabaseServer
             }
             catch (TopologyException e)
                 when (attempt < Attempts
-                    && _networkHost is null
+                    && NetworkHost is null
                     && e.Message.Contains("Bind on TCP/IP port", StringComparison.Ordinal)
                 )
             {
@@ -291,7 +293,7 @@ public sealed class DatabaseServer : IDatabaseServer
         _process?.Dispose();
         _process = await ServerLauncher.StartAsync(
             [
-                .. _networkHost?.Enter ?? [],
+                .. NetworkHost?.Enter ?? [],
                 .. _installation.Command,
                 $"--defaults-file={Path.Combine(_folder, "my.cnf")}",
                 .. readOnly ? [] : writable,

@@ -60,7 +60,7 @@ public sealed class MySqlAgent : IAsyncDisposable
     public async Task RestartAsync()
     {
         Kill();
-        _process = await AgentExecutable.StartWithUsAsync(PathOf("agent.json"), LogPath);
+        _process = await AgentExecutable.StartWithUsAsync(PathOf("agent.json"), LogPath, _server.NetworkHost);
     }
 
     public async ValueTask DisposeAsync()
@@ -75,8 +75,8 @@ public sealed class MySqlAgent : IAsyncDisposable
     private static async Task CreateAccountAsync(DatabaseServer server)
     {
         var privileges = server.Flavor.IsMariaDb
-            ? "RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR, READ_ONLY ADMIN, REPLICATION SLAVE ADMIN"
-            : "RELOAD, BACKUP_ADMIN, SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN";
+            ? "RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR, REPLICA MONITOR, READ_ONLY ADMIN, REPLICATION SLAVE ADMIN"
+            : "RELOAD, REPLICATION CLIENT, BACKUP_ADMIN, SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN";
         var create =
             $"SET sql_log_bin = 0; CREATE USER {User} IDENTIFIED BY '{Password}'; GRANT {privileges} ON *.* TO {User}";
         await server.ExecuteAsync(
@@ -119,7 +119,11 @@ public sealed class MySqlAgent : IAsyncDisposable
             ["ListenAddress"] = _server.Host,
             ["Port"] = AgentPort,
             ["StateFolder"] = PathOf("agent"),
-            ["Access"] = new JsonObject { ["Token"] = NodeAgent.Token },
+            ["Access"] = new JsonObject
+            {
+                ["Token"] = NodeAgent.Token,
+                ["AllowPlaintext"] = _server.NetworkHost is not null,
+            },
             ["Server"] = new JsonObject
             {
                 ["Addresses"] = string.Join(',', managers.Select(manager => manager.AbsoluteUri)),

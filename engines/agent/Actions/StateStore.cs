@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Ham4Db.OpenGaussAgent.Fencing;
 
 namespace Ham4Db.OpenGaussAgent.Actions;
 
@@ -11,12 +12,14 @@ internal sealed class StateStore
     private const int MostOperations = 500;
     private readonly string _operations;
     private readonly string _state;
+    private readonly string _lease;
 
     public StateStore(string folder)
     {
         const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
         _operations = Path.Combine(folder, "operations");
         _state = Path.Combine(folder, "state.json");
+        _lease = Path.Combine(folder, "lease.json");
         if (!Directory.Exists(folder))
         {
             Directory.CreateDirectory(folder, Own);
@@ -25,25 +28,11 @@ internal sealed class StateStore
     }
 
     /// <exception cref="InvalidDataException">The file cannot be read: an agent that forgot its epoch must not begin at 0.</exception>
-    public StoredState LoadState()
-    {
-        if (!File.Exists(_state))
-        {
-            return new(0, null, null);
-        }
-        try
-        {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(_state), StoredJson.Default.StoredState)
-                ?? throw new InvalidDataException($"{_state} is empty.");
-        }
-        catch (JsonException e)
-        {
-            throw new InvalidDataException(
-                $"{_state} cannot be read: {e.Message} Remove it only when no manager acts on this instance.",
-                e
-            );
-        }
-    }
+    public StoredState LoadState() => Load(_state, new(0, null, null), StoredJson.Default.StoredState);
+
+    public StoredLease LoadLease() => Load(_lease, new([]), StoredJson.Default.StoredLease);
+
+    public void SaveLease(StoredLease lease) => Write(_lease, lease, StoredJson.Default.StoredLease);
 
     public void SaveState(StoredState state) => Write(_state, state, StoredJson.Default.StoredState);
 
@@ -106,6 +95,26 @@ internal sealed class StateStore
             _operations,
             Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)))[..32] + ".json"
         );
+
+    private static T Load<T>(string path, T initial, JsonTypeInfo<T> type)
+    {
+        if (!File.Exists(path))
+        {
+            return initial;
+        }
+        try
+        {
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), type)
+                ?? throw new InvalidDataException($"{path} is empty.");
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException(
+                $"{path} cannot be read: {e.Message} Remove it only when no manager acts on this instance.",
+                e
+            );
+        }
+    }
 
     private static void Write<T>(string path, T value, JsonTypeInfo<T> type)
     {

@@ -1,7 +1,9 @@
 using System.Text.Json.Serialization;
+using Ham4Db.OpenGaussAgent.Fencing;
 
 namespace Ham4Db.OpenGaussAgent.Actions;
 
+[JsonSerializable(typeof(StoredLease))]
 [JsonSerializable(typeof(StoredOperation))]
 [JsonSerializable(typeof(StoredState))]
 internal sealed partial class StoredJson : JsonSerializerContext;

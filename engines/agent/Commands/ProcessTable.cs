@@ -9,6 +9,8 @@ internal static partial class ProcessTable
     private const int SignalInterrupt = 2;
     private const int SignalKill = 9;
     private const int SignalTerminate = 15;
+    private const int SignalContinue = 18;
+    private const int SignalStop = 19;
 
     /// <summary>The state letter, and when it started in ticks since the host did: with the id, a name that is never used twice.</summary>
     public static (char State, long StartTicks)? Find(int pid)
@@ -36,11 +38,27 @@ internal static partial class ProcessTable
         {
             return;
         }
-        foreach (var member in Descendants(pid))
+
+        // The kernel resumes suspended children whose parent dies if that orphans their group, so they are killed first.
+        var family = Descendants(pid);
+        if (found.State == 'T')
+        {
+            family.Reverse();
+        }
+        foreach (var member in family)
         {
             _ = SendSignal(member, SignalKill);
         }
     }
+
+    /// <summary>Whether this account may send signals to a process.</summary>
+    public static bool MaySignal(int pid) => pid > 0 && SendSignal(pid, 0) == 0;
+
+    /// <summary>Sends SIGSTOP to a process and its descendants.</summary>
+    public static void Suspend(int pid) => SignalFamily(pid, SignalStop);
+
+    /// <summary>Sends SIGCONT to a process and its descendants.</summary>
+    public static void Resume(int pid) => SignalFamily(pid, SignalContinue);
 
     /// <summary>Sends SIGINT.</summary>
     /// <returns>Whether the signal was sent.</returns>
@@ -88,6 +106,14 @@ internal static partial class ProcessTable
             {
                 _ = SendSignal(int.Parse(pid, CultureInfo.InvariantCulture), SignalKill);
             }
+        }
+    }
+
+    private static void SignalFamily(int pid, int signal)
+    {
+        foreach (var member in pid > 0 ? Descendants(pid) : [])
+        {
+            _ = SendSignal(member, signal);
         }
     }
 

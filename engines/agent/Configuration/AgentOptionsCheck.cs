@@ -68,9 +68,9 @@ internal static class AgentOptionsCheck
         {
             errors.Add($"Database:WorkFolder is '{work}'; it must be a full path outside the data folder.");
         }
-        if (options.Fencing.Enabled || options.Original.Port != 0)
+        if (options.Original.Port != 0)
         {
-            errors.Add("Fencing:Enabled and Original:Port are not supported for MySQL and MariaDB.");
+            errors.Add("Original:Port is not supported for MySQL and MariaDB.");
         }
     }
 
@@ -167,13 +167,7 @@ internal static class AgentOptionsCheck
         {
             return;
         }
-        if (fencing.ServerPromotesAfter <= TimeSpan.Zero)
-        {
-            errors.Add(
-                "Fencing:ServerPromotesAfterSeconds is needed with Fencing:Enabled: how long the manager waits before it promotes a standby without having reached the old primary."
-            );
-        }
-        else if (fencing.Longest >= fencing.ServerPromotesAfter)
+        if (fencing.Longest >= fencing.ServerPromotesAfter)
         {
             errors.Add(
                 $"Fencing:AfterSeconds + 2 x Fencing:IntervalSeconds + Fencing:StopTimeoutSeconds is {fencing.Longest.TotalSeconds:0.##} s; it must be shorter than "

@@ -57,6 +57,9 @@ internal static class AgentOptionsReader
         };
         options = options with
         {
+            // MySQL and MariaDB are fenced only by the lease.
+            Fencing =
+                options.Database.Engine == Engine.Mysql ? options.Fencing with { Enabled = false } : options.Fencing,
             AdvertisedAddress = reader.Text(
                 "AdvertisedAddress",
                 AdvertisedAddress.Choose(listen, options.Server.Addresses)
@@ -177,18 +180,17 @@ internal static class AgentOptionsReader
     private static FencingOptions ReadFencing(SettingReader reader)
     {
         var preset = new FencingOptions();
+        var isEnabled = reader.Flag("Fencing:Enabled", preset.UsesLease);
+        var promotesAfter = reader.Seconds("Fencing:ServerPromotesAfterSeconds", preset.ServerPromotesAfter, 0, 86400);
         return new()
         {
-            Enabled = reader.Flag("Fencing:Enabled", preset.Enabled),
+            UsesLease = isEnabled,
+            Lease = reader.Seconds("Fencing:LeaseSeconds", preset.Lease, 2, 600),
+            Enabled = isEnabled && reader.Text("Fencing:Enabled").Length > 0 && promotesAfter > TimeSpan.Zero,
             After = reader.Seconds("Fencing:AfterSeconds", preset.After, 0.1, 3600),
             Interval = reader.Seconds("Fencing:IntervalSeconds", preset.Interval, 0.05, 60),
             StopTimeout = reader.Seconds("Fencing:StopTimeoutSeconds", preset.StopTimeout, 0.5, 600),
-            ServerPromotesAfter = reader.Seconds(
-                "Fencing:ServerPromotesAfterSeconds",
-                preset.ServerPromotesAfter,
-                0,
-                86400
-            ),
+            ServerPromotesAfter = promotesAfter,
         };
     }
 

@@ -1,12 +1,18 @@
 namespace Ham4Db.OpenGaussAgent.Configuration;
 
-/// <summary>
-/// Self-fencing: a primary whose agent has lost every manager and sees no synchronous standby stops accepting writes.
-/// It prevents two primaries if <c>After + 2 Interval + StopTimeout</c> is shorter than the time that the manager waits
-/// before it promotes a standby without having reached the old primary.
-/// </summary>
+/// <summary>The settings of self-fencing.</summary>
 internal sealed record FencingOptions
 {
+    /// <summary>A primary needs a write lease if its managers offer one.</summary>
+    public bool UsesLease { get; init; } = true;
+
+    /// <summary>How long one renewal lasts.</summary>
+    public TimeSpan Lease { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The time between renewals.</summary>
+    public TimeSpan Renewal => Lease / 5;
+
+    /// <summary>If its managers offer no lease, a primary stops after it has lost them and its synchronous standbys.</summary>
     public bool Enabled { get; init; }
 
     /// <summary>How long both must be lost.</summary>

@@ -6,12 +6,13 @@ using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.OpenGaussAgent.Fencing;
 
-/// <summary>Stops a primary that must not write: one that has lost everybody, and one that is fenced and was started by somebody else.</summary>
+/// <summary>Stops a primary that must not write: a fenced one that somebody has started, and one that has lost everybody if its managers offer no write lease.</summary>
 internal sealed class FenceGuard(
     AgentOptions options,
     IDatabase database,
     OperationDesk desk,
     Contacts contacts,
+    WriteLease lease,
     TimeProvider time,
     ILogger<FenceGuard> logger
 ) : BackgroundService
@@ -40,7 +41,8 @@ internal sealed class FenceGuard(
     internal async Task LookAsync(CancellationToken cancellationToken)
     {
         var fenced = desk.State.FenceReason is not null;
-        if ((!options.Fencing.Enabled && !fenced) || !Postmaster.Read(options.Database.DataFolder).Process.Alive)
+        var watchesContacts = options.Fencing.Enabled && !lease.State.IsOffered;
+        if ((!watchesContacts && !fenced) || !Postmaster.Read(options.Database.DataFolder).Process.Alive)
         {
             return;
         }

@@ -54,9 +54,14 @@ internal static class AgentHost
             .AddSingleton<RebuildJournal>()
             .AddSingleton<RebuildActions>()
             .AddSingleton<Contacts>()
+            .AddSingleton(services => services.GetRequiredService<StateStore>().LoadLease())
+            .AddSingleton<WriteLease>()
+            .AddSingleton<WitnessPoll>()
+            .AddSingleton<SourceReport>()
             .AddSingleton<AccessGate>()
             .AddSingleton<HttpAnswers>()
             .AddHostedService<FenceGuard>()
+            .AddHostedService<LeaseGuard>()
             .AddHostedService<Heartbeat>()
             .AddHostedService<LoginCheck>();
         AddEngine(builder.Services, options.Database);

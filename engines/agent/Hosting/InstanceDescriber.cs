@@ -1,5 +1,6 @@
 using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.OpenGaussAgent.Rebuilding;
@@ -12,6 +13,7 @@ internal sealed class InstanceDescriber(
     IDatabase database,
     IDataReplacement data,
     OperationDesk desk,
+    WriteLease lease,
     TimeProvider time
 )
 {
@@ -43,7 +45,11 @@ internal sealed class InstanceDescriber(
         instance.FenceReason = state.FenceReason ?? instance.FenceReason;
         instance.HalfBuilt = state.HalfBuiltBy is not null;
         instance.RunningOperation = desk.RunningId;
-        instance.SelfFencingMs = options.Fencing.Enabled ? (uint)options.Fencing.Longest.TotalMilliseconds : 0;
+        instance.SelfFencingMs = (uint)FencingDecision.Bound(options.Fencing, lease.State).TotalMilliseconds;
+        if (lease.State.IsSuspended)
+        {
+            instance.Notes.Add("The agent has suspended the server because its write lease expired.");
+        }
         (_last, _lastAt) = (instance, time.GetTimestamp());
         return instance;
     }

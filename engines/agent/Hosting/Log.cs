@@ -63,4 +63,27 @@ internal static partial class Log
 
     [LoggerMessage(31, LogLevel.Warning, "Registering with {Server} failed: {Message}")]
     public static partial void NotRegistered(ILogger logger, Uri server, string message);
+
+    [LoggerMessage(
+        40,
+        LogLevel.Critical,
+        "The primary is suspended: its managers did not renew its write lease, and only {Confirmations} of {Witnesses} replicas did."
+    )]
+    public static partial void Suspended(ILogger logger, int confirmations, int witnesses);
+
+    [LoggerMessage(
+        41,
+        LogLevel.Warning,
+        "The suspension has ended: the server holds its write lease again, or needs none."
+    )]
+    public static partial void Resumed(ILogger logger);
+
+    [LoggerMessage(42, LogLevel.Warning, "The suspended primary was replaced, and is being stopped.")]
+    public static partial void Retired(ILogger logger);
+
+    [LoggerMessage(43, LogLevel.Error, "A step of self-fencing failed: {Message}")]
+    public static partial void LeaseStepFailed(ILogger logger, string message);
+
+    [LoggerMessage(44, LogLevel.Warning, "This replica cannot renew its primary's write lease: {Message}")]
+    public static partial void NoWitness(ILogger logger, string message);
 }

@@ -8,7 +8,13 @@ using Ham4Db.OpenGaussAgent.Protocol;
 namespace Ham4Db.OpenGaussAgent.Http;
 
 /// <summary>The port for HTTP: looks only, and never oftener than once in a while, whoever asks.</summary>
-internal sealed class HttpAnswers(AgentOptions options, InstanceDescriber describer, Contacts contacts)
+internal sealed class HttpAnswers(
+    AgentOptions options,
+    InstanceDescriber describer,
+    Contacts contacts,
+    WriteLease lease,
+    SourceReport source
+)
 {
     private static readonly TimeSpan Age = TimeSpan.FromSeconds(5);
 
@@ -17,6 +23,7 @@ internal sealed class HttpAnswers(AgentOptions options, InstanceDescriber descri
         var (status, type, text) = context.Request.Path.Value switch
         {
             "/health" => Health(await describer.DescribeAsync(Age, context.RequestAborted)),
+            SourceReport.Route => (200, "application/json", await source.ReadAsync(context.RequestAborted)),
             "/metrics" => (
                 200,
                 "text/plain; version=0.0.4; charset=utf-8",
@@ -76,6 +83,14 @@ internal sealed class HttpAnswers(AgentOptions options, InstanceDescriber descri
             "Seconds since the last contact with a manager.",
             contacts.SinceServer.TotalSeconds
         );
+        Gauge(
+            text,
+            "suspended",
+            "1 if the write lease expired and the server is suspended.",
+            lease.State.IsSuspended ? 1 : 0
+        );
+        Gauge(text, "lease_witnesses", "Replicas that can renew the write lease.", lease.State.Witnesses.Count);
+        Gauge(text, "lease_confirmations", "Replicas that are renewing the write lease.", lease.Confirmations);
         if (instance.Disks.Count > 0)
         {
             Gauge(

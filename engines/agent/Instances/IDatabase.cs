@@ -35,4 +35,24 @@ internal interface IDatabase
     /// <summary>Ends it without waiting for its clients.</summary>
     /// <exception cref="ActionFailedException">It still runs.</exception>
     Task StopHardAsync(CancellationToken cancellationToken);
+
+    /// <summary>The source that the server follows.</summary>
+    /// <exception cref="ActionFailedException">The server did not say.</exception>
+    async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken) =>
+        await DescribeAsync(members: false, cancellationToken)
+            is { Answers: true, Receiver.Channel: { RemoteAddress.Length: > 0 } channel }
+            ? FollowedSource.At($"{channel.RemoteAddress}:{channel.RemotePort}", isConnected: true)
+            : FollowedSource.None;
+
+    /// <summary>Whether a server process is known to refuse writes after its start.</summary>
+    bool StartsReadOnly(int pid) => false;
+
+    /// <summary>Keeps a suspended primary from restarting as a primary while the agent is down, if the engine can.</summary>
+    void BlockRestart() { }
+
+    /// <summary>Undoes <see cref="BlockRestart"/>.</summary>
+    Task UnblockRestartAsync(IActionProgress progress, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Kills a suspended primary that was replaced, and leaves it ready for its rejoin.</summary>
+    Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken) => StopHardAsync(cancellationToken);
 }

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
 using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 
 namespace Ham4Db.OpenGaussAgent.MySql;
@@ -60,6 +61,61 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
 
     // The service manager would restart a server that was killed.
     public Task StopHardAsync(CancellationToken cancellationToken) => server.StopAsync(cancellationToken);
+
+    public async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken)
+    {
+        const int Host = 1;
+        const int Port = 3;
+        const int Receiver = 10;
+        var channels = await ReadChannelsAsync(cancellationToken);
+        var running = channels.Where(row => row[Receiver] != "No").ToList();
+        return running.Count == 0
+            ? FollowedSource.None
+            : FollowedSource.At(
+                string.Join(' ', running.Select(row => $"{row[Host]}:{row[Port]}")),
+                running.TrueForAll(row => row[Receiver] == "Yes")
+            );
+    }
+
+    public bool StartsReadOnly(int pid) =>
+        StartOptions.AreReadOnly(pid, options.Database.DataFolder, options.Database.MySql.IsMariaDb);
+
+    public async Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken)
+    {
+        var pid = Postmaster.Read(options.Database).Process.Pid;
+        var mayRestart = StartsReadOnly(pid);
+        await server.KillAsync(pid, cancellationToken);
+        if (mayRestart)
+        {
+            await server.StartAsync(cancellationToken);
+        }
+        else
+        {
+            progress.Warn(
+                "The server stays down because it may start writable. Set read_only=ON in my.cnf and start it."
+            );
+        }
+    }
+
+    private async Task<IEnumerable<string[]>> ReadChannelsAsync(CancellationToken cancellationToken)
+    {
+        if (options.Database.MySql.IsMariaDb)
+        {
+            // This form has two more columns at the beginning.
+            var rows = await server.QueryAsync("SHOW ALL SLAVES STATUS", cancellationToken);
+            return rows.Select(row => row[2..]);
+        }
+
+        try
+        {
+            return await server.QueryAsync("SHOW REPLICA STATUS", cancellationToken);
+        }
+        catch (ActionFailedException e)
+            when (e.InnerException is MySqlException { ErrorCode: MySqlErrorCode.ParseError })
+        {
+            return await server.QueryAsync("SHOW SLAVE STATUS", cancellationToken);
+        }
+    }
 
     private async Task FillAsync(Instance instance, CancellationToken cancellationToken)
     {

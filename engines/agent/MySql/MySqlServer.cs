@@ -42,6 +42,18 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
         await WaitAsync("is still running", () => Task.FromResult(!IsRunning), cancellationToken);
     }
 
+    /// <summary>Kills the server, and keeps its service manager from restarting it.</summary>
+    public async Task KillAsync(int pid, CancellationToken cancellationToken)
+    {
+        ProcessTable.Kill(pid, ProcessTable.Find(pid)?.StartTicks ?? 0);
+        await WaitAsync(
+            "is still running",
+            () => Task.FromResult(DataLock.FindHolder(options.DataFolder).Pid != pid),
+            cancellationToken
+        );
+        await StopAsync(cancellationToken);
+    }
+
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
         if (options.MySql.RestartCommand.Count == 0)

@@ -18,6 +18,8 @@ internal sealed class PostgreSqlDatabase(
     TimeProvider time
 ) : IDatabase
 {
+    private const string SelfFencingOrder = "self-fencing";
+
     private readonly PostgreSqlRejoin _rejoin = new(options, programs, time);
     private readonly PostgreSqlServer _server = new(options, programs);
     private readonly PostgreSqlDemotion _demotion = new(options.Database, new(options, programs), session, time);
@@ -183,6 +185,37 @@ internal sealed class PostgreSqlDatabase(
         await _log.ReadAsync(timeline, from, cancellationToken);
 
     public Task StopHardAsync(CancellationToken cancellationToken) => _server.StopHardAsync(cancellationToken);
+
+    // A manager stops a receiver by turning its host into a path.
+    public async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken)
+    {
+        var instance = await DescribeAsync(members: false, cancellationToken);
+        var address = ConnInfoParser
+            .Parse(instance.SourceConninfo)
+            .Where(setting => setting.Key is "host" or "hostaddr" or "port")
+            .OrderBy(setting => setting.Key, StringComparer.Ordinal)
+            .Select(setting => setting.Value);
+        var text = string.Join(' ', address);
+        return instance is { Answers: true, Role: Role.Standby } && !text.StartsWith('/')
+            ? FollowedSource.At(text, instance.Receiver?.State == StreamState.StreamStreaming)
+            : FollowedSource.None;
+    }
+
+    public bool StartsReadOnly(int pid) => File.Exists(StandbyFence.PathIn(programs.DataFolder));
+
+    public void BlockRestart()
+    {
+        if (StandbyFence.Read(programs.DataFolder) is null)
+        {
+            _demotion.Hold(SelfFencingOrder);
+        }
+    }
+
+    public Task UnblockRestartAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+        _demotion.ResumeAsync(new ActRequest { Order = SelfFencingOrder }, progress, cancellationToken);
+
+    public Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+        _demotion.FenceAsync(SelfFencingOrder, cancellationToken);
 
     private async Task StartAsync(Role role, IActionProgress progress, CancellationToken cancellationToken)
     {

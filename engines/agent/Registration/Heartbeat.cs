@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.Json;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Fencing;
 using Ham4Db.OpenGaussAgent.Hosting;
@@ -13,6 +14,7 @@ internal sealed class Heartbeat(
     AgentOptions options,
     AgentPorts ports,
     Contacts contacts,
+    WriteLease lease,
     TimeProvider time,
     ILogger<Heartbeat> logger
 ) : BackgroundService
@@ -53,6 +55,13 @@ internal sealed class Heartbeat(
                 Log.NotRegistered(logger, server, e.Message);
                 reached = false;
             }
+
+            var renews = lease.Peers.Count > 0 && options.Fencing.Renewal < options.Server.Interval;
+            var period = renews ? options.Fencing.Renewal : options.Server.Interval;
+            if (timer.Period != period)
+            {
+                timer.Period = period;
+            }
         } while (await timer.WaitForNextTickAsync(cancellationToken));
     }
 
@@ -61,14 +70,7 @@ internal sealed class Heartbeat(
     {
         var root = server.AbsoluteUri.TrimEnd('/');
         var refused = options.Server.Heartbeat
-            ? await TryAsync(() =>
-                client.PostAsJsonAsync(
-                    $"{root}/api/v2/agents",
-                    Body(),
-                    RegistrationJson.Default.RegistrationBody,
-                    cancellationToken
-                )
-            )
+            ? await TryAsync(() => PostAsync(client, server, root, cancellationToken))
             : null;
         if (!options.Server.OriginalHeartbeat)
         {
@@ -92,6 +94,38 @@ internal sealed class Heartbeat(
         }
     }
 
+    private async Task<HttpResponseMessage> PostAsync(
+        HttpClient client,
+        Uri server,
+        string root,
+        CancellationToken cancellationToken
+    )
+    {
+        var askedAt = time.GetTimestamp();
+        var response = await client.PostAsJsonAsync(
+            $"{root}/api/v2/agents",
+            Body(lease.State),
+            RegistrationJson.Default.RegistrationBody,
+            cancellationToken
+        );
+        if (!response.IsSuccessStatusCode || !options.Fencing.UsesLease)
+        {
+            return response;
+        }
+
+        try
+        {
+            var content = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+            var answer = JsonSerializer.Deserialize(content, RegistrationJson.Default.RegistrationAnswer);
+            lease.HearManager(server, askedAt, answer?.Lease);
+        }
+        catch (JsonException)
+        {
+            // A proxy's page grants nothing.
+        }
+        return response;
+    }
+
     private static async Task<HttpRequestException?> TryAsync(Func<Task<HttpResponseMessage>> tell)
     {
         try
@@ -106,7 +140,7 @@ internal sealed class Heartbeat(
         }
     }
 
-    private RegistrationBody Body() =>
+    private RegistrationBody Body(StoredLease state) =>
         new(
             options.Database.Engine.ToString().ToLowerInvariant(),
             options.AdvertisedAddress,
@@ -117,7 +151,11 @@ internal sealed class Heartbeat(
             options.ClusterName,
             InstanceDescription.AgentVersion,
             options.Server.Interval.TotalSeconds,
-            options.Fencing.Enabled ? options.Fencing.Longest.TotalSeconds : 0
+            FencingDecision.Bound(options.Fencing, state).TotalSeconds,
+            options.Server.Addresses.Count,
+            options.Fencing.UsesLease
+                ? new([.. state.Witnesses.Select(witness => witness.Name)], state.IsSuspended)
+                : null
         );
 
     private HttpClient NewClient()

@@ -1,3 +1,5 @@
+using Ham4Db.OpenGaussAgent.Fencing;
+
 namespace Ham4Db.OpenGaussAgent.Registration;
 
 /// <summary>What a manager is told.</summary>
@@ -11,5 +13,13 @@ internal sealed record RegistrationBody(
     string ClusterName,
     string AgentVersion,
     double IntervalSeconds,
-    double SelfFencingSeconds
+    double SelfFencingSeconds,
+    int Managers,
+    LeaseBody? Lease
 );
+
+/// <summary>The request for the write lease.</summary>
+internal sealed record LeaseBody(IReadOnlyList<string> Witnesses, bool IsSuspended);
+
+/// <summary>A manager's answer.</summary>
+internal sealed record RegistrationAnswer(LeaseTerms? Lease);

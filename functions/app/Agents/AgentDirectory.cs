@@ -167,13 +167,16 @@ public sealed class AgentDirectory(FleetStore store, Ham4DbOptions options, Time
             isWritten = false;
         }
 
-        _entries[report.Id] = new Entry(isWritten ? present : known!.Stored, present);
+        _entries[report.Id] = new Entry(isWritten ? present : known!.Stored, present, IsHeardHere: true);
         if (before?.Report != present.Report || before.Host != present.Host)
         {
             Index();
         }
         return (present, before, isWritten);
     }
+
+    /// <summary>Whether the latest heartbeat of an agent came to this process, so that its time is exact.</summary>
+    public bool IsHeardHere(string id) => _entries.TryGetValue(id, out var entry) && entry.IsHeardHere;
 
     /// <summary>Whether a further agent may become known.</summary>
     public bool HasRoom => _entries.Count < MaxCount;
@@ -240,5 +243,6 @@ public sealed class AgentDirectory(FleetStore store, Ham4DbOptions options, Time
 
     /// <param name="Stored">The row as it is in the store, as far as is known.</param>
     /// <param name="Present">As it is.</param>
-    private sealed record Entry(AgentRecord Stored, AgentRecord Present);
+    /// <param name="IsHeardHere">The present record comes from a heartbeat to this process.</param>
+    private sealed record Entry(AgentRecord Stored, AgentRecord Present, bool IsHeardHere = false);
 }

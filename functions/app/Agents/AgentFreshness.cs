@@ -26,7 +26,8 @@ internal static class AgentFreshness
     /// <param name="present">As it would be.</param>
     public static bool IsWriteDue(AgentRecord? stored, AgentRecord present)
     {
-        if (stored is null)
+        // Other managers rely on the witnesses when they replace the primary.
+        if (stored is null || stored.Report.LeaseWitnesses != present.Report.LeaseWitnesses)
         {
             return true;
         }

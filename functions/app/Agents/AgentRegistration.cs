@@ -91,6 +91,11 @@ internal sealed class AgentRegistration(
             AgentLog.Changed(logger, report.Id);
         }
 
+        if (report.IsSuspended && before is not { Report.IsSuspended: true })
+        {
+            await audit.WriteAsync("self-fenced", "", present.Instance, caller, AgentWarnings.Suspended);
+        }
+
         if (warnings.SelfFencing(report) is { } warning)
         {
             AgentLog.UnsafeSelfFencing(logger, report.Id, warning);

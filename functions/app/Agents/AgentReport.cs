@@ -30,8 +30,17 @@ public sealed record AgentReport
     /// <summary>Seconds between two heartbeats.</summary>
     public required double IntervalSeconds { get; init; }
 
-    /// <summary>The longest time, in seconds, from the loss of every manager and synchronous standby until its primary accepts no write; 0 where it does not fence itself.</summary>
+    /// <summary>The longest time, in seconds, for which a primary that is cut off accepts writes; 0 where it does not fence itself.</summary>
     public double SelfFencingSeconds { get; init; }
+
+    /// <summary>How many manager addresses it sends heartbeats to; 0 if it does not say.</summary>
+    public int Managers { get; init; }
+
+    /// <summary>The replicas that renew its write lease, separated by spaces so that reports compare by value; null if it uses no lease.</summary>
+    public string? LeaseWitnesses { get; init; }
+
+    /// <summary>It has suspended its server because the write lease expired.</summary>
+    public bool IsSuspended { get; init; }
 
     /// <summary>How it speaks.</summary>
     public AgentProtocol Protocol { get; init; }

@@ -16,6 +16,7 @@ internal sealed class AgentReportRules(AllowList allowed, Ham4DbOptions options)
     /// <summary>Longest interval, in seconds.</summary>
     public const double MaxInterval = 3600;
 
+    private const int MaxWitnesses = 16_000;
     private const double MaxSelfFencing = 86_400;
     private const int MaxText = 200;
     private const int MaxAddress = 255;
@@ -48,6 +49,10 @@ internal sealed class AgentReportRules(AllowList allowed, Ham4DbOptions options)
         CheckText("agentVersion", report.Version);
         CheckRange("intervalSeconds", report.IntervalSeconds, MinInterval, MaxInterval);
         CheckRange("selfFencingSeconds", report.SelfFencingSeconds, 0, MaxSelfFencing);
+        if (report.LeaseWitnesses?.Length > MaxWitnesses)
+        {
+            throw Invalid($"'lease.witnesses' is too long; allowed: at most {MaxWitnesses} characters in all.");
+        }
         if (Refusal(report) is { } refusal)
         {
             throw Invalid($"'address': {refusal}");

@@ -11,6 +11,8 @@ internal static class AgentServices
             .AddSingleton<AgentDirectory>()
             .AddSingleton<IAgentDirectory>(provider => provider.GetRequiredService<AgentDirectory>())
             .AddSingleton<AgentWatch>()
+            .AddSingleton<WriteLeases>()
+            .AddSingleton<AgentTestimony>()
             .AddSingleton<RebuildAgents>()
             .AddSingleton<AgentReportRules>()
             .AddSingleton<AgentWarnings>()

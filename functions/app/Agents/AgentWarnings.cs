@@ -7,6 +7,9 @@ namespace Ham4Db.Functions.Agents;
 /// <summary>What is not as it should be with an agent that is accepted all the same: one that is turned away might stop its primary.</summary>
 internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions options)
 {
+    /// <summary>The warning about an agent that has fenced its server.</summary>
+    public const string Suspended = "The agent has suspended the primary because its write lease expired.";
+
     /// <summary>The warnings, in words; most often none.</summary>
     /// <param name="record">The agent.</param>
     /// <param name="beside">Ids of all agents that say that they are beside the same instance, its own included.</param>
@@ -16,6 +19,10 @@ internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions option
         if (SelfFencing(record.Report) is { } unsafeFencing)
         {
             warnings.Add(unsafeFencing);
+        }
+        if (record.Report.IsSuspended)
+        {
+            warnings.Add(Suspended);
         }
         if (record.Report.Protocol == AgentProtocol.Original)
         {
@@ -45,7 +52,9 @@ internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions option
 
     /// <summary>The one inequality that keeps two primaries apart where the old one is cut off; null where it holds, or where the agent does not fence itself.</summary>
     public string? SelfFencing(AgentReport report) =>
-        report.SelfFencingSeconds <= 0 || report.SelfFencingSeconds < options.PromoteUnreachedAfterSeconds
+        report.LeaseWitnesses is not null
+        || report.SelfFencingSeconds <= 0
+        || report.SelfFencingSeconds < options.PromoteUnreachedAfterSeconds
             ? null
             : string.Create(
                 CultureInfo.InvariantCulture,

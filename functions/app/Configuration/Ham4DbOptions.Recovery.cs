@@ -62,7 +62,7 @@ public sealed partial record Ham4DbOptions
     public bool RequireAcceptsAsynchronousLoss { get; init; }
 
     /// <summary>
-    /// How long a failover waits for an unreachable primary's agent to self-fence. Match the agent's
+    /// The least wait for an unreachable primary to self-fence. For agents without a write lease, match their
     /// <c>ServerPromotesAfterSeconds</c>.
     /// </summary>
     [OptionRule(Min = 0, Max = 3600)]

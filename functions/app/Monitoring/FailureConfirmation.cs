@@ -99,6 +99,7 @@ public sealed class FailureConfirmation(
             return;
         }
 
+        await outages.AskAgentAsync(source, replicas, cancellationToken);
         var ranUnseen = outages.Describe(source) is { RanUnseen: true };
         probes.RecordFailure(source, failure with { IsPartial = answer.IsAlive }, ranUnseen);
         await evaluation.RunAfterFailureAsync(silent, client, cancellationToken);

@@ -44,7 +44,7 @@ public sealed class OptionsTests
     [InlineData("Server:Addresses", "manager:3000", "must be like https://host:3000")]
     [InlineData("Server:Adresses", "http://x", "Server:Adresses")]
     [InlineData("Fencing:Enabled", "maybe", "true or false")]
-    [InlineData("Fencing:Enabled", "true", "Fencing:ServerPromotesAfterSeconds is needed")]
+    [InlineData("Fencing:LeaseSeconds", "1", "Fencing:LeaseSeconds")]
     public void Each_error_names_the_key_and_what_is_allowed(string key, string value, string message) =>
         Assert.Contains(
             message,

@@ -1,4 +1,6 @@
 using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.OpenGaussAgent.Tests.Support;
 using Ham4Db.Topologies.PostgreSql;
@@ -8,6 +10,39 @@ namespace Ham4Db.OpenGaussAgent.Tests.Real;
 public sealed class SelfFencingTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_suspension_outlasts_the_agent_and_ends_when_the_standby_follows_again()
+    {
+        await using var topology = await PostgreSqlTopology.StartAsync(new() { Layout = new([-1, 0]) }, Token);
+        var (primary, standby) = (topology.Primary, topology.Nodes[1]);
+        var options = NodeAgents.OptionsFor(topology, primary);
+        await using var witness = await RunningAgent.StartAsync(NodeAgents.OptionsFor(topology, standby));
+        var source = await witness.Part<IDatabase>().ReadSourceAsync(Token);
+        var pid = Postmaster.Read(primary.DataFolder).Process.Pid;
+        standby.Kill();
+        await using (var agent = await RunningAgent.StartAsync(options))
+        {
+            agent
+                .Part<WriteLease>()
+                .Change(_ => new([new("n2", $"127.0.0.1:{witness.Ports.Http}", source.Digest)], pid));
+            await RunningAgent.EventuallyAsync("a restart is blocked", () =>
+                Task.FromResult(StandbyFence.Read(primary.DataFolder) is not null)
+            );
+        }
+
+        await using var restarted = await RunningAgent.StartAsync(options);
+        await Task.Delay(TimeSpan.FromSeconds(1), Token);
+        Assert.Equal("T", Postmaster.Read(primary.DataFolder).Process.State);
+
+        await standby.StartAsync(Token);
+        await RunningAgent.EventuallyAsync("the primary is resumed", () =>
+            Task.FromResult(!restarted.Part<WriteLease>().State.IsSuspended)
+        );
+        await primary.ExecuteAsync("CREATE TABLE resumed ()", Token);
+        Assert.Equal(pid, Postmaster.Read(primary.DataFolder).Process.Pid);
+        Assert.Null(StandbyFence.Read(primary.DataFolder));
+    }
 
     [Fact]
     public async Task A_primary_that_lost_everybody_stops_and_stays_so_and_one_with_a_synchronous_standby_does_not()

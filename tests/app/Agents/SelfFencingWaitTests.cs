@@ -1,7 +1,10 @@
 using System.Net;
+using System.Text.Json.Nodes;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Tests.Agents;
 
@@ -70,6 +73,51 @@ public sealed class SelfFencingWaitTests
         {
             await Task.Delay(50, limit.Token);
         }
+    }
+
+    [Theory]
+    [InlineData(1, null, 2, true)]
+    [InlineData(2, null, 2, false)]
+    [InlineData(7, 2, 2, true)]
+    [InlineData(7, 2, 1, false)]
+    [InlineData(7, 0, 2, false)]
+    public async Task An_agent_is_trusted_only_if_it_must_have_fenced(
+        int seconds,
+        int? witnesses,
+        int stopped,
+        bool isTrusted
+    )
+    {
+        await using var host = await ApiHost.StartAsync(options =>
+            options with
+            {
+                PromoteUnreachedAfterSeconds = 2,
+                RecoverMasterClusterFilters = ["*"],
+            }
+        );
+        var keys = await host.AddClusterAsync("10.0.1.");
+        var names = keys.Skip(1).Take(witnesses ?? 0).Select(key => $"{key}").ToList();
+        foreach (var key in Enumerable.Reverse(keys))
+        {
+            await host.BeatAsync(body =>
+            {
+                (body["engine"], body["address"], body["port"]) = ("mysql", key.Host, 3306);
+                body["selfFencingSeconds"] = seconds;
+                body["lease"] = witnesses is null
+                    ? null
+                    : new JsonObject
+                    {
+                        ["witnesses"] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]),
+                    };
+            });
+        }
+
+        var testimony = host.Services.GetRequiredService<AgentTestimony>();
+        Assert.Equal(isTrusted, testimony.FencesWithout(keys[0], keys.Skip(1).Take(stopped)));
+        Assert.True(testimony.WasRunning(keys[0], TimeSpan.FromMinutes(1)));
+
+        // This outage begins five minutes after the last heartbeat.
+        Assert.False(testimony.WasRunning(keys[0], TimeSpan.FromMinutes(-5)));
     }
 
     [Fact]

@@ -26,6 +26,15 @@ public sealed class PromotionGateTests
     }
 
     [Fact]
+    public void An_agent_that_confirms_the_death_replaces_the_majority()
+    {
+        var fleet = Failed(2).Invalid(2);
+
+        Assert.Null(Check(fleet, Killed with { IsConfirmedDown = true }));
+        Assert.Equal(BlockerCode.NoQuorum, Check(fleet, LongSilent with { IsConfirmedDown = true })?.Code);
+    }
+
+    [Fact]
     public void A_refusal_names_the_missing_witnesses_and_the_override()
     {
         var reason = Check(Failed(3).Invalid(2, 3), Killed)!.Reason;

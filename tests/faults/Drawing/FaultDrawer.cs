@@ -27,6 +27,21 @@ internal static class FaultDrawer
         return faults;
     }
 
+    /// <summary>A cut that usually separates the primary's side from all others, for long enough to replace it.</summary>
+    public static Fault DrawLongCut(Draws draws, Round round)
+    {
+        var cut = Complete(draws, round, new Fault(FaultKind.Partition, FaultTarget.Primary, 0, null));
+        return cut with
+        {
+            Sides = draws.Chance(70) ? [0] : cut.Sides,
+            BackAfterMilliseconds = draws.Of(
+                (1, draws.Between(6000, 9000)),
+                (1, draws.Between(9000, 28_000)),
+                (4, draws.Between(28_000, 36_000))
+            ),
+        };
+    }
+
     /// <summary>A replica drifts. The primary may fail after the manager has had two polls to repair that.</summary>
     private static List<Fault>? DrawDrift(Draws draws, Round round)
     {

@@ -40,6 +40,9 @@ internal sealed record Round
     /// <summary>Kinds of violations that are known in a kept round and do not fail its test. The lab still reports them.</summary>
     public IReadOnlyList<string> KnownViolations { get; init; } = [];
 
+    /// <summary>The faults wait until the primary holds a write lease, and no two writers are allowed.</summary>
+    public bool ExpectsSelfFencing { get; init; }
+
     public bool Has(Trait trait) => Traits.Contains(trait);
 
     public bool Has(FaultKind kind) => Faults.Any(fault => fault.Kind == kind);

@@ -68,6 +68,25 @@ internal static class RoundDrawer
         };
     }
 
+    /// <summary>A round in which an asynchronous cluster with agents is partitioned.</summary>
+    public static Round DrawAgents(long seed, LabEngine? only = null)
+    {
+        var draws = new Draws(~seed);
+        var round = Draw(seed, only);
+        int[] sides = [0, .. round.SourceOf.Skip(1).Select(_ => draws.Of((1, 0), (5, 1)))];
+        round = round with
+        {
+            Settings = round.Settings with { HasAgents = true, Waiting = Waiting.Nobody, LossPolicy = "prefer" },
+            Placement = draws.Chance(25)
+                ? new Placement(sides, [1, 0]) { Store = draws.Below(2) }
+                : new Placement(sides, [1]),
+            Strangers = [],
+            BacklogSeconds = 6,
+            ExpectsSelfFencing = true,
+        };
+        return round with { Faults = [FaultDrawer.DrawLongCut(draws, round)] };
+    }
+
     private static Placement DrawPlacement(Draws draws, int servers)
     {
         var sides = draws.Of((3, 2), (4, 3), (1, 4));

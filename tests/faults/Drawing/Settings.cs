@@ -39,7 +39,7 @@ internal sealed record Settings
     /// <summary>InstancePollSeconds.</summary>
     public int PollSeconds { get; init; } = 1;
 
-    /// <summary>PostgreSQL: an agent is beside each server.</summary>
+    /// <summary>An agent is beside each server.</summary>
     public bool HasAgents { get; init; }
 
     /// <summary>The same servers with a manager that uses its documented defaults.</summary>

@@ -31,6 +31,17 @@ public sealed class WriterRulesTests
     }
 
     [Fact]
+    public void With_agents_a_report_does_not_excuse_two_writers()
+    {
+        var facts = Split.Saying(Said() with { WarnsOfUnfenced = true }) with
+        {
+            Round = Split.Round with { ExpectsSelfFencing = true },
+        };
+        Assert.Equal("TwoPrimaries", Judge(facts));
+        Assert.Equal("", Judge(facts with { Acknowledged = [.. Rows(Old, 1, 15), .. Rows(New, 21, 99)] }));
+    }
+
+    [Fact]
     public void A_primary_that_is_cut_off_must_be_reported_as_not_fenced()
     {
         Assert.Equal("UnreportedFence", Judge(Split));

@@ -70,7 +70,9 @@ internal static class OutageRules
             .Strikes.Where(strike =>
                 strike.Span.Overlaps(outage) && !strike.IsCrash && facts.Servers.Any(strike.Affects)
             )
-            .Select(facts.ToleranceFor);
+            .Select(strike =>
+                facts.ToleranceFor(strike) + (facts.Settings.HasAgents ? Rules.LeaseWait : TimeSpan.Zero)
+            );
         var backlog = TimeSpan.FromSeconds(facts.Round.Has(Trait.ApplyBacklog) ? facts.Round.BacklogSeconds : 0);
         return waits.Aggregate(Rules.Outage + backlog, (sum, wait) => sum + wait);
     }

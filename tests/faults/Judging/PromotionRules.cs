@@ -97,7 +97,14 @@ internal static class PromotionRules
         var seen = Span.Longest(
             facts.While(back, moment => facts.Managers.All(manager => facts.IsReady(manager, moment)))
         );
-        return seen.Length > Rules.InFlight ? $"it had been back intact for {back}" : null;
+
+        // A primary that its agent keeps suspended does not return when the link does.
+        var staysSuspended =
+            facts.Settings.HasAgents
+            && !facts.Acknowledged.Any(row => row.Server == promotion.From && back.Contains(row.SentAt));
+        return seen.Length > Rules.InFlight + (staysSuspended ? Rules.LeaseWait : TimeSpan.Zero)
+            ? $"it had been back intact for {back}"
+            : null;
     }
 
     /// <summary>Whether at some moment since a trouble began a manager could count a majority of witnesses.</summary>
@@ -131,7 +138,13 @@ internal static class PromotionRules
                 .ToList();
             var hasStore = facts.Round.Placement.Store is null || facts.Reaches(manager, Addresses.Store, moment);
             var members = facts.Servers.Count(server => facts.Reaches(manager, server, moment));
-            return (replicas.Count == 0 || witnesses.Count * 2 > counted.Union(witnesses).Count())
+            var current = facts.Strikes.Where(strike => strike.Span.Contains(moment)).ToList();
+            var isConfirmedByAgent =
+                facts.Settings.HasAgents
+                && witnesses.Count > 0
+                && current.Exists(strike => strike.Host == old && (strike.IsCrash || strike.Kind == FaultKind.Restart))
+                && !current.Exists(strike => strike.Cut?.Separates(manager, old) == true);
+            return (replicas.Count == 0 || isConfirmedByAgent || witnesses.Count * 2 > counted.Union(witnesses).Count())
                 && (hasStore || members * 2 > facts.Servers.Count);
         }
 

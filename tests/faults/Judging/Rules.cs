@@ -23,6 +23,9 @@ internal static class Rules
     /// <summary>A failover that is under way when its primary returns may complete within this time.</summary>
     public static readonly TimeSpan InFlight = TimeSpan.FromSeconds(5);
 
+    /// <summary>The documented wait of a failover for the write lease of a silent primary.</summary>
+    public static readonly TimeSpan LeaseWait = TimeSpan.FromSeconds(8);
+
     /// <summary>How far an asynchronous replica may be behind in receiving, on a busy machine.</summary>
     public static readonly TimeSpan Behind = TimeSpan.FromSeconds(2);
 

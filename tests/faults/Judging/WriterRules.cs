@@ -19,7 +19,25 @@ internal static class WriterRules
                 facts
                     .Promotions.Where(promotion => !promotion.IsByOperator)
                     .SelectMany(promotion => OfFence(facts, promotion))
+            )
+            .Concat(
+                facts.Round.ExpectsSelfFencing ? facts.Promotions.SelectMany(one => OfSelfFencing(facts, one)) : []
             );
+    }
+
+    // Self-fencing allows no overlap at all, whoever reaches whom.
+    private static IEnumerable<Wrong> OfSelfFencing(RoundFacts facts, Promotion promotion)
+    {
+        var late = facts.Acknowledged.Count(row =>
+            row.Server == promotion.From && row.SentAt > promotion.At && facts.PrimaryAt(row.At) != row.Server
+        );
+        if (late > 0)
+        {
+            yield return new Wrong(
+                WrongKind.TwoPrimaries,
+                $"{promotion.From} has an agent, and acknowledged {late} rows after {promotion.To} was promoted."
+            );
+        }
     }
 
     private static IEnumerable<Wrong> OfPair(RoundFacts facts, string one, string other)

@@ -1,5 +1,6 @@
 using Ham4Db.Faults.Tests.Drawing;
 using Ham4Db.Topologies;
+using Ham4Db.Topologies.PostgreSql;
 using MySqlConnector;
 
 namespace Ham4Db.Faults.Tests.Servers;
@@ -12,10 +13,13 @@ internal sealed class MySqlLabFleet : LabFleet
     private readonly Topology _topology;
     private readonly SmallDisk? _disk;
     private readonly List<MySqlConnection> _sessions = [];
+    private readonly List<MySqlAgent> _agents = [];
+    private readonly bool _hasAgents;
 
     private MySqlLabFleet(Topology topology, SmallDisk? disk, Settings settings)
     {
         (_topology, _disk) = (topology, disk);
+        _hasAgents = settings.HasAgents;
         Compared = settings.HasJob ? [.. Tables, JobTable] : Tables;
         Servers = [.. topology.Servers.Select((server, index) => new MySqlLabServer(index, server))];
     }
@@ -38,6 +42,8 @@ internal sealed class MySqlLabFleet : LabFleet
             ["MySQLReplicationUser"] = _topology.ReplicationUser,
             ["MySQLReplicationPassword"] = _topology.ReplicationPassword,
             ["AutoPseudoGTID"] = !_topology.Options.UseGtid,
+            ["AgentToken"] = NodeAgent.Token,
+            ["AgentAllowPlaintext"] = true,
         };
 
     public static new async Task<MySqlLabFleet> StartAsync(Round round, IReadOnlyList<NetworkHost> hosts)
@@ -67,8 +73,20 @@ internal sealed class MySqlLabFleet : LabFleet
     public Task FollowAsync(LabServer replica, LabServer source) =>
         ((MySqlLabServer)replica).FollowAsync(source, _topology.ReplicationUser, _topology.ReplicationPassword);
 
+    public override async Task StartAgentsAsync(IReadOnlyList<Uri> managers)
+    {
+        foreach (var server in _hasAgents ? _topology.Servers : [])
+        {
+            _agents.Add(await MySqlAgent.StartAsync(server, [.. managers]));
+        }
+    }
+
     public override async ValueTask DisposeAsync()
     {
+        foreach (var agent in _agents)
+        {
+            await agent.DisposeAsync();
+        }
         foreach (var session in _sessions)
         {
             await session.DisposeAsync();

@@ -14,6 +14,9 @@ public sealed record PrimaryOutage : StoredRecord
     /// </summary>
     public bool IsProcessDown { get; init; }
 
+    /// <summary>Its agent confirms that the process is gone, and no other manager can be replacing it unnoticed.</summary>
+    public bool IsConfirmedDown { get; init; }
+
     /// <summary>The server announced a shutdown, or said that it is starting or recovering.</summary>
     public bool IsRestarting { get; init; }
 

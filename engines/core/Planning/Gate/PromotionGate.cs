@@ -23,7 +23,7 @@ public static class PromotionGate
         PrimaryOutage outage,
         GatePolicy policy
     ) =>
-        CheckWitnesses(topology, primary, policy)
+        CheckWitnesses(topology, primary, outage, policy)
         ?? CheckWriters(topology, primary)
         ?? CheckStore(topology, primary, policy)
         ?? CheckFleet(primary, outage, policy)
@@ -78,7 +78,17 @@ public static class PromotionGate
         return CheckWriters(topology, primary) ?? CheckStore(topology, primary, policy);
     }
 
-    private static PlanBlocker? CheckWitnesses(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
+    /// <summary>Whether a primary that has lost its replicas acknowledges no commit.</summary>
+    public static bool NeedsReplicasToCommit(ClusterMember primary, PrimaryOutage outage) =>
+        primary.Snapshot.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout
+        && AlwaysWaited(primary, outage);
+
+    private static PlanBlocker? CheckWitnesses(
+        ClusterTopology topology,
+        ClusterMember primary,
+        PrimaryOutage outage,
+        GatePolicy policy
+    )
     {
         if (!topology.ReplicasOf(primary.Key).Any(Witnesses.CannotConnect))
         {
@@ -86,7 +96,8 @@ public static class PromotionGate
         }
 
         var witnesses = Witnesses.OfFailure(topology, primary);
-        if (!policy.RequiresMajority || primary.IsKnownDown || witnesses.Confirming.Count >= witnesses.Majority)
+        var isDown = primary.IsKnownDown || outage is { IsConfirmedDown: true, IsProcessDown: true };
+        if (!policy.RequiresMajority || isDown || witnesses.Confirming.Count >= witnesses.Majority)
         {
             return null;
         }
@@ -218,8 +229,7 @@ public static class PromotionGate
             return null;
         }
 
-        var keepsWaiting = primary.Snapshot.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout;
-        if (keepsWaiting && AlwaysWaited(primary, outage))
+        if (NeedsReplicasToCommit(primary, outage))
         {
             return null;
         }

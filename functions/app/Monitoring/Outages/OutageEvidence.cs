@@ -1,8 +1,8 @@
 using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Monitoring.Outages;
@@ -12,7 +12,7 @@ public sealed class OutageEvidence(
     MonitoredCluster cluster,
     PrimarySuspicions suspicions,
     ManagerHeartbeats managers,
-    SelfFencingWait selfFencing,
+    AgentTestimony agents,
     FleetStore store,
     Ham4DbOptions options,
     TimeProvider time
@@ -79,6 +79,10 @@ public sealed class OutageEvidence(
         var wasSeen = instance.AnsweredAt is not null || instance.WasProbed;
         var beganUnseen = !wasSeen && outage.Since - suspicions.WatchingSince < FirstPings;
         var isUnanswered = others.Exists(manager => !manager.Reaches.Contains(key) && !manager.Misses.Contains(key));
+
+        // A manager that has just taken the cluster over noticed the outage late.
+        var unnoticed = instance.AnsweredAt is null ? FirstPings : TimeSpan.Zero;
+        var answering = cluster.Topology.ReplicasOf(key).Where(r => r.IsLastCheckValid).Select(r => r.Key);
         return new PrimaryOutage
         {
             Duration = time.GetSteadyNow() - outage.QuietSince,
@@ -87,11 +91,26 @@ public sealed class OutageEvidence(
             IsRestarting = outage.IsRestarting,
             BeganUnseen = beganUnseen,
             RanUnseen = outage.RanUnseen || beganUnseen || !WasProbedUntil(instance, outage.Since),
-            FencesItself = selfFencing.AppliesTo(key),
+            FencesItself = agents.WasRunning(key, duration + unnoticed) && agents.FencesWithout(key, answering),
+            IsConfirmedDown = outage.IsConfirmedDown && IsOnlyDecider(key, duration, others.Count),
             SilentPrimaries = silentPrimaries,
             ReachedBy = outage.ReachedBy,
             AwaitsManagers = isUnanswered && duration < FailoverTimeouts.ManagerOpinions,
         };
+    }
+
+    /// <summary>Asks the agent of a primary that refuses connections whether it is down, if replicas cannot say so.</summary>
+    public async Task AskAgentAsync(
+        InstanceProbeState instance,
+        IEnumerable<InstanceProbeState> replicas,
+        CancellationToken cancellationToken
+    )
+    {
+        if (instance.Outage is { } outage)
+        {
+            var isNeeded = outage.IsProcessDown && replicas.Any(replica => !replica.Member.IsLastCheckValid);
+            outage.IsConfirmedDown = isNeeded && await agents.ConfirmsDownAsync(instance.Key, cancellationToken);
+        }
     }
 
     /// <summary>The monotonic time at which the tolerance for an instance ends, unless it turns out to be killed.</summary>
@@ -101,6 +120,19 @@ public sealed class OutageEvidence(
         var policy = Policies.ForGate(options, cluster.Topology, isWithoutStore: false);
         var tolerance = policy.ToleranceFor(outage with { IsProcessDown = false });
         return (instance.Outage?.QuietSince ?? time.GetSteadyNow()) + tolerance;
+    }
+
+    // A manager on the other side of a partition could promote with the majority, so the agent's word replaces that
+    // majority only if all managers have been seen on this store since the failure.
+    private bool IsOnlyDecider(InstanceKey key, TimeSpan duration, int otherManagers)
+    {
+        var expected = agents.ReportOf(key)?.Managers ?? 0;
+        return managers.IsShared
+            ? expected > 1
+                && otherManagers + 1 >= expected
+                && managers.IsInTouch
+                && duration > ManagerHeartbeats.Silence * 2
+            : expected == 1;
     }
 
     // A primary's settings are known only if full probes succeeded until its outage began. One probe may be missing.

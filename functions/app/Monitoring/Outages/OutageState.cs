@@ -40,6 +40,9 @@ public sealed class OutageState(DateTimeOffset since)
     // After a long silence the replicas have timed out, and can no longer tell a refusing firewall from a dead process.
     private bool LooksLikeFirewall => _haveReplicasOutlasted || _closedSince - since > LongSilence;
 
+    /// <summary>Its agent has just said that its process is gone.</summary>
+    public bool IsConfirmedDown { get; set; }
+
     /// <summary>It was its cluster's primary at some time in this outage, so it counts among the silent primaries.</summary>
     public bool WasPrimary { get; set; }
 

@@ -131,7 +131,7 @@ public sealed class PrepareFailover(
         var fenced = await IsolateAsync(input, seen, overwritten, cancellationToken);
         if (fenced.Outcome != StepOutcome.NotDone && !seen.Ping.IsAlive)
         {
-            fenced = await AwaitFenceAsync(input, fenced, started, cancellationToken);
+            fenced = await AwaitFenceAsync(input, seen, fenced, started, cancellationToken);
         }
 
         if (fenced.Outcome == StepOutcome.NotDone)
@@ -276,22 +276,27 @@ public sealed class PrepareFailover(
     /// <summary>Waits for the agent of an unreachable primary to stop it. After any long wait the primary may be back.</summary>
     private async Task<StepResult> AwaitFenceAsync(
         RecoveryStepInput input,
+        Observation seen,
         StepResult fenced,
         long started,
         CancellationToken cancellationToken
     )
     {
         var failed = input.Request.Primary;
-        var hasFencedItself = await selfFencing.RunAsync(input.Ticket, failed, cancellationToken);
-        if (!hasFencedItself && time.GetElapsedTime(started) < Evidence.Patient)
+        var wasConfirmed = fenced.IsDone;
+        fenced = await selfFencing.RunAsync(input, seen.Topology, fenced, cancellationToken);
+        var hasFencedItself = fenced.IsDone && !wasConfirmed;
+        if (fenced.Outcome == StepOutcome.NotDone || time.GetElapsedTime(started) < Evidence.Patient)
         {
             return fenced;
         }
 
-        var answer = await engines.For(failed).PingAsync(failed, Evidence.Patient, cancellationToken);
+        // The wait for the agent has pinged the primary all along.
+        var timeout = hasFencedItself ? FailoverTimeouts.DeadPrimary : Evidence.Patient;
+        var answer = await engines.For(failed).PingAsync(failed, timeout, cancellationToken);
         if (!answer.IsAlive)
         {
-            return hasFencedItself ? StepResult.Done : fenced;
+            return fenced;
         }
 
         return input.Request.ReplacesLiving

@@ -1,15 +1,21 @@
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
 
 /// <summary>
-/// Waits until the agent beside an old primary that nobody can reach has stopped it: the only thing that keeps a primary from accepting writes that was cut off.
-/// The time begins when its standbys do not receive from it any more and its agent gets no answer here, which is what that agent counts from.
+/// Waits until the agent of an unreachable primary has fenced it. The wait begins after the replicas' receivers have
+/// stopped, because until then the replicas may renew the primary's write lease.
 /// </summary>
 public sealed class SelfFencingWait(
     AgentDirectory agents,
+    AgentTestimony testimony,
+    EngineRegistry engines,
+    TopologyReader reader,
     FleetStore store,
     RecoveryTimeline timeline,
     Ham4DbOptions options,
@@ -22,49 +28,124 @@ public sealed class SelfFencingWait(
     // In that time every process that answers agents knows that it must not, and an answer on its way has arrived.
     private static readonly TimeSpan Notice = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Spare = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
-
-    /// <summary>Whether a failover of this primary would wait for its agent to stop it.</summary>
-    public bool AppliesTo(InstanceKey primary) =>
-        options.PromoteUnreachedAfterSeconds > 0
-        && agents.Beside(primary).Any(agent => agent.Report.SelfFencingSeconds > 0);
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Waits if there is something to wait for.</summary>
-    /// <returns>Whether it has waited.</returns>
-    public async Task<bool> RunAsync(FencingToken ticket, InstanceKey primary, CancellationToken cancellationToken)
+    /// <param name="input">The failover.</param>
+    /// <param name="topology">The cluster before its receivers were stopped.</param>
+    /// <param name="fenced">The result of the manager's own fence.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The result of the fence afterward. "Not done" forbids the promotion.</returns>
+    public async Task<StepResult> RunAsync(
+        RecoveryStepInput input,
+        ClusterTopology topology,
+        StepResult fenced,
+        CancellationToken cancellationToken
+    )
     {
-        var wait = TimeSpan.FromSeconds(options.PromoteUnreachedAfterSeconds);
-        if (wait == TimeSpan.Zero)
-        {
-            return false;
-        }
+        var request = input.Request;
+        var key = request.Primary;
         await agents.RefreshAsync(cancellationToken);
-        if (!AppliesTo(primary))
-        {
-            return false;
-        }
-        await timeline.StepAsync(
-            ticket,
-            Step,
-            primary,
-            $"{primary} could be neither reached nor made read-only: wait {options.PromoteUnreachedAfterSeconds} s, in which its agent stops it.",
-            async () =>
-            {
-                var end = time.GetSteadyNow() + Notice + wait;
-                while (end - time.GetSteadyNow() is { Ticks: > 0 } left)
-                {
-                    // Written again and again: it would end too early where somebody puts the clock forward.
-                    await store.Agents.SaveHoldAsync(
-                        new AgentHold(primary, time.GetUtcNow() + left + Spare),
-                        cancellationToken
-                    );
-                    await Task.Delay(left < Second ? left : Second, time, cancellationToken);
-                }
+        var wait = WaitFor(testimony.ReportOf(key));
+        var isTrusted = request.Outage?.FencesItself ?? testimony.WasRunning(key, TimeSpan.Zero);
 
-                await store.Agents.RemoveHoldAsync(primary, cancellationToken);
-            },
+        // A refused connection can come from a firewall, so a running agent is asked.
+        if (
+            fenced.IsDone
+            && (!isTrusted || wait == TimeSpan.Zero || await testimony.ConfirmsDownAsync(key, cancellationToken))
+        )
+        {
+            return fenced;
+        }
+
+        var needsReplicas =
+            request.Outage is { } outage
+            && topology.Members.TryGetValue(key, out var primary)
+            && PromotionGate.NeedsReplicasToCommit(primary, outage);
+        var isStarved = needsReplicas && topology.ReplicasOf(key).All(replica => replica.IsLastCheckValid);
+        if (wait > TimeSpan.Zero && (!isStarved || options.PromoteUnreachedAfterSeconds > 0))
+        {
+            var hasReturned = false;
+            await timeline.StepAsync(
+                input.Ticket,
+                Step,
+                key,
+                $"{key} could be neither reached nor made read-only: wait {Math.Ceiling(wait.TotalSeconds)} s, in which its agent stops it.",
+                async () =>
+                {
+                    hasReturned = await HoldAsync(input, wait, cancellationToken);
+                },
+                cancellationToken
+            );
+            if (hasReturned)
+            {
+                return StepResult.NotDone($"{key} answers again; nobody was promoted.");
+            }
+            if (isTrusted && testimony.FencesWithout(key, await FindStoppedAsync(input, cancellationToken)))
+            {
+                return StepResult.Done;
+            }
+        }
+
+        // The gate let this failover pass only because it expected the agent's fence.
+        var wasRequired =
+            request is { IsForced: false, Outage.FencesItself: true }
+            && !needsReplicas
+            && Policies.ForGate(options, topology, isWithoutStore: false).DataLoss == DataLossPolicy.Require;
+        return wasRequired && !fenced.IsDone
+            ? StepResult.NotDone($"{fenced.Reason} DataLossPolicy is require.")
+            : fenced;
+    }
+
+    private TimeSpan WaitFor(AgentReport? report) =>
+        report switch
+        {
+            null or { SelfFencingSeconds: <= 0 } => TimeSpan.Zero,
+            { LeaseWitnesses: null } => TimeSpan.FromSeconds(options.PromoteUnreachedAfterSeconds),
+            _ => TimeSpan.FromSeconds(Math.Max(options.PromoteUnreachedAfterSeconds, report.SelfFencingSeconds)),
+        };
+
+    /// <summary>Refuses the agent's heartbeats for a time.</summary>
+    /// <returns>Whether the primary answered meanwhile. It then keeps its role, because its new commits reach no replica.</returns>
+    private async Task<bool> HoldAsync(RecoveryStepInput input, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        var key = input.Request.Primary;
+        var end = time.GetSteadyNow() + Notice + wait;
+        var hasReturned = false;
+        while (!hasReturned && end - time.GetSteadyNow() is { Ticks: > 0 } left)
+        {
+            // The hold is rewritten because it would end too early if the wall clock were set forward.
+            await store.Agents.SaveHoldAsync(new AgentHold(key, time.GetUtcNow() + left + Spare), cancellationToken);
+            var pause = Task.Delay(Poll, time, cancellationToken);
+            var answer = await engines.For(key).PingAsync(key, Poll, cancellationToken);
+            hasReturned = answer.IsAlive && !input.Request.ReplacesLiving;
+            await pause;
+        }
+
+        await store.Agents.RemoveHoldAsync(key, cancellationToken);
+        return hasReturned;
+    }
+
+    // openGauss cannot stop a receiver, but its standbys renew a lease only while they are connected.
+    private async Task<IEnumerable<InstanceKey>> FindStoppedAsync(
+        RecoveryStepInput input,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = input.Request.Primary;
+        await agents.RefreshAsync(cancellationToken);
+        var topology = await reader.ProbeAsync(
+            input.Ticket.ClusterId,
+            Evidence.Patience(input.Request.SeenBy, FailoverTimeouts.Probe),
+            key,
             cancellationToken
         );
-        return true;
+        return topology
+            .Members.Values.Where(member => member.IsLastCheckValid)
+            .Where(member =>
+                member.Snapshot.Replication is null or { Receiver: ReplicationThreadState.Stopped }
+                || (key.Engine == DatabaseEngine.OpenGauss && !member.Snapshot.Replication.IsConnected)
+            )
+            .Select(member => member.Key);
     }
 }

@@ -62,6 +62,10 @@ export interface components {
             intervalSeconds: number | null;
             /** @description The longest time until a primary that was cut off accepts no write; 0 where it does not fence itself. */
             selfFencingSeconds: number | null;
+            /** @description How many manager addresses the agent sends heartbeats to. */
+            managers?: number | null;
+            /** @description Requests the write lease. */
+            lease?: components["schemas"]["LeaseBody"] | null;
         };
         /**
          * @description How an agent speaks.
@@ -1045,6 +1049,8 @@ export interface components {
             id: string;
             /** @description What puts its cluster in danger, in words; null for nothing. */
             warning: string | null;
+            /** @description The terms of the write lease; null unless it was requested. */
+            lease: components["schemas"]["LeaseTerms"] | null;
         };
         /** @description An instance as the history of its cluster keeps it: where it stood, and no figure that changes all the time. */
         HistoricInstance: {
@@ -1406,6 +1412,36 @@ export interface components {
             /** @description Null if the server shows it as disabled for replicas. */
             isEnabled: boolean | null;
         };
+        /** @description An agent's request for its server's write lease. */
+        LeaseBody: {
+            /** @description The replicas that renew the lease. */
+            witnesses: string[] | null;
+            /** @description The lease expired, and the agent has suspended the server. */
+            isSuspended: boolean | null;
+        };
+        /** @description A replica whose agent can renew its primary's write lease. */
+        LeaseReplica: {
+            /** @description The replica. */
+            name: string;
+            /** @description The host and HTTP port of its agent. */
+            agent: string;
+            /** @description The promotion gate counts it, and its agent sends heartbeats. */
+            counts: boolean;
+        };
+        /** @description The answer to an agent's request for its server's write lease. */
+        LeaseTerms: {
+            /** @description Whether this manager renews the lease. */
+            verdict: components["schemas"]["LeaseVerdict"];
+            /** @description The direct replicas that have agents. */
+            replicas: components["schemas"]["LeaseReplica"][];
+            /** @description The size of the cluster if this manager answers from a shared store, and 0 otherwise. */
+            members?: number;
+        };
+        /**
+         * @description A manager's decision about a write lease.
+         * @enum {string}
+         */
+        LeaseVerdict: "withheld" | "granted" | "replaced" | "notPrimary";
         /** @description A part of the old primary's binary log that somebody is known to have had. */
         LogPart: {
             /** @description Who; the old primary itself where no other had it. */

@@ -81,6 +81,8 @@ internal sealed record AgentView(
 /// <param name="AgentVersion">Its version.</param>
 /// <param name="IntervalSeconds">Seconds between two heartbeats.</param>
 /// <param name="SelfFencingSeconds">The longest time until a primary that was cut off accepts no write; 0 where it does not fence itself.</param>
+/// <param name="Managers">How many manager addresses the agent sends heartbeats to.</param>
+/// <param name="Lease">Requests the write lease.</param>
 internal sealed record AgentBody(
     string? Engine,
     string? Address,
@@ -91,10 +93,18 @@ internal sealed record AgentBody(
     string? ClusterName,
     string? AgentVersion,
     double? IntervalSeconds,
-    double? SelfFencingSeconds
+    double? SelfFencingSeconds,
+    int? Managers = null,
+    LeaseBody? Lease = null
 );
+
+/// <summary>An agent's request for its server's write lease.</summary>
+/// <param name="Witnesses">The replicas that renew the lease.</param>
+/// <param name="IsSuspended">The lease expired, and the agent has suspended the server.</param>
+internal sealed record LeaseBody(IReadOnlyList<string>? Witnesses, bool? IsSuspended);
 
 /// <summary>The answer to a heartbeat.</summary>
 /// <param name="Id">The agent.</param>
 /// <param name="Warning">What puts its cluster in danger, in words; null for nothing.</param>
-internal sealed record HeartbeatView(string Id, string? Warning);
+/// <param name="Lease">The terms of the write lease; null unless it was requested.</param>
+internal sealed record HeartbeatView(string Id, string? Warning, LeaseTerms? Lease);

@@ -15,6 +15,7 @@ internal sealed class AgentEndpoints(
     AgentRegistration registration,
     AgentDirectory directory,
     AgentWarnings warnings,
+    WriteLeases leases,
     AgentDetails details,
     FleetLookup lookup,
     FleetReader reader,
@@ -100,10 +101,14 @@ internal sealed class AgentEndpoints(
             Version = body.AgentVersion ?? "",
             IntervalSeconds = Given("intervalSeconds", body.IntervalSeconds),
             SelfFencingSeconds = body.SelfFencingSeconds ?? 0,
+            Managers = body.Managers ?? 0,
+            IsSuspended = body.Lease?.IsSuspended ?? false,
         };
+        var terms = body.Lease is null ? null : await leases.DecideAsync(report, cancellationToken);
+        report = report with { LeaseWitnesses = terms?.KeptOf(body.Lease?.Witnesses ?? []) };
         var agent = await registration.RegisterAsync(report, context, cancellationToken);
         return TypedResults.Json(
-            new HeartbeatView(agent.Report.Id, warnings.SelfFencing(agent.Report)),
+            new HeartbeatView(agent.Report.Id, warnings.SelfFencing(agent.Report), terms),
             V2Json.Options
         );
     }

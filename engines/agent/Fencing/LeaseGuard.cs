@@ -1,0 +1,206 @@
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Protocol;
+
+namespace Ham4Db.OpenGaussAgent.Fencing;
+
+/// <summary>Suspends a primary whose <see cref="WriteLease"/> has expired, and later resumes or stops it.</summary>
+/// <remarks>
+/// Unlike a read-only setting, SIGSTOP waits for no lock and exempts no account. Unlike a kill, it loses nothing and
+/// does not make a service manager restart the server.
+/// </remarks>
+internal sealed class LeaseGuard(
+    AgentOptions options,
+    IDatabase database,
+    WriteLease lease,
+    WitnessPoll witnesses,
+    OperationDesk desk,
+    StateStore store,
+    TimeProvider time,
+    ILogger<LeaseGuard> logger
+) : BackgroundService
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+
+    private readonly Lock _signals = new();
+    private StoredLease _saved = lease.State;
+    private volatile int _readerPid;
+    private string _problem = "";
+
+    private DatabaseProcess Server => Postmaster.Read(options.Database).Process;
+
+    private OperationProgress Progress => new OperationProgress(desk, "(self-fencing)", logger);
+
+    private bool MayResume => lease.Holds && !lease.IsReplaced;
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // The previous agent may have died between the signal and its record.
+        if (lease.IsRequired && Server.State == "T")
+        {
+            lease.Change(state => state with { IsSuspended = true });
+        }
+        if (!lease.State.IsSuspended)
+        {
+            await witnesses.RunAsync(stoppingToken);
+        }
+
+        // The loops are separate so that no peer, query or disk write can delay the suspension.
+        await Task.WhenAll(
+            RepeatAsync(Tick, EnforceAsync, stoppingToken),
+            RepeatAsync(Tick, SettleAsync, stoppingToken),
+            RepeatAsync(options.Fencing.Renewal, witnesses.RunAsync, stoppingToken),
+            RepeatAsync(options.Fencing.Renewal, ObserveAsync, stoppingToken)
+        );
+    }
+
+    private async Task RepeatAsync(TimeSpan interval, Func<CancellationToken, Task> step, CancellationToken stopping)
+    {
+        while (true)
+        {
+            var pause = Task.Delay(lease.IsRequired ? interval : options.Fencing.Renewal, time, stopping);
+            try
+            {
+                await step(stopping);
+            }
+            catch (Exception e) when (!stopping.IsCancellationRequested)
+            {
+                // No failure may end a loop, because the managers rely on it.
+                if (_problem != e.Message)
+                {
+                    Log.LeaseStepFailed(logger, e.Message);
+                }
+                _problem = e.Message;
+            }
+            await pause;
+        }
+    }
+
+    private Task EnforceAsync(CancellationToken cancellationToken)
+    {
+        lock (_signals)
+        {
+            var wasSuspended = lease.State.IsSuspended;
+            var mayRun = wasSuspended ? MayResume : lease.Holds;
+            if (!mayRun && Server is var server && MayWrite(server))
+            {
+                ProcessTable.Suspend(server.Pid);
+                lease.Change(state => state with { IsSuspended = true });
+                if (!wasSuspended)
+                {
+                    Log.Suspended(logger, lease.Confirmations, lease.State.Witnesses.Count);
+                }
+            }
+        }
+        return Task.CompletedTask;
+    }
+
+    // A process that does not answer is what it last said, or else what its files made it at its start.
+    private bool MayWrite(DatabaseProcess server) =>
+        server.Alive
+        && server.Pid != _readerPid
+        && (server.Pid == lease.State.WriterPid || !database.StartsReadOnly(server.Pid));
+
+    private async Task ObserveAsync(CancellationToken cancellationToken)
+    {
+        if (!lease.IsRequired || Server is not { Alive: true, State: not "T" } server)
+        {
+            return;
+        }
+
+        // The fence must not depend on the agent's login, which a full server refuses.
+        if (lease.IsGranted)
+        {
+            lease.Change(state => state with { WriterPid = server.Pid });
+        }
+
+        var instance = await database.DescribeAsync(members: false, cancellationToken);
+        if (instance is { Answers: true, Role: Role.Primary or Role.Normal })
+        {
+            lease.Change(state => state with { WriterPid = server.Pid });
+            _readerPid = 0;
+        }
+        else if (instance.Answers || instance.WalEnd is not null)
+        {
+            _readerPid = server.Pid;
+        }
+        else if (lease.IsGranted)
+        {
+            _readerPid = 0;
+        }
+    }
+
+    private async Task SettleAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (lease.State.IsSuspended)
+            {
+                await SettleSuspendedAsync(cancellationToken);
+            }
+            else if (lease.IsRequired && (lease.IsDisowned || (lease.IsReplaced && !MayWrite(Server))))
+            {
+                lease.Change(state => state.IsSuspended ? state : state with { Witnesses = [] });
+            }
+        }
+        finally
+        {
+            var state = lease.State;
+            if (state != _saved)
+            {
+                store.SaveLease(state);
+                _saved = state;
+            }
+        }
+    }
+
+    private async Task SettleSuspendedAsync(CancellationToken cancellationToken)
+    {
+        var isIdle = desk.RunningId.Length == 0;
+        if (MayResume)
+        {
+            await ResumeAsync(cancellationToken);
+        }
+        else if (isIdle && (lease.IsReplaced || (lease.IsDisowned && !MayWrite(Server))))
+        {
+            await RetireAsync(cancellationToken);
+        }
+        else if (isIdle && Server.State == "T")
+        {
+            database.BlockRestart();
+        }
+    }
+
+    private async Task ResumeAsync(CancellationToken cancellationToken)
+    {
+        await database.UnblockRestartAsync(Progress, cancellationToken);
+        lock (_signals)
+        {
+            if (MayResume)
+            {
+                ProcessTable.Resume(Server.Pid);
+                lease.Change(state => state with { IsSuspended = false });
+                Log.Resumed(logger);
+            }
+        }
+    }
+
+    // The server must never run again as it is, because it would acknowledge the commits that wait in its sockets.
+    private async Task RetireAsync(CancellationToken cancellationToken)
+    {
+        var server = Server;
+        if (server.State == "T" || MayWrite(server))
+        {
+            Log.Retired(logger);
+            if (database is { CanFence: true, CanDemote: false })
+            {
+                desk.SetFence("it was replaced while it was cut off");
+            }
+            await database.RetireAsync(Progress, cancellationToken);
+        }
+        lease.Change(state => state with { Witnesses = [], IsSuspended = false });
+    }
+}

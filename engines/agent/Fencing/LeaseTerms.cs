@@ -1,0 +1,18 @@
+namespace Ham4Db.OpenGaussAgent.Fencing;
+
+/// <summary>A manager's answer to a request for the write lease.</summary>
+/// <param name="Verdict">One of the constants. Any other word withholds the lease.</param>
+/// <param name="Replicas">The server's direct replicas that have agents.</param>
+/// <param name="Members">The size of the cluster if the manager answers from a shared store, and 0 otherwise.</param>
+internal sealed record LeaseTerms(string? Verdict, IReadOnlyList<LeaseReplica>? Replicas = null, int Members = 0)
+{
+    public const string Granted = "granted";
+    public const string Replaced = "replaced";
+    public const string NotPrimary = "notPrimary";
+}
+
+/// <summary>A replica that can become a witness.</summary>
+/// <param name="Name">The managers' name for it.</param>
+/// <param name="Agent">The host and HTTP port of its agent.</param>
+/// <param name="Counts">The promotion gate counts it, and its agent sends heartbeats.</param>
+internal sealed record LeaseReplica(string Name, string Agent, bool Counts);

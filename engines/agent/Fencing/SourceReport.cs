@@ -1,0 +1,61 @@
+using System.Text.Json;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Registration;
+
+namespace Ham4Db.OpenGaussAgent.Fencing;
+
+/// <summary>Tells the primary's agent whom this server follows. Callers share a query, because they need no credentials.</summary>
+internal sealed class SourceReport(IDatabase database, TimeProvider time, ILogger<SourceReport> logger)
+{
+    public const string Route = "/replication-source";
+
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMilliseconds(500);
+
+    private readonly Lock _lock = new();
+    private Task<FollowedSource>? _query;
+    private long _queriedAt;
+    private string _problem = "";
+
+    public async Task<string> ReadAsync(CancellationToken cancellationToken)
+    {
+        var source = await Join().WaitAsync(cancellationToken);
+        return JsonSerializer.Serialize(source, RegistrationJson.Default.FollowedSource);
+    }
+
+    private Task<FollowedSource> Join()
+    {
+        lock (_lock)
+        {
+            if (_query is not null && time.GetElapsedTime(_queriedAt) < MaxAge)
+            {
+                return _query;
+            }
+            if (_query is { IsCompleted: false })
+            {
+                return Task.FromResult(FollowedSource.None);
+            }
+
+            _queriedAt = time.GetTimestamp();
+            _query = QueryAsync();
+            return _query;
+        }
+    }
+
+    private async Task<FollowedSource> QueryAsync()
+    {
+        try
+        {
+            return await database.ReadSourceAsync(CancellationToken.None);
+        }
+        catch (ActionFailedException e)
+        {
+            if (_problem != e.Message)
+            {
+                Log.NoWitness(logger, e.Message);
+            }
+            _problem = e.Message;
+            return FollowedSource.None;
+        }
+    }
+}

@@ -1,0 +1,160 @@
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+
+namespace Ham4Db.OpenGaussAgent.Fencing;
+
+/// <summary>A primary's right to accept writes. Either all managers or half of its witnesses renew it.</summary>
+/// <remarks>
+/// A manager that replaces the primary withholds the lease and stops the receivers of more than half of the witnesses,
+/// so neither renewal is possible afterward. An answer counts from the time of its request, so a late one extends nothing.
+/// </remarks>
+internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeProvider time)
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<Uri, (long AskedAt, LeaseTerms? Terms)> _answers = [];
+    private readonly Dictionary<string, long> _confirmations = [];
+
+    public StoredLease State { get; private set; } =
+        options.Fencing.UsesLease ? stored : stored with { Witnesses = [] };
+
+    /// <summary>Whether the server must hold the lease to accept writes.</summary>
+    public bool IsRequired => State.Witnesses.Count > 0;
+
+    /// <summary>The witnesses, and the replicas that may become witnesses.</summary>
+    public IReadOnlyList<(string Name, string Agent)> Peers =>
+        [
+            .. Grants
+                .SelectMany(terms => terms.Replicas ?? [])
+                .Where(replica => replica.Counts)
+                .Select(replica => (replica.Name, replica.Agent))
+                .Concat(State.Witnesses.Select(witness => (witness.Name, witness.Agent)))
+                .DistinctBy(peer => peer.Name),
+        ];
+
+    /// <summary>The number of witnesses whose confirmation is current.</summary>
+    public int Confirmations
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return State.Witnesses.Count(witness =>
+                    _confirmations.TryGetValue(witness.Name, out var at) && IsCurrent(at)
+                );
+            }
+        }
+    }
+
+    public bool Holds
+    {
+        get
+        {
+            lock (_lock)
+            {
+                // A manager on a shared store speaks for all who reach it. The others need a majority of all members.
+                var deniesMajority = Grants.Exists(terms =>
+                    terms.Members > 0 && (Confirmations + 1) * 2 >= terms.Members
+                );
+                return Confirmations * 2 >= State.Witnesses.Count || IsUnanimous || deniesMajority;
+            }
+        }
+    }
+
+    /// <summary>A manager says that the server has a successor, and the witnesses do not all contradict it.</summary>
+    public bool IsReplaced =>
+        Answers.Exists(terms => terms.Verdict == LeaseTerms.Replaced) && Confirmations < State.Witnesses.Count;
+
+    /// <summary>At least one manager knows the server as the primary.</summary>
+    public bool IsGranted => Grants.Count > 0;
+
+    /// <summary>No manager that answers knows the server as a primary.</summary>
+    public bool IsDisowned =>
+        Answers is [_, ..] answers && answers.TrueForAll(terms => terms.Verdict == LeaseTerms.NotPrimary);
+
+    private List<LeaseTerms> Answers
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return
+                [
+                    .. _answers
+                        .Values.Where(answer => IsCurrent(answer.AskedAt))
+                        .Select(answer => answer.Terms)
+                        .OfType<LeaseTerms>(),
+                ];
+            }
+        }
+    }
+
+    private List<LeaseTerms> Grants => Answers.FindAll(terms => terms.Verdict == LeaseTerms.Granted);
+
+    private int Managers => options.Server.Addresses.Distinct().Count();
+
+    private bool IsUnanimous => Managers > 0 && Grants.Count == Managers;
+
+    /// <summary>Records a manager's answer. A manager of an earlier release sends no terms.</summary>
+    public void HearManager(Uri manager, long askedAt, LeaseTerms? terms)
+    {
+        lock (_lock)
+        {
+            _answers[manager] = (askedAt, terms);
+            if (terms is not null)
+            {
+                State = State with { IsOffered = true };
+            }
+            else if (!State.IsSuspended && _answers.Values.Count(answer => answer.Terms is null) == Managers)
+            {
+                State = State with { IsOffered = false, Witnesses = [] };
+            }
+
+            if (State.Witnesses.Any(HasLeft))
+            {
+                State = State with { Witnesses = [.. State.Witnesses.Where(witness => !HasLeft(witness))] };
+            }
+        }
+    }
+
+    /// <summary>Records the answer of a replica's agent.</summary>
+    public void HearReplica(string name, string agent, long askedAt, FollowedSource source)
+    {
+        lock (_lock)
+        {
+            var witness = new Witness(name, agent, source.Digest);
+            var others = State.Witnesses.Where(other => other.Name != name).ToList();
+
+            // Another source may be a new name of this server or its successor. Only all managers together can tell.
+            var mayJoin = others.Count == State.Witnesses.Count || IsUnanimous;
+            var isCounted = Listings(name).Any(replica => replica.Counts);
+            if (source.IsConnected && mayJoin && isCounted && !State.Witnesses.Contains(witness))
+            {
+                State = State with { Witnesses = [.. others, witness] };
+            }
+
+            if (State.Witnesses.Contains(witness))
+            {
+                _confirmations[name] = askedAt;
+            }
+        }
+    }
+
+    public void Change(Func<StoredLease, StoredLease> change)
+    {
+        lock (_lock)
+        {
+            State = change(State);
+        }
+    }
+
+    // A manager that is cut off with the primary also finds the replicas gone, so its word alone does not remove them.
+    private bool HasLeft(Witness witness) =>
+        IsUnanimous
+            ? !Listings(witness.Name).Any(replica => replica.Counts)
+            : Grants.Exists(terms => terms.Members > 0) && !Listings(witness.Name).Any();
+
+    private IEnumerable<LeaseReplica> Listings(string name) =>
+        Grants.SelectMany(terms => terms.Replicas ?? []).Where(replica => replica.Name == name);
+
+    private bool IsCurrent(long askedAt) => time.GetElapsedTime(askedAt) < options.Fencing.Lease;
+}

@@ -1,0 +1,99 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Ham4Db.OpenGaussAgent.MySql;
+
+/// <summary>Reads the options that a server starts with. The running server cannot report them after a SET GLOBAL.</summary>
+internal static class StartOptions
+{
+    private const int MaxIncludeDepth = 10;
+
+    private static readonly string[] DefaultFiles = ["/etc/my.cnf", "/etc/mysql/my.cnf"];
+    private static readonly string[] Groups = ["[mysqld]", "[server]"];
+    private static readonly string[] MariaDbGroups = [.. Groups, "[mariadb]", "[mariadbd]"];
+
+    /// <summary>Whether the option files and arguments of a process set read_only; false if that is unknown.</summary>
+    public static bool AreReadOnly(int pid, string dataFolder, bool isMariaDb)
+    {
+        try
+        {
+            var persisted = Path.Combine(dataFolder, "mysqld-auto.cnf");
+            var arguments = File.ReadAllText($"/proc/{pid}/cmdline").Split('\0');
+            return ReadPersisted(persisted) ?? AreReadOnly(arguments, isMariaDb);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        {
+            return false;
+        }
+    }
+
+    internal static bool AreReadOnly(IEnumerable<string> arguments, bool isMariaDb)
+    {
+        var given = arguments
+            .Where(word => word.StartsWith("--", StringComparison.Ordinal))
+            .Select(word => Parse(word[2..]))
+            .ToList();
+        var named = given.ToLookup(option => option.Name, option => option.Value);
+        var files =
+            named.Contains("defaults_file") || named.Contains("no_defaults")
+                ? named["defaults_file"]
+                : DefaultFiles.Where(File.Exists).Concat(named["defaults_extra_file"]);
+        return files
+            .SelectMany(file => Read(file, isMariaDb ? MariaDbGroups : Groups, depth: 0))
+            .Concat(given)
+            .Where(option => option.Name is "read_only" or "super_read_only")
+            .GroupBy(option => option.Name)
+            .Any(values => values.Last().Value.ToUpperInvariant() is "ON" or "1" or "TRUE");
+    }
+
+    // SET PERSIST overrides the option files.
+    private static bool? ReadPersisted(string path)
+    {
+        var sections = File.Exists(path) ? JsonNode.Parse(File.ReadAllText(path)) as JsonObject : null;
+        var values = (sections ?? [])
+            .Select(section => section.Value)
+            .OfType<JsonObject>()
+            .SelectMany(section => section)
+            .Where(setting => setting.Key is "read_only" or "super_read_only")
+            .Select(setting => (setting.Value as JsonObject)?["Value"]?.ToString())
+            .ToList();
+        return values.Count == 0 ? null : values.TrueForAll(value => value is "ON" or "1");
+    }
+
+    private static List<(string Name, string Value)> Read(string file, string[] groups, int depth)
+    {
+        List<(string Name, string Value)> options = [];
+        var isServerGroup = false;
+        foreach (var line in File.ReadLines(file).Select(line => line.Split('#')[0].Trim()))
+        {
+            if (line.StartsWith('['))
+            {
+                isServerGroup = groups.Contains(line, StringComparer.OrdinalIgnoreCase);
+            }
+            else if (
+                depth < MaxIncludeDepth
+                && line.Split(' ', 2, StringSplitOptions.TrimEntries) is [['!', ..] directive, var path]
+            )
+            {
+                var included = directive == "!includedir" ? Directory.GetFiles(path, "*.cnf") : [path];
+                options.AddRange(
+                    included.Order(StringComparer.Ordinal).SelectMany(other => Read(other, groups, depth + 1))
+                );
+            }
+            else if (isServerGroup)
+            {
+                options.Add(Parse(line));
+            }
+        }
+        return options;
+    }
+
+    private static (string Name, string Value) Parse(string option)
+    {
+        var parts = option.Split('=', 2, StringSplitOptions.TrimEntries);
+        var name = parts[0].Replace('-', '_').Replace("loose_", "", StringComparison.Ordinal);
+        return name.Split('_', 2) is ["skip" or "disable", var negated]
+            ? (negated, "OFF")
+            : (name, parts is [_, var value] ? value.Trim('"', '\'') : "ON");
+    }
+}

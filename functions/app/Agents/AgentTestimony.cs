@@ -1,0 +1,81 @@
+using Ham4Db.Agents;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Agents;
+
+/// <summary>What a failover may conclude from the agent of a primary that does not answer.</summary>
+public sealed class AgentTestimony(
+    AgentDirectory agents,
+    AgentClient client,
+    FleetStore store,
+    Ham4DbOptions options,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+
+    // How late a heartbeat can be on a busy host.
+    private static readonly TimeSpan HeartbeatDelay = TimeSpan.FromSeconds(3);
+
+    /// <summary>The latest heartbeat of a server's agent; null if it has none.</summary>
+    public AgentReport? ReportOf(InstanceKey key) => agents.Beside(key) is [var agent, ..] ? agent.Report : null;
+
+    /// <summary>Whether the agent says now that the server's process is gone.</summary>
+    public async Task<bool> ConfirmsDownAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        if (agents.Find(key) is not { } agent)
+        {
+            return false;
+        }
+
+        try
+        {
+            var instance = await client.DescribeAsync(agent, Patience, Timeout, cancellationToken);
+            return instance is { Process.Alive: false, Answers: false } && instance.Port == key.Port;
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Whether the agent sent heartbeats until its server's outage began. One that died earlier fences nothing.</summary>
+    public bool WasRunning(InstanceKey key, TimeSpan outage)
+    {
+        if (agents.Beside(key) is not [var agent, ..])
+        {
+            return false;
+        }
+
+        var report = agent.Report;
+
+        // An agent renews its lease five times per term, whatever its configured interval is.
+        var gap = report.LeaseWitnesses is null ? 2 * report.IntervalSeconds : report.SelfFencingSeconds / 5;
+        var isExact = agents.IsHeardHere(report.Id) && (report.Managers > 1 || !options.SharesStorage());
+        var allowed =
+            TimeSpan.FromSeconds(gap) + HeartbeatDelay + (isExact ? TimeSpan.Zero : AgentFreshness.WriteEvery);
+        return (time.GetUtcNow() - agent.SeenAt).Duration() <= outage + allowed;
+    }
+
+    /// <summary>Whether a running agent fences its primary in time once these replicas have stopped following it.</summary>
+    public bool FencesWithout(InstanceKey key, IEnumerable<InstanceKey> stopped)
+    {
+        if (ReportOf(key) is not { SelfFencingSeconds: > 0 } report)
+        {
+            return false;
+        }
+        if (report.LeaseWitnesses is null)
+        {
+            return report.SelfFencingSeconds < options.PromoteUnreachedAfterSeconds;
+        }
+
+        // Behind one address, a manager that still has the store would renew the lease in this manager's name.
+        var canWithhold = store.DetachedSince is null || report.Managers > 1;
+        var witnesses = report.LeaseWitnesses.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return canWithhold
+            && witnesses.Intersect(stopped.Select(replica => replica.ToString())).Count() * 2 > witnesses.Length;
+    }
+}

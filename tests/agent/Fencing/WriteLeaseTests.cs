@@ -1,0 +1,79 @@
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Instances;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Ham4Db.OpenGaussAgent.Tests.Fencing;
+
+public sealed class WriteLeaseTests
+{
+    private static readonly Uri[] Managers = [new("http://one.invalid"), new("http://two.invalid")];
+    private static readonly FollowedSource Primary = FollowedSource.At("primary", isConnected: true);
+
+    private readonly FakeTimeProvider _time = new();
+
+    [Theory]
+    [InlineData(2, 1, 0, 0, true)]
+    [InlineData(3, 1, 0, 0, false)]
+    [InlineData(2, 0, 2, 0, true)]
+    [InlineData(2, 0, 1, 0, false)]
+    [InlineData(2, 0, 1, 3, false)]
+    [InlineData(1, 0, 1, 2, true)]
+    public void Half_of_the_replicas_or_all_managers_renew_it(
+        int replicas,
+        int confirming,
+        int granting,
+        int members,
+        bool holds
+    )
+    {
+        var lease = LeaseOf(replicas);
+        foreach (var manager in Managers.Take(granting))
+        {
+            lease.HearManager(manager, _time.GetTimestamp(), Grant(lease) with { Members = members });
+        }
+        foreach (var witness in lease.State.Witnesses.Take(confirming))
+        {
+            lease.HearReplica(witness.Name, "", _time.GetTimestamp(), Primary);
+        }
+
+        Assert.Equal(holds, lease.Holds);
+        _time.Advance(TimeSpan.FromSeconds(5));
+        Assert.False(lease.Holds);
+    }
+
+    [Fact]
+    public void Neither_a_late_answer_nor_a_repointed_replica_renews_it()
+    {
+        var lease = LeaseOf(2);
+        var askedAt = _time.GetTimestamp();
+        _time.Advance(TimeSpan.FromSeconds(5));
+        lease.HearManager(Managers[0], _time.GetTimestamp(), Grant(lease));
+        lease.HearManager(Managers[1], askedAt, Grant(lease));
+        lease.HearReplica("0", "", askedAt, Primary);
+        lease.HearReplica("1", "", _time.GetTimestamp(), FollowedSource.At("successor", isConnected: true));
+
+        Assert.False(lease.Holds);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void Only_all_managers_together_end_it(bool areEarlierRelease)
+    {
+        var lease = LeaseOf(2);
+        var terms = areEarlierRelease ? null : Grant(lease, counts: false) with { Members = 3 };
+
+        lease.HearManager(Managers[0], _time.GetTimestamp(), terms);
+        Assert.True(lease.IsRequired);
+        lease.HearManager(Managers[1], _time.GetTimestamp(), terms);
+        Assert.False(lease.IsRequired);
+    }
+
+    private static LeaseTerms Grant(WriteLease lease, bool counts = true) =>
+        new(LeaseTerms.Granted, [.. lease.State.Witnesses.Select(one => new LeaseReplica(one.Name, "", counts))]);
+
+    private WriteLease LeaseOf(int replicas) =>
+        new(
+            new() { Server = new() { Addresses = Managers } },
+            new([.. Enumerable.Range(0, replicas).Select(index => new Witness($"{index}", "", Primary.Digest))]),
+            _time
+        );
+}
