@@ -49,7 +49,7 @@ export const findings = {
   'warning.mixedAndRowLoggingReplicas': 'Some replicas log mixed, some rows',
   'warning.multipleMajorVersionsLoggingReplicas': 'Replicas of different major versions',
   'warning.differentGtidModes': 'GTID modes differ',
-  'warning.errantGtid': 'A replica has errant transactions',
+  'warning.errantGtid': 'A replica of this server has errant transactions',
   'warning.noWriteablePrimary': 'The primary is read-only',
   'warning.notEnoughValidSemiSyncReplicas': 'Too few semi-sync replicas: commits wait for the timeout',
   'answer.runs': 'A recovery is running.',

@@ -50,7 +50,7 @@ export const findingsZhCN: Record<keyof typeof findings, string> = {
   'warning.mixedAndRowLoggingReplicas': '有的从库混合记录，有的按行记录',
   'warning.multipleMajorVersionsLoggingReplicas': '从库的主版本不同',
   'warning.differentGtidModes': 'GTID 模式不一致',
-  'warning.errantGtid': '有从库存在多余事务（errant）',
+  'warning.errantGtid': '此服务器的从库存在多余事务（errant）',
   'warning.noWriteablePrimary': '主库是只读的',
   'warning.notEnoughValidSemiSyncReplicas': '半同步从库太少：提交要等到超时',
   'answer.runs': '正在恢复。',
