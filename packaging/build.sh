@@ -50,7 +50,7 @@ lay_out_ham4db() {
   for place in vendor-completions site-functions; do
     { echo '#compdef ham4db'; ask completion zsh; echo '_ham4db "$@"'; } | put "share/zsh/$place/_ham4db"
   done
-  ask --help | sed 's/\\/\\e/g; s/-/\\-/g; s/^/\\\&/' >"$work/help"
+  ask --help --all | sed 's/\\/\\e/g; s/-/\\-/g; s/^/\\\&/' >"$work/help"
   sed -e "/^@HELP@/{r $work/help" -e 'd}' packaging/ham4db/ham4db.1 | gzip -9n | put share/man/man1/ham4db.1.gz
   ln -s ham4db.1.gz "$usr/share/man/man1/ham4db-backup.1.gz"
   sbom "$programs/ham4db.deps.json" functions/web/package-lock.json
