@@ -11,5 +11,5 @@ it.each(['mysql', 'postgresql'])('offers the grants of the manual for %s', (engi
 
 it('names keys that exist', () => {
   const keys = Object.values(engines).flatMap((e) => [...Object.keys(e.settings), ...e.anyOf]);
-  expect(keys.filter((key) => !manual('configuration').includes(`| \`${key}\` |`))).toEqual([]);
+  expect(keys.filter((key) => !manual('configuration').includes(`\n- \`${key}\``))).toEqual([]);
 });
