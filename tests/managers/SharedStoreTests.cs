@@ -23,6 +23,9 @@ public sealed class SharedStoreTests
         var outage = await RecoverAsync(house, writer, old, recoveries: 1);
         Output($"manager and primary killed together: {outage.TotalSeconds:F1} s without a write");
         Assert.InRange(outage, TimeSpan.Zero, TimeSpan.FromSeconds(15));
+        Assert.Contains(house.Managers, manager =>
+            manager.ReadLog().Contains("has closed its port", StringComparison.Ordinal)
+        );
         await old.RestartAsync(cancellationToken: Cancelled);
         await house.UntilWholeAsync();
 

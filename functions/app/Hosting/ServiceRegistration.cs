@@ -142,6 +142,7 @@ public static class ServiceRegistration
         services.AddSingleton<ManagerHeartbeats>();
         services.AddSingleton<PrimarySuspicions>();
         services.AddSingleton<Leadership>();
+        services.AddHostedService<ManagerExitWatch>();
         services.AddSingleton<RecoveryTimeline>();
         services.AddSingleton<FencedSessionFactory>();
         services.AddSingleton<SupersededSessions>();

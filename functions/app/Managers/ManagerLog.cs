@@ -50,4 +50,11 @@ internal static partial class ManagerLog
         "The work on cluster {Cluster} has not advanced for {Seconds} s; a new entity and new orchestrations replace it"
     )]
     public static partial void Stalled(ILogger logger, string cluster, int seconds);
+
+    [LoggerMessage(
+        1178,
+        LogLevel.Warning,
+        "Manager {Name} has closed its port; the other managers take over its shards"
+    )]
+    public static partial void Exited(ILogger logger, string name);
 }

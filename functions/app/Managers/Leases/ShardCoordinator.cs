@@ -150,6 +150,9 @@ public sealed class ShardCoordinator(
                 ShardLog.Taken(logger, lease.Shard, ThisProcess, before.Length > 0 ? before : "nobody");
                 var shard = new Shard(lease.Shard, board.Count);
                 var run = new ShardWorker(shard, taken, saved, createProber(shard), store, board, queue, time, logger);
+
+                // The last owner may count as living for a few more seconds, and must not get a share.
+                _balancedAt = time.GetTimestamp();
                 _runs[lease.Shard] = run;
                 run.Start(client, lifetime.ApplicationStopping);
                 return run;

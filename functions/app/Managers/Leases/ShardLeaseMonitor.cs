@@ -60,6 +60,27 @@ public sealed class ShardLeaseMonitor(
         }
     }
 
+    /// <summary>Sends for a new owner of each shard of a process that has ended. A renewal makes the message void.</summary>
+    public async Task ExpireAsync(string owner, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var rows = await store.ShardLeases.ListAsync(Count, cancellationToken);
+            foreach (var lease in rows.Select(row => row.Lease).Where(lease => lease.Owner == owner))
+            {
+                await queue.SendAsync(
+                    new ShardMessage(lease.Shard, Count, lease.Term, lease.Beat),
+                    TimeSpan.Zero,
+                    cancellationToken
+                );
+            }
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            ShardLog.LookFailed(logger, exception);
+        }
+    }
+
     private async Task LookAsync(CancellationToken cancellationToken)
     {
         try

@@ -1,0 +1,78 @@
+using System.Net.Sockets;
+using Ham4Db.Functions.Managers.Leases;
+using Microsoft.Extensions.Hosting;
+
+namespace Ham4Db.Functions.Managers;
+
+/// <summary>
+/// Notices that another manager's process has ended: its port accepted connections and now refuses them. Its leases then
+/// need not expire. Silence proves nothing, and a wrong verdict only moves monitoring, because vetoes and running
+/// recoveries still go by heartbeats.
+/// </summary>
+public sealed class ManagerExitWatch(
+    ManagerHeartbeats managers,
+    ShardLeaseMonitor leases,
+    TimeProvider time,
+    ILogger<ManagerExitWatch> logger
+) : BackgroundService
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly HashSet<string> _listening = [];
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (managers.IsShared && !stoppingToken.IsCancellationRequested)
+        {
+            await CheckAsync(stoppingToken);
+            await Task.Delay(Interval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        var others = managers.Living.Where(manager => manager.Name != managers.Name).ToList();
+        _listening.IntersectWith(others.Select(manager => manager.Name));
+        var answers = await Task.WhenAll(others.Select(manager => ConnectAsync(manager.Address, cancellationToken)));
+        foreach (var (manager, answer) in others.Zip(answers))
+        {
+            if (answer == SocketError.Success)
+            {
+                _listening.Add(manager.Name);
+            }
+            else if (answer == SocketError.ConnectionRefused && _listening.Contains(manager.Name))
+            {
+                _listening.Remove(manager.Name);
+                ManagerLog.Exited(logger, manager.Name);
+                await leases.ExpireAsync(manager.Name, cancellationToken);
+            }
+        }
+    }
+
+    private static async Task<SocketError> ConnectAsync(string address, CancellationToken cancellationToken)
+    {
+        if (!Uri.TryCreate(address, UriKind.Absolute, out var uri) || uri.Port <= 0)
+        {
+            return SocketError.HostNotFound;
+        }
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(ConnectTimeout);
+        try
+        {
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(uri.IdnHost, uri.Port, limit.Token);
+            return SocketError.Success;
+        }
+        catch (SocketException exception)
+        {
+            return exception.SocketErrorCode;
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ArgumentException)
+        {
+            return SocketError.TimedOut;
+        }
+    }
+}
