@@ -27,6 +27,23 @@ public sealed class LoneManagersTests
         OnMariaDbAsync(TopologyLayout.ThreeNodes, PromoteWhomTheFirstHasDemotedAsync);
 
     [Fact]
+    public Task A_witness_that_is_slow_once_does_not_fail_the_recovery() =>
+        OnMariaDbAsync(TopologyLayout.ThreeNodes, async (fleet, first, _) =>
+        {
+            await fleet.KillPrimaryAndHoldAsync(Decided);
+            var witness = fleet.Alive[0];
+            witness.Hang();
+            first.Process.Go(Decided);
+            await Task.Delay(FailoverTimeouts.Probe + TimeSpan.FromSeconds(1));
+            witness.Resume();
+
+            await fleet.UntilAsync("the recovery ends", async () =>
+                (await first.StateAsync()).LastRecovery is not null
+            );
+            Assert.Equal(RecoveryStatus.Succeeded, Assert.Single(await first.RecoveriesAsync()).Status);
+        });
+
+    [Fact]
     public async Task On_PostgreSql()
     {
         await using var topology = await PostgreSqlTopology.StartAsync(
@@ -210,6 +227,8 @@ public sealed class LoneManagersTests
         private InstanceKey _primary;
 
         public IReadOnlyList<LoneManager> Managers => managers;
+
+        public List<IDatabaseServer> Alive => alive;
 
         public IEnumerable<InstanceKey> Replicas => alive.Select(Key).Where(key => key != _primary);
 

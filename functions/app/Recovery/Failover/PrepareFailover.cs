@@ -52,14 +52,21 @@ public sealed class PrepareFailover(
         try
         {
             var refusal = Verify(input, seen);
-            if (refusal is not null)
+            var isInconclusive = refusal is { SucceededBy: null } && seen.Lacks(request.Witnesses);
+            if (refusal is not null && !isInconclusive)
             {
                 return refusal;
             }
 
-            // If another manager held the lock meanwhile, the observation is stale.
+            // If another manager held the lock meanwhile, the observation is stale. A witness that is missing from it
+            // may only have been slow, or may be in that manager's hands, and a refusal delays the next attempt.
             var hadToWait = await claim.TakenAsync();
-            if (hadToWait)
+            if (isInconclusive)
+            {
+                input = input with { Request = request with { SeenBy = "" } };
+            }
+
+            if (hadToWait || isInconclusive)
             {
                 seen = await ObserveAsync(input, cancellationToken);
                 refusal = Verify(input, seen);
@@ -457,6 +464,13 @@ public sealed class PrepareFailover(
         bool HasIsolated
     )
     {
+        /// <summary>Whether the primary is still silent, but one of the monitor's witnesses no longer confirms it.</summary>
+        public bool Lacks(IReadOnlyList<InstanceKey> witnesses)
+        {
+            var confirming = Topology.ReplicasOf(Plan.OldPrimary).Where(Witnesses.CannotConnect).Select(r => r.Key);
+            return !Ping.IsAlive && witnesses.Except(confirming).Except(Silent).Any();
+        }
+
         // Another manager may have stopped the receivers of the monitor's witnesses since, and then hung.
         public ClusterTopology AsWitnessed(IReadOnlyList<InstanceKey> witnesses)
         {
