@@ -62,6 +62,22 @@ public sealed class StalledWorkTests : IDisposable
     }
 
     [Fact]
+    public async Task A_rejoin_completes_without_it()
+    {
+        await using var fleet = await StartAsync();
+        fleet.Topology.Primary.Kill();
+        await fleet.AssertSucceededAsync(await fleet.WaitForRecoveryAsync());
+        await fleet.OutcomeAsync(RecoverCluster.InstanceId(fleet.ClusterId));
+        StallWhen(fleet, _ => true);
+
+        await fleet.Topology.Primary.RestartAsync(cancellationToken: Cancelled);
+
+        await fleet.WaitForAsync("it has rejoined", async () => (await fleet.StateAsync()).Demoted.Count == 0);
+        Assert.NotEqual(0, (await fleet.StateAsync()).Generation);
+        _released.Set();
+    }
+
+    [Fact]
     public async Task A_request_is_answered_before_the_host_would_end_it()
     {
         await using var fleet = await StartAsync();

@@ -5,6 +5,7 @@ using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Triggers;
@@ -31,7 +32,7 @@ public sealed class StalledWork(
     {
         var isBusy =
             _progress is not null
-            || cluster.State is not { ActiveRecovery: null, ActiveOperation: null }
+            || cluster.State is not { ActiveRecovery: null, ActiveOperation: null, Demoted: [] }
             || record.Findings.Any(finding => finding.Action != FindingAction.None);
         var elapsed = time.GetElapsedTime(_checkedAt);
         if (elapsed < (isBusy ? limits.BusyCheck : limits.IdleCheck))
@@ -71,9 +72,28 @@ public sealed class StalledWork(
             return unopened;
         }
 
-        return state.ActiveOperation is { } operation
-            ? await OfStepsAsync(operation.Uid, limits.OtherStep)
-            : await OfInstanceAsync(OperateCluster.InstanceId(cluster.Id, state.Generation));
+        if (state.ActiveOperation is { } operation)
+        {
+            return await OfStepsAsync(operation.Uid, limits.OtherStep);
+        }
+
+        return await OfInstanceAsync(OperateCluster.InstanceId(cluster.Id, state.Generation)) ?? await OfRejoinAsync();
+
+        async Task<Progress?> OfRejoinAsync()
+        {
+            foreach (var demoted in state.Demoted)
+            {
+                var rejoin = await OfInstanceAsync(
+                    RejoinInstance.InstanceId(cluster.Id, demoted.Key, state.Generation)
+                );
+                if (rejoin is not null)
+                {
+                    var steps = await OfStepsAsync(demoted.RecoveryUid, limits.OtherStep);
+                    return steps with { Mark = $"{rejoin.Mark} {steps.Mark}" };
+                }
+            }
+            return null;
+        }
 
         async Task<Progress> OfStepsAsync(string uid, TimeSpan stepLimit)
         {
