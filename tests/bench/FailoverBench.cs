@@ -22,6 +22,10 @@ internal static class FailoverBench
         {
             RivalBench.Settling = TimeSpan.FromSeconds(int.Parse(seconds));
         }
+        if (BenchArguments.Find(args, "--host") is { } host)
+        {
+            Contender.Host = new FunctionsHost(host);
+        }
         if (args.Contains("--via"))
         {
             return await RouterBench.RunAsync(args, faults);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Ham4Db.Storage.Tests;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Bench.Rivals;
@@ -14,6 +15,10 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
     private readonly HttpClient _http = new();
     private readonly List<(string Api, Process Process)> _managers = [];
     private Topology? _store;
+    private AzuriteServer? _azurite;
+
+    /// <summary>The host under which Ham4Db runs; null for <see cref="Service"/>.</summary>
+    public static FunctionsHost? Host { get; set; }
 
     /// <summary>How Ham4Db is started.</summary>
     public static string[] Service { get; set; } = ["dotnet", Path.Combine(AppContext.BaseDirectory, "ham4db.dll")];
@@ -25,7 +30,12 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
     /// <summary>Returns when each of them knows all servers, and one leads.</summary>
     public async Task StartAsync(int count, CancellationToken cancellationToken)
     {
-        if (rival is null && count > 1)
+        if (rival is null && Host is not null)
+        {
+            _azurite = new AzuriteServer { HasQueues = true, HasBlobs = true };
+            await _azurite.InitializeAsync();
+        }
+        else if (rival is null && count > 1)
         {
             _store = await Topology.StartAsync(
                 new TopologyOptions { Layout = new([-1]), SemiSync = false },
@@ -44,17 +54,14 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
                 Directory.CreateDirectory(Path.Combine(_folder, $"{_managers.Count}")).FullName,
                 FreeAddress()
             );
+            var settings = Common(address)
+                .Concat(rival is null ? Own(folder) : OfRival(folder, peer, peers))
+                .ToDictionary();
             var file = Path.Combine(folder, "conf.json");
-            await File.WriteAllTextAsync(
-                file,
-                JsonSerializer.Serialize(
-                    Common(address).Concat(rival is null ? Own(folder) : OfRival(folder, peer, peers)).ToDictionary()
-                ),
-                cancellationToken
-            );
-            string[] command = rival is null
-                ? [.. Service, "up", "--config", file]
-                : ["sh", "-c", "exec " + rival.Replace("{config}", file, StringComparison.Ordinal)];
+            await File.WriteAllTextAsync(file, JsonSerializer.Serialize(settings), cancellationToken);
+            var command = _azurite is null
+                ? CommandFor(file)
+                : Host!.CommandFor(address, _azurite.ConnectionString, settings);
             _managers.Add(
                 ($"http://{address}/api/", await CompanionProcess.StartAsync(command, Path.Combine(folder, "log")))
             );
@@ -187,11 +194,20 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
         {
             await _store.DisposeAsync();
         }
+        if (_azurite is not null)
+        {
+            await _azurite.DisposeAsync();
+        }
         _http.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
     private static string FreeAddress() => $"127.0.0.1:{FreePorts.Choose()}";
+
+    private string[] CommandFor(string file) =>
+        rival is null
+            ? [.. Service, "up", "--config", file]
+            : ["sh", "-c", "exec " + rival.Replace("{config}", file, StringComparison.Ordinal)];
 
     private Dictionary<string, object> Common(string address) =>
         new(servers.Settings)

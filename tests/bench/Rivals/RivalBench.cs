@@ -100,11 +100,13 @@ internal static class RivalBench
         // A switchover would watch a busy root session, and the checker would measure itself.
         await using var checker = new WritableChecker(servers.All, client: fault == "takeover" ? servers.Writer : null);
         await Task.Delay(Settling + TimeSpan.FromSeconds(Random.Shared.NextDouble()), limit.Token);
-        var figures = managers > 1 ? await MeasureCostAsync(contender) : [];
+
+        // Under the Functions host, most of the work is done in child processes, which are not counted.
+        var figures = managers > 1 && Contender.Host is null ? await MeasureCostAsync(contender) : [];
 
         if (managers > 1 && fault != "takeover")
         {
-            (await contender.FindInChargeAsync()).Kill();
+            (await contender.FindInChargeAsync()).Kill(entireProcessTree: Contender.Host is not null);
         }
         hasFailed = true;
         var faultAt = RunClock.Now;
