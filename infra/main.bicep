@@ -38,6 +38,9 @@ param alwaysReady {
   http: int
 }
 
+@description('Run the timers and orchestrations inside the instances of the API, of which at least two then always run. A dead instance is replaced in seconds.')
+param embeddedManagers bool = false
+
 @description('Spread instances over the zones of the region. All of alwaysReady must then be 2 or more.')
 param zoneRedundant bool
 
@@ -130,6 +133,7 @@ var groups = [
   { name: 'durable', instanceCount: alwaysReady.durable }
   { name: 'http', instanceCount: alwaysReady.http }
 ]
+var embeddedGroups = [{ name: 'http', instanceCount: max(2, alwaysReady.http) }]
 
 resource identity 'Microsoft.ManagedIdentity/userAssignedIdentities@2024-11-30' = {
   name: appName
@@ -246,7 +250,8 @@ module app 'modules/app.bicep' = {
     zoneRedundant: zoneRedundant
     instanceMemoryMB: instanceMemoryMB
     maximumInstanceCount: maximumInstanceCount
-    alwaysReady: filter(groups, group => group.instanceCount > 0)
+    alwaysReady: embeddedManagers ? embeddedGroups : filter(groups, group => group.instanceCount > 0)
+    embeddedManagers: embeddedManagers
     identityId: identity.id
     identityClientId: identity.properties.clientId
     subnetId: network.outputs.appSubnetId

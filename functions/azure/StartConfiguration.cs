@@ -10,6 +10,9 @@ internal static class StartConfiguration
     /// <summary>Exit code of a process whose configuration cannot be used; the same as that of <c>ham4db up</c>.</summary>
     public const int Unusable = 6;
 
+    /// <summary>The app setting that makes each instance an embedded manager.</summary>
+    public const string EmbeddedSetting = "HAM4DB_EMBEDDED_MANAGER";
+
     // The host shows a line that begins so at once, and others only when it has found the functions, which it does not where the configuration is wrong.
     private const string ShownAtOnce = "LanguageWorkerConsoleLog";
 
@@ -25,6 +28,13 @@ internal static class StartConfiguration
             {
                 Tell(error, $"Warning: {note}");
             }
+
+            var problem = CheckEmbedded(settings, configuration.Options);
+            if (problem is not null)
+            {
+                Tell(error, problem);
+                return null;
+            }
             return configuration;
         }
         catch (ConfigurationException exception)
@@ -32,6 +42,22 @@ internal static class StartConfiguration
             Tell(error, exception.Message);
             return null;
         }
+    }
+
+    /// <summary>Whether <see cref="EmbeddedSetting"/> is on.</summary>
+    public static bool IsEmbedded(IConfiguration settings) =>
+        bool.TryParse(settings[EmbeddedSetting], out var isOn) && isOn;
+
+    private static string? CheckEmbedded(IConfiguration settings, Ham4DbOptions options)
+    {
+        if (settings[EmbeddedSetting] is { Length: > 0 } value && !bool.TryParse(value, out _))
+        {
+            return $"{EmbeddedSetting} is \"{value}\", but must be true or false.";
+        }
+
+        return IsEmbedded(settings) && options.Storage.StartsWith("sqlite", StringComparison.Ordinal)
+            ? $"{EmbeddedSetting} needs a store that all instances share. Set Ham4Db__Storage."
+            : null;
     }
 
     private static void Tell(TextWriter error, string text) =>

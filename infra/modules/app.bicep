@@ -21,6 +21,9 @@ param maximumInstanceCount int
 @description('Instances that always run, by group: http, durable, or function: and its name.')
 param alwaysReady { name: string, instanceCount: int }[]
 
+@description('Whether each instance is a manager with an embedded engine.')
+param embeddedManagers bool
+
 param identityId string
 param identityClientId string
 param subnetId string
@@ -66,6 +69,7 @@ var platform = {
   AzureWebJobsStorage__credential: 'managedidentity'
   AzureWebJobsStorage__queueServiceUri: queueUri
   AzureWebJobsStorage__tableServiceUri: tableUri
+  HAM4DB_EMBEDDED_MANAGER: embeddedManagers ? 'true' : 'false'
   // Started out of the platform's placeholder, apps on .NET 10 can end with exit code 139.
   WEBSITE_USE_PLACEHOLDER_DOTNETISOLATED: '0'
 }

@@ -41,18 +41,36 @@ public sealed class FunctionsStartTests
     }
 
     [Theory]
-    [InlineData(1, new[] { "Probe" })]
-    [InlineData(2, new[] { "Probe", "ProbeShard" })]
-    public async Task The_queue_of_parts_is_listened_to_where_there_are_parts(int parts, string[] expected)
+    [InlineData(1, false, new[] { "Api", "Probe" })]
+    [InlineData(2, false, new[] { "Api", "Probe", "ProbeShard" })]
+    [InlineData(2, true, new[] { "Api" })]
+    public async Task The_host_gets_only_the_functions_that_it_must_trigger(
+        int parts,
+        bool isEmbedded,
+        string[] expected
+    )
     {
         Assert.Contains(nameof(ProbeShard), AppFunctions.Names);
         var services = new ServiceCollection();
         services.AddSingleton(new Ham4DbOptions { ProbeShards = parts });
-        services.AddSingleton<IFunctionMetadataProvider, TwoFunctions>();
-        NeededFunctions.Register(services);
+        services.AddSingleton<IFunctionMetadataProvider, ThreeFunctions>();
+        NeededFunctions.Register(services, isEmbedded);
         await using var provider = services.BuildServiceProvider();
         var functions = await provider.GetRequiredService<IFunctionMetadataProvider>().GetFunctionMetadataAsync("");
         Assert.Equal(expected, functions.Select(function => function.Name));
+    }
+
+    [Theory]
+    [InlineData("yes", "must be true or false")]
+    [InlineData("true", "needs a store that all instances share")]
+    public void An_embedded_manager_refuses_unusable_settings(string value, string expected)
+    {
+        using var error = new StringWriter();
+        var settings = Settings();
+        settings[StartConfiguration.EmbeddedSetting] = value;
+
+        Assert.Null(StartConfiguration.Load(settings, error));
+        Assert.Contains(expected, error.ToString(), StringComparison.Ordinal);
     }
 
     private static IConfiguration Settings(params (string Key, string Value)[] settings) =>
@@ -62,10 +80,11 @@ public sealed class FunctionsStartTests
             )
             .Build();
 
-    private sealed class TwoFunctions : IFunctionMetadataProvider
+    private sealed class ThreeFunctions : IFunctionMetadataProvider
     {
         public Task<ImmutableArray<IFunctionMetadata>> GetFunctionMetadataAsync(string directory) =>
             Task.FromResult<ImmutableArray<IFunctionMetadata>>([
+                new DefaultFunctionMetadata { Name = "Api" },
                 new DefaultFunctionMetadata { Name = "Probe" },
                 new DefaultFunctionMetadata { Name = nameof(ProbeShard) },
             ]);

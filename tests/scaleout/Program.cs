@@ -5,6 +5,7 @@ using Xunit.Runner.InProc.SystemConsole;
 return args switch
 {
     [ProbingHost.Argument, var options] => await ProbingHost.RunAsync(options),
+    [EmbeddedManagerHost.Argument, var options] => await EmbeddedManagerHost.RunAsync(options),
     [TaskHubHost.Timer or TaskHubHost.Worker or TaskHubHost.DyingWorker, var options] => await TaskHubHost.RunAsync(
         args[0],
         options

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Managers.Leases;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.ScaleOut.Tests.Hosting;
@@ -44,7 +46,7 @@ public sealed class TaskHubTests : IAsyncLifetime
         _folder.Dispose();
     }
 
-    [Fact(SkipUnless = nameof(RunsAll), Skip = "Set HAM4DB_ALL_TESTS=1 to run it.")]
+    [Fact]
     public async Task A_worker_replaces_the_primary_that_the_timer_found_dead()
     {
         await StartAsync(TaskHubHost.Worker);
@@ -71,11 +73,33 @@ public sealed class TaskHubTests : IAsyncLifetime
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
     }
 
+    [Fact]
+    public async Task An_embedded_manager_replaces_a_primary_that_died_with_the_manager_in_charge()
+    {
+        await MonitorAsync(EmbeddedManagerHost.Argument);
+        await StartAsync(EmbeddedManagerHost.Argument);
+        var shard = Enumerable
+            .Range(0, ThisManager.Shards)
+            .Single(index => new Shard(index, ThisManager.Shards).Has(_clusterId));
+        ProbingProcess? inCharge = null;
+        await UntilAsync("a manager holds the lease", async () =>
+        {
+            var (lease, _) = await _store.ShardLeases.GetAsync(ThisManager.Shards, shard, Cancelled);
+            inCharge = _processes.Find(process => process.Name == lease.Owner);
+            return inCharge is not null;
+        });
+
+        await inCharge!.KillAsync();
+        _servers.Primary.Kill();
+
+        await AssertRecoveredAsync();
+    }
+
     private Task<ClusterState> StateAsync() => _store.States.GetAsync(_clusterId, Cancelled);
 
-    private async Task MonitorAsync()
+    private async Task MonitorAsync(string role = TaskHubHost.Timer)
     {
-        await StartAsync(TaskHubHost.Timer);
+        await StartAsync(role);
         await UntilAsync("the cluster is known", async () => (await _store.Directory.GetAsync(Cancelled)).Count == 3);
         _clusterId = (await _store.Directory.GetAsync(Cancelled)).First().ClusterId;
         await UntilAsync("a signal has reached the entity", async () =>

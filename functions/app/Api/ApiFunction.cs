@@ -3,10 +3,13 @@ using Microsoft.AspNetCore.Http;
 namespace Ham4Db.Functions.Api;
 
 /// <summary>The API: one HTTP function that hands every request to the endpoints.</summary>
-public sealed class ApiFunction(ApiPipeline pipeline)
+public sealed class ApiFunction(ApiPipeline pipeline, LocalDurableClient? local = null)
 {
+    /// <summary>The name under which the host knows the function.</summary>
+    public const string Name = "Api";
+
     /// <summary>Answers a request.</summary>
-    [Function("Api")]
+    [Function(Name)]
     public Task RunAsync(
         [HttpTrigger(
             AuthorizationLevel.Anonymous,
@@ -22,5 +25,5 @@ public sealed class ApiFunction(ApiPipeline pipeline)
         )]
             HttpRequest request,
         [DurableClient] DurableTaskClient client
-    ) => pipeline.InvokeAsync(request.HttpContext, client);
+    ) => pipeline.InvokeAsync(request.HttpContext, local?.Client ?? client);
 }
