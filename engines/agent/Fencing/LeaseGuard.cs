@@ -164,7 +164,7 @@ internal sealed class LeaseGuard(
         {
             await ResumeAsync(cancellationToken);
         }
-        else if (isIdle && (lease.IsReplaced || (lease.IsDisowned && !MayWrite(Server))))
+        else if (isIdle && (lease.IsReplaced || await HasRejoinedAsync(cancellationToken)))
         {
             await RetireAsync(cancellationToken);
         }
@@ -173,6 +173,10 @@ internal sealed class LeaseGuard(
             database.BlockRestart();
         }
     }
+
+    // A PostgreSQL that restarted while it was suspended is a standby too, but has no source and may get its role back.
+    private async Task<bool> HasRejoinedAsync(CancellationToken cancellationToken) =>
+        lease.IsDisowned && !MayWrite(Server) && (await database.ReadSourceAsync(cancellationToken)).IsConnected;
 
     private async Task ResumeAsync(CancellationToken cancellationToken)
     {
