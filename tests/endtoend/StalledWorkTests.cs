@@ -115,7 +115,7 @@ public sealed class StalledWorkTests : IDisposable
         try
         {
             // The self-test's entity must not be the one that stalls.
-            await fleet.OutcomeAsync(RecoverCluster.InstanceId(StartupSelfTest.ClusterId));
+            await fleet.OutcomeAsync(RecoverCluster.InstanceId(RecoveryRequest.SelfTestClusterId));
             return fleet;
         }
         catch

@@ -177,7 +177,7 @@ public sealed partial class ClusterEntity(
                 Outbox = await outbox.AppendAsync(state, ended),
             };
         });
-        if (ended is not null && ended.ClusterId != StartupSelfTest.ClusterId)
+        if (ended is not null && ended.ClusterId != RecoveryRequest.SelfTestClusterId)
         {
             OutcomeLog.Write(logger, ended);
             var message = $"Recovery {ended.Uid} {OutcomeLog.Describe(ended)}";
@@ -436,7 +436,7 @@ public sealed partial class ClusterEntity(
 
     // The self-test is nobody's recovery.
     private Task RecordAsync(RecoveryRecord recovery) =>
-        recovery.ClusterId == StartupSelfTest.ClusterId
+        recovery.ClusterId == RecoveryRequest.SelfTestClusterId
             ? Task.CompletedTask
             : store.Recoveries.SaveAsync(recovery, CancellationToken.None);
 

@@ -23,7 +23,7 @@ public sealed class ClusterOutbox(
 
     /// <summary>Whether a webhook must approve a recovery.</summary>
     public bool RequiresApproval(RecoveryRecord recovery) =>
-        recovery.ClusterId != StartupSelfTest.ClusterId
+        recovery.ClusterId != RecoveryRequest.SelfTestClusterId
         && hooks.AreWanted(HookEvents.Before(recovery.Kind), recovery.ClusterName, recovery.ClusterAlias);
 
     /// <summary>Whether a webhook must approve an operation.</summary>
@@ -32,7 +32,7 @@ public sealed class ClusterOutbox(
 
     /// <summary>The outbox with the end of a recovery.</summary>
     public async Task<IReadOnlyList<HookEvent>> AppendAsync(ClusterState state, RecoveryRecord closed) =>
-        closed.ClusterId != StartupSelfTest.ClusterId
+        closed.ClusterId != RecoveryRequest.SelfTestClusterId
         && !IsRepeat(state.LastRecovery, closed)
         && hooks.AreWanted(HookEvents.After(closed), closed.ClusterName, closed.ClusterAlias)
             ? [.. state.Outbox, await hooks.AfterAsync(closed, state, CancellationToken.None)]

@@ -9,9 +9,6 @@ namespace Ham4Db.Functions.Hosting;
 /// </summary>
 public static class StartupSelfTest
 {
-    /// <summary>Id of the cluster that does not exist.</summary>
-    public const string ClusterId = "rehearsal";
-
     // Port 1 of this machine: nothing answers there, and it answers that at once.
     private static readonly InstanceKey Nobody = new(DatabaseEngine.MySql, "127.0.0.1", 1);
 
@@ -20,17 +17,17 @@ public static class StartupSelfTest
     {
         var request = new RecoveryRequest
         {
-            ClusterId = ClusterId,
+            ClusterId = RecoveryRequest.SelfTestClusterId,
             Kind = RecoveryKind.DeadPrimary,
             Primary = Nobody,
             IsForced = true,
-            Actor = ClusterId,
+            Actor = RecoveryRequest.SelfTestClusterId,
         };
         return DurableStart.TryAsync(
             client,
             DurableNames.RecoverCluster,
             request,
-            RecoverCluster.InstanceId(ClusterId),
+            RecoverCluster.InstanceId(request.ClusterId),
             cancellationToken
         );
     }

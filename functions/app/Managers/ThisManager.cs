@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.Recovery.Failover;
 
 namespace Ham4Db.Functions.Managers;
 
@@ -9,8 +10,8 @@ public sealed class ThisManager(bool isOneOfSeveral)
     /// <summary>Parts into which managers divide the fleet where nothing else is configured: one, two, three and six of them share these evenly.</summary>
     public const int Shards = 6;
 
-    /// <summary>Its name.</summary>
-    public static string Name => ShardCoordinator.ThisProcess;
+    /// <summary>The name of this process in leases. No other process has it or had it before.</summary>
+    public static string Name { get; } = $"{Environment.MachineName}-{Evidence.ThisProcess[..8]}";
 
     /// <summary>Whether others may share its store.</summary>
     public bool IsOneOfSeveral => isOneOfSeveral;

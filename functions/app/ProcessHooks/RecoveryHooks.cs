@@ -102,7 +102,7 @@ public sealed class RecoveryHooks(
         options.RunProcessHooks
         && !request.SkipsHooks
         && HookCatalog.AppliesTo(request.Kind)
-        && request.ClusterId != StartupSelfTest.ClusterId;
+        && request.ClusterId != RecoveryRequest.SelfTestClusterId;
 
     internal static bool Precede(Ham4DbOptions options, RecoveryRequest request) =>
         Apply(options, request) && HookCatalog.Of(options, HookEvents.Before(request.Kind)).Count > 0;

@@ -93,4 +93,8 @@ public sealed record RecoveryRecord : StoredRecord
 
     /// <summary>Numeric id for clients of the older interfaces: microseconds since 1970 of its start.</summary>
     public long NumericId => StartedAt.ToUnixTimeMilliseconds() * 1000 + StartedAt.Microsecond;
+
+    /// <summary>The sentence for a fence that is not confirmed.</summary>
+    public static string Unfenced(InstanceKey key) =>
+        $"{key} is not fenced and may still accept writes: it has not confirmed that it is read-only.";
 }

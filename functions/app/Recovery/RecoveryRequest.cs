@@ -11,6 +11,9 @@ public sealed record RecoveryRequest : StoredRecord
     /// <summary>Actor of recoveries that nobody asked for.</summary>
     public const string AutomaticActor = "ham4db";
 
+    /// <summary>The ID of the nonexistent cluster that the startup self-test recovers.</summary>
+    public const string SelfTestClusterId = "rehearsal";
+
     /// <summary>Id of the recovery, made by who asks; empty to have one made.</summary>
     public string Uid { get; init; } = "";
 

@@ -26,7 +26,7 @@ public sealed class PrimaryAnnouncer(
     public async Task PromotedAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken)
     {
         var deciding = DecideAsync();
-        await Task.WhenAll(deciding, PromotionSequence.PublishAsync(store, plan, cancellationToken));
+        await Task.WhenAll(deciding, RecordPrimaryAsync(store, plan, cancellationToken));
         var route = await deciding;
         _ = Task.Run(() => TryAsync(ticket.ClusterId, () => AnnounceAsync(route)), CancellationToken.None);
 
@@ -110,6 +110,32 @@ public sealed class PrimaryAnnouncer(
         {
             RoutingLog.Failed(logger, exception, clusterId);
             return false;
+        }
+    }
+
+    /// <summary>Tells readers of the store at once who the primary is; the prober's next look confirms it.</summary>
+    internal static async Task RecordPrimaryAsync(
+        FleetStore store,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            plan.Candidate is { } candidate
+            && await store.Clusters.FindAsync(plan.ClusterId, cancellationToken) is { } cluster
+        )
+        {
+            var alias = cluster.Alias == cluster.Name ? candidate.ToString() : cluster.Alias;
+            await store.Clusters.SaveAsync(
+                cluster with
+                {
+                    Primary = candidate,
+                    Name = candidate.ToString(),
+                    Alias = alias,
+                },
+                cancellationToken
+            );
+            await store.PrimaryEndpoints.PointAtAsync(plan.ClusterId, candidate, cancellationToken);
         }
     }
 }

@@ -8,7 +8,7 @@ internal static class RecoverySpans
 {
     /// <summary>Whether somebody collects them.</summary>
     public static bool AreWanted(RecoveryRecord recovery) =>
-        Instruments.Source.HasListeners() && recovery.ClusterId != StartupSelfTest.ClusterId;
+        Instruments.Source.HasListeners() && recovery.ClusterId != RecoveryRequest.SelfTestClusterId;
 
     /// <summary>One span for the recovery, from its opening to its end, and one in it for each step.</summary>
     public static void Write(RecoveryRecord recovery, IEnumerable<RecoveryStepRecord> steps)

@@ -55,7 +55,7 @@ internal sealed class RecordingStore(ITableStore store, Breakpoints breakpoints)
         {
             return write.Json is null ? "write webhook delivered" : "write webhook queued";
         }
-        if (write.Json is not { } json || write.RowKey == StartupSelfTest.ClusterId)
+        if (write.Json is not { } json || write.RowKey == RecoveryRequest.SelfTestClusterId)
         {
             return null;
         }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Managers.Leases;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Runtime.Worker.Builder;
@@ -41,7 +42,7 @@ internal static class ProbingHost
         builder.Services.AddHam4Db(options);
         using var host = builder.Build();
         await host.StartAsync();
-        Console.WriteLine($"ready {ShardCoordinator.ThisProcess}");
+        Console.WriteLine($"ready {ThisManager.Name}");
         // The input ends when the tests' process does.
         while (await Console.In.ReadLineAsync() is not null) { }
 

@@ -6,6 +6,7 @@ using DurableTask.Core.History;
 using DurableTask.Core.Middleware;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Managers.Leases;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Retention;
@@ -57,7 +58,7 @@ internal static class TaskHubHost
             await worker.StartAsync();
         }
 
-        Console.WriteLine($"ready {ShardCoordinator.ThisProcess}");
+        Console.WriteLine($"ready {ThisManager.Name}");
 
         // The input ends when the tests' process does.
         await Console.In.ReadToEndAsync();
@@ -70,7 +71,7 @@ internal static class TaskHubHost
         {
             TaskHubName = "Ham4Db",
             StorageAccountClientProvider = new StorageAccountClientProvider(connection),
-            WorkerId = ShardCoordinator.ThisProcess,
+            WorkerId = ThisManager.Name,
             UseTablePartitionManagement = true,
             MaxQueuePollingInterval = TimeSpan.FromSeconds(4),
             ControlQueueVisibilityTimeout = TimeSpan.FromSeconds(60),

@@ -48,7 +48,7 @@ internal static class DemotionTransitions
     public static RecoveryRecord ConfirmFence(RecoveryRecord recovery, InstanceKey key) =>
         recovery with
         {
-            Errors = [.. recovery.Errors.Where(error => error != OldPrimaryFence.Unconfirmed(key))],
+            Errors = [.. recovery.Errors.Where(error => error != RecoveryRecord.Unfenced(key))],
         };
 
     /// <summary>The recovery with the loss that its old primary revealed when it returned.</summary>

@@ -31,7 +31,7 @@ internal static class RecoveryTransitions
             return state;
         }
         if (
-            request.ClusterId != StartupSelfTest.ClusterId
+            request.ClusterId != RecoveryRequest.SelfTestClusterId
             && ObserveOnly.Applies(options, request.ClusterName, request.ClusterAlias)
         )
         {
@@ -288,5 +288,5 @@ internal static class RecoveryTransitions
         state
             .Demoted.Where(d => d.IsUnfenced && d.RecoveryUid == outcome.Uid)
             .Where(_ => outcome.IsSuccessful || outcome.StaysDemoted)
-            .Select(d => OldPrimaryFence.Unconfirmed(d.Key));
+            .Select(d => RecoveryRecord.Unfenced(d.Key));
 }

@@ -25,9 +25,6 @@ public sealed class ShardCoordinator(
     private readonly SemaphoreSlim _taking = new(1, 1);
     private long? _balancedAt;
 
-    /// <summary>The name of this process in leases: no other one has it, and none had it before.</summary>
-    public static string ThisProcess { get; } = $"{Environment.MachineName}-{Evidence.ThisProcess[..8]}";
-
     /// <summary>Takes a shard if a message is not void and this process has no more than others. Ends when the process does not have it any more, or has it by a later message.</summary>
     public async Task RunAsync(ShardMessage message, DurableTaskClient client, CancellationToken cancellationToken)
     {
@@ -107,7 +104,7 @@ public sealed class ShardCoordinator(
             if (
                 !ShardBalance.Takes(
                     [.. found.Select(row => row.Lease)],
-                    ThisProcess,
+                    ThisManager.Name,
                     message,
                     managers.IsShared ? managers.Living.Count(manager => manager.Name != lease.Owner) : null
                 )
@@ -144,10 +141,10 @@ public sealed class ShardCoordinator(
         var (before, term) = (lease.Owner, lease.Term);
         while (true)
         {
-            var taken = new ShardLease(lease.Shard, ThisProcess, term + 1, Beat: 0, time.GetUtcNow());
+            var taken = new ShardLease(lease.Shard, ThisManager.Name, term + 1, Beat: 0, time.GetUtcNow());
             if (await store.ShardLeases.TrySaveAsync(board.Count, taken, version, cancellationToken) is { } saved)
             {
-                ShardLog.Taken(logger, lease.Shard, ThisProcess, before.Length > 0 ? before : "nobody");
+                ShardLog.Taken(logger, lease.Shard, ThisManager.Name, before.Length > 0 ? before : "nobody");
                 var shard = new Shard(lease.Shard, board.Count);
                 var run = new ShardWorker(shard, taken, saved, createProber(shard), store, board, queue, time, logger);
 

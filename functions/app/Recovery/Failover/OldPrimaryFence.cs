@@ -30,7 +30,7 @@ public sealed class OldPrimaryFence(
         {
             await using var primary = await sessions.OpenAsync(ticket, key, cancellationToken);
             var isConfirmed = await fence.CloseGivenUpAsync(ticket, primary, message, cancellationToken);
-            return isConfirmed ? StepResult.Done : StepResult.Unknown(Unconfirmed(key));
+            return isConfirmed ? StepResult.Done : StepResult.Unknown(RecoveryRecord.Unfenced(key));
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -64,10 +64,6 @@ public sealed class OldPrimaryFence(
             plan.Steps.Where(s => s.Kind == PlanStepKind.FenceOldPrimary && s.Target != plan.OldPrimary)
                 .Select(step => FenceFormerAsync(ticket, step, cancellationToken))
         );
-
-    /// <summary>The sentence for a fence that is not confirmed.</summary>
-    public static string Unconfirmed(InstanceKey key) =>
-        $"{key} is not fenced and may still accept writes: it has not confirmed that it is read-only.";
 
     private async Task FenceFormerAsync(FencingToken ticket, PlanStep step, CancellationToken cancellationToken)
     {
@@ -105,7 +101,7 @@ public sealed class OldPrimaryFence(
             var isConfirmed = await engines.For(key).TryFenceAsync(key, timeout, cancellationToken);
             if (!isConfirmed && !isDown)
             {
-                throw new InstanceOperationException(Unconfirmed(key)) { MayStillHappen = true };
+                throw new InstanceOperationException(RecoveryRecord.Unfenced(key)) { MayStillHappen = true };
             }
         }
     }

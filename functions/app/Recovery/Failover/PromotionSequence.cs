@@ -70,26 +70,4 @@ public static class PromotionSequence
         InstanceKey candidate,
         CancellationToken cancellationToken
     ) => (await engine.PingAsync(candidate, Evidence.Patient, cancellationToken)).IsWritable == true;
-
-    /// <summary>Tells readers of the store at once who the primary is; the prober's next look confirms it.</summary>
-    public static async Task PublishAsync(FleetStore store, RecoveryPlan plan, CancellationToken cancellationToken)
-    {
-        if (
-            plan.Candidate is { } candidate
-            && await store.Clusters.FindAsync(plan.ClusterId, cancellationToken) is { } cluster
-        )
-        {
-            var alias = cluster.Alias == cluster.Name ? candidate.ToString() : cluster.Alias;
-            await store.Clusters.SaveAsync(
-                cluster with
-                {
-                    Primary = candidate,
-                    Name = candidate.ToString(),
-                    Alias = alias,
-                },
-                cancellationToken
-            );
-            await store.PrimaryEndpoints.PointAtAsync(plan.ClusterId, candidate, cancellationToken);
-        }
-    }
 }

@@ -5,6 +5,7 @@ using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 
@@ -156,7 +157,7 @@ public sealed class KeyValueTests
         );
         for (var i = 0; i < 2; i++)
         {
-            await PromotionSequence.PublishAsync(host.Store, plan, ApiHost.Cancellation);
+            await PrimaryAnnouncer.RecordPrimaryAsync(host.Store, plan, ApiHost.Cancellation);
         }
         Assert.False(await host.Store.PrimaryEndpoints.TrySaveAsync(old, version, ApiHost.Cancellation));
         Assert.Equal("127.0.0.2:3306", await ValueAsync(host, "mysql/master/shop"));
