@@ -62,6 +62,8 @@ public sealed class RollingRestartTests
         var following = cluster.RunAsync(Command);
         await cluster.UntilAsync("the hook runs", () => Task.FromResult(File.Exists(JournalOf(cluster))));
 
+        var stopped = cluster.Servers.Cast<DatabaseServer>().Single(server => !server.IsRunning);
+        await cluster.GetAsync($"begin-downtime/{stopped.Host}/{stopped.Port}/operator/new-disk/1h");
         await cluster.RunAsync(Command, "--cancel");
         await File.WriteAllTextAsync(JournalOf(cluster) + ".go", "", Cancellation);
 
@@ -70,6 +72,7 @@ public sealed class RollingRestartTests
             (await Assert.ThrowsAsync<TopologyException>(() => following)).Message,
             StringComparison.Ordinal
         );
+        Assert.Contains("new-disk", await cluster.GetAsync("downtimed"), StringComparison.Ordinal);
         Assert.Single(File.ReadLines(JournalOf(cluster)));
         Assert.All(cluster.Servers.Cast<DatabaseServer>(), server => Assert.True(server.IsRunning));
     }

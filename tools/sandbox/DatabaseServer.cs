@@ -50,6 +50,9 @@ public sealed class DatabaseServer : IDatabaseServer
 
     public Version Version => _installation.Version;
 
+    /// <summary>The command that runs the server program, without its options.</summary>
+    internal IEnumerable<string> Program => _installation.Command;
+
     /// <summary>The process is there; it may be hung.</summary>
     public bool IsRunning => _process is { HasExited: false };
 

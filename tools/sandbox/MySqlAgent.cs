@@ -102,11 +102,20 @@ public sealed class MySqlAgent : IAsyncDisposable
                 .SelectMany(folder => Directory.GetDirectories(folder, "*-linux-gnu*"))
                 .ToList();
             var loader = libraries.SelectMany(folder => Directory.GetFiles(folder, "ld-linux*")).First();
-            var script = Path.Combine(bin, program);
-            await File.WriteAllTextAsync(
-                script,
-                $"#!/bin/sh\nexec '{loader}' --library-path '{string.Join(':', libraries)}' '{root}/usr/bin/{program}' \"$@\"\n"
+            await WriteScriptAsync(
+                program,
+                [loader, "--library-path", string.Join(':', libraries), $"{root}/usr/bin/{program}"]
             );
+        }
+        if (server.Flavor.IsMariaDb)
+        {
+            await WriteScriptAsync("mariadbd", server.Program);
+        }
+
+        async Task WriteScriptAsync(string program, IEnumerable<string> command)
+        {
+            var script = Path.Combine(bin, program);
+            await File.WriteAllTextAsync(script, $"#!/bin/sh\nexec '{string.Join("' '", command)}' \"$@\"\n");
             File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         }
     }

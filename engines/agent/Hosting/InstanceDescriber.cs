@@ -36,7 +36,7 @@ internal sealed class InstanceDescriber(
             ? await database.DescribeAsync(members: true, cancellationToken)
             : await ShareAsync(TimeSpan.FromMilliseconds(request.PatienceMs), cancellationToken);
         instance.NextStart = request.CheckStart ? await database.CheckStartAsync(request, cancellationToken) : null;
-        instance.Disks.AddRange(DiskSpace.Measure(options.Database.DataFolder, database.LogFolders));
+        instance.Disks.AddRange(DiskSpace.Measure(options.Database.DataFolder, database.StorageFolders));
         instance.Data = request.InspectData ? data.Inspect() : null;
         var state = desk.State;
         instance.Epoch = state.Epoch;

@@ -11,8 +11,8 @@ internal interface IDatabase
     /// <summary>Whether the agent can keep the server from running as a primary.</summary>
     bool CanFence => true;
 
-    /// <summary>The directories of the transaction logs, absolute or relative to the data directory.</summary>
-    IReadOnlyList<string> LogFolders => ["pg_wal", "pg_xlog"];
+    /// <summary>Other directories that the server writes to, absolute or relative to the data directory.</summary>
+    IReadOnlyList<string> StorageFolders => ["pg_wal", "pg_xlog", "base"];
 
     /// <summary>What can be known of it now; never throws for a database that is down or hung.</summary>
     Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken);

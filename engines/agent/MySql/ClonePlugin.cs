@@ -68,6 +68,11 @@ internal sealed class ClonePlugin(DatabaseOptions options, MySqlServer server, T
         }
     }
 
+    // The server started with a new UUID.
+    public async Task<bool> HasWrittenAsync(CancellationToken cancellationToken) =>
+        await server.QueryAsync("SELECT LOCATE(@@server_uuid, @@global.gtid_executed)", cancellationToken)
+            is not [["0"]];
+
     public async Task ConfigureAsync(CancellationToken cancellationToken)
     {
         // The plugin creates such tables empty.

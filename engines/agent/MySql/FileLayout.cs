@@ -31,6 +31,9 @@ internal sealed class FileLayout(AgentOptions options)
             .Where(folder => !Paths("datadir").Contains(folder))
             .Distinct();
 
+    /// <summary>The directories of the logs and of the storage engines.</summary>
+    public IEnumerable<string> StorageFolders => OuterLogFolders.Union(Paths(EngineFolders));
+
     /// <summary>Oldest first.</summary>
     public IEnumerable<string> BinaryLogs =>
         Paths("log_bin_basename")

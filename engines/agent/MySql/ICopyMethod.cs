@@ -12,6 +12,9 @@ internal interface ICopyMethod
     /// <summary>Ends a copy that has outlived its operation.</summary>
     Task AbortAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
+    /// <summary>Whether the server has committed a transaction of its own since it started on the copy.</summary>
+    Task<bool> HasWrittenAsync(CancellationToken cancellationToken);
+
     /// <summary>Leaves the server, which runs on the copy now, with the copy's GTID position and without a source.</summary>
     Task ConfigureAsync(CancellationToken cancellationToken);
 }

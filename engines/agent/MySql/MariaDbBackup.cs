@@ -19,6 +19,8 @@ internal sealed class MariaDbBackup(
 {
     private static readonly string[] PositionFiles = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
 
+    private readonly CopiedEvents _events = new(options, server, runner);
+
     public async Task CopyAsync(
         ActRequest request,
         string folder,
@@ -52,11 +54,17 @@ internal sealed class MariaDbBackup(
             cancellationToken
         );
         await File.WriteAllTextAsync(Path.Combine(folder, PositionFiles[0]), position, cancellationToken);
+        await _events.DisableAsync(folder, progress, cancellationToken);
     }
+
+    // The server started without binary logs.
+    public async Task<bool> HasWrittenAsync(CancellationToken cancellationToken) =>
+        await server.QueryAsync("SELECT @@global.gtid_binlog_state", cancellationToken) is not [[""]];
 
     // A replica's exact position is in a table that was copied with the data. A primary's is only in the file.
     public async Task ConfigureAsync(CancellationToken cancellationToken)
     {
+        await _events.EnsureIdleAsync(cancellationToken);
         var logged = ReadPosition(options.DataFolder)
             .Split((char[])['\t', '\n', ' ', ','], StringSplitOptions.RemoveEmptyEntries)
             .Skip(2);
@@ -67,7 +75,7 @@ internal sealed class MariaDbBackup(
             .GroupBy(gtid => gtid[0])
             .Select(domain => string.Join('-', domain.MaxBy(gtid => gtid[2])!));
         await server.QueryAsync(
-            $"RESET MASTER; SET GLOBAL gtid_slave_pos = '{string.Join(',', newest)}'",
+            $"SET GLOBAL gtid_slave_pos = '{string.Join(',', newest)}'",
             options.ActionTimeout,
             cancellationToken
         );

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Grpc.Core;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Instances;
@@ -13,7 +14,7 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
 {
     public bool CanFence => false;
 
-    public IReadOnlyList<string> LogFolders => [.. layout.OuterLogFolders];
+    public IReadOnlyList<string> StorageFolders => [.. layout.StorageFolders];
 
     public async Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken)
     {
@@ -120,10 +121,11 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
     private async Task FillAsync(Instance instance, CancellationToken cancellationToken)
     {
         var variables = await server.ReadVariablesAsync(
-            ["version", "read_only", .. FileLayout.Variables],
+            ["version", "server_id", "read_only", .. FileLayout.Variables],
             cancellationToken
         );
         instance.Answers = true;
+        instance.ServerId = uint.Parse(variables["server_id"], CultureInfo.InvariantCulture);
         instance.Version = variables["version"];
         instance.ReadOnly = variables["read_only"] != "OFF";
         instance.Role = instance.ReadOnly ? Role.Standby : Role.Primary;

@@ -138,6 +138,12 @@ internal sealed class MySqlReplacement(
         SwapOf(request).Install();
         progress.Say("starting the server");
         await StartReadOnlyAsync(cancellationToken);
+        if (await method.HasWrittenAsync(cancellationToken))
+        {
+            throw new ActionFailedException(
+                "The server wrote to the copy, which now differs from the primary. Check its scheduled events, its init_file and its clients."
+            );
+        }
         await method.ConfigureAsync(cancellationToken);
         journal.Mark(request.Order, Installed);
     }

@@ -1,4 +1,5 @@
 using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Rebuilding;
 
 namespace Ham4Db.OpenGaussAgent.PostgreSql;
 
@@ -15,6 +16,9 @@ internal sealed class BaseBackup(DatabasePrograms programs, PostgreSqlServer ser
 
     /// <summary>An earlier backup may have replaced part of the data, so only another backup can repair it.</summary>
     public bool WasInterrupted => Directory.Exists(Data + New);
+
+    /// <summary>The old data and the copy are partly exchanged.</summary>
+    public bool IsTorn => WasInterrupted && !File.Exists(StagedMark);
 
     private string Configured => programs.DataFolder.TrimEnd('/');
 
@@ -148,6 +152,44 @@ internal sealed class BaseBackup(DatabasePrograms programs, PostgreSqlServer ser
         File.Delete(WholeMark);
     }
 
+    /// <summary>Deletes an installed copy. Must not be repeated once <see cref="RestoreOldData"/> has begun.</summary>
+    public void RejectCopy()
+    {
+        if (!Directory.Exists(Data + Old))
+        {
+            return;
+        }
+        foreach (var (link, target) in FindReplacedLinks())
+        {
+            var segments = link == Wal ? NamesIn(target).Where(IsWalFile) : [];
+            foreach (var name in NamesIn(Path.Combine(target, Old)).Union(segments))
+            {
+                Delete(Path.Combine(target, name));
+            }
+            DurableFile.SyncFileSystem(target);
+        }
+        Delete(Data);
+        DurableFile.SyncFileSystem(Data + Old);
+    }
+
+    /// <summary>The data directory returns last, so that nothing can start on a part of the data.</summary>
+    public void RestoreOldData()
+    {
+        if (!Directory.Exists(Data + Old))
+        {
+            return;
+        }
+        foreach (var (_, target) in FindReplacedLinks())
+        {
+            var aside = Path.Combine(target, Old);
+            Folders.MoveInto(target, Folders.Entries(aside));
+            Directory.Delete(aside);
+            DurableFile.SyncFileSystem(target);
+        }
+        Directory.Move(Data + Old, Data);
+        DurableFile.SyncFileSystem(Data);
+    }
+
     public void DeleteOldData()
     {
         Delete(Data + Old);
@@ -214,12 +256,17 @@ internal sealed class BaseBackup(DatabasePrograms programs, PostgreSqlServer ser
         Directory.Delete(staging);
     }
 
-    private IEnumerable<(string Name, string Target)> FindLinks()
+    private IEnumerable<(string Name, string Target)> FindReplacedLinks() =>
+        FindLinks(Data + Old).Where(link => Directory.Exists(Path.Combine(link.Target, Old)));
+
+    private IEnumerable<(string Name, string Target)> FindLinks() => FindLinks(Data);
+
+    private IEnumerable<(string Name, string Target)> FindLinks(string folder)
     {
-        var tablespaces = NamesIn(Path.Combine(Data, Tablespaces)).Select(oid => Path.Combine(Tablespaces, oid));
+        var tablespaces = NamesIn(Path.Combine(folder, Tablespaces)).Select(oid => Path.Combine(Tablespaces, oid));
         foreach (var name in tablespaces.Append(Wal))
         {
-            var link = new DirectoryInfo(Path.Combine(Data, name));
+            var link = new DirectoryInfo(Path.Combine(folder, name));
             if (link.LinkTarget is not { } path)
             {
                 continue;

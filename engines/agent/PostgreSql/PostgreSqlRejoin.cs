@@ -257,6 +257,13 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         return Directory.Exists(status) ? Directory.EnumerateFiles(status, "*.ready").Count() : 0;
     }
 
+    // A delayed standby starts no receiver until it has replayed the WAL of its backup.
+    private async Task<bool> AwaitsDelayAsync(CancellationToken cancellationToken) =>
+        await _server.SqlAsync(
+            "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay'",
+            cancellationToken
+        ) == "1";
+
     // A receiver reports "streaming" for a moment even if the source then refuses it, so it must be seen twice.
     private async Task WaitForStreamAsync(ActRequest request, CancellationToken cancellationToken)
     {
@@ -277,6 +284,10 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
                 );
             }
             if (receiver.Length > 0 && receiver == previous)
+            {
+                return;
+            }
+            if (request.Action == Protocol.Action.Install && await AwaitsDelayAsync(cancellationToken))
             {
                 return;
             }

@@ -6,16 +6,41 @@ using Ham4Db.OpenGaussAgent.Rebuilding;
 namespace Ham4Db.OpenGaussAgent.PostgreSql;
 
 /// <summary>A rebuild with pg_basebackup. The donor can be a standby, and the server runs until the copy is complete.</summary>
-internal sealed class PostgreSqlReplacement(AgentOptions options, DatabasePrograms programs, TimeProvider time)
-    : IDataReplacement
+internal sealed class PostgreSqlReplacement(
+    AgentOptions options,
+    DatabasePrograms programs,
+    RebuildJournal journal,
+    TimeProvider time
+) : IDataReplacement
 {
+    private const string Begun = "begun";
+    private const string WasWhole = "was-whole";
+    private const string WasRunning = "was-running";
+    private const string Undoing = "undoing";
+    private const string Rejected = "rejected";
+
+    private readonly KeptFiles _kept = new(options.Database, options.StateFolder);
     private readonly PostgreSqlServer _server = new(options, programs);
     private readonly BaseBackup _backup = new(programs, new(options, programs));
 
     public DataFacts Inspect()
     {
-        var tables = Path.Combine(programs.DataFolder, "base");
-        return new() { HoldsData = Directory.Exists(tables), Bytes = Folders.Size(tables, _ => true) };
+        var data = programs.DataFolder;
+        var tablespaces = Folders.Entries(Path.Combine(data, "pg_tblspc"));
+        var wal = Path.Combine(data, "pg_wal");
+        // A tablespace on another file system takes no space from the data directory.
+        var linked = tablespaces.Where(path =>
+            new DirectoryInfo(path) is { Exists: true, LinkTarget: not null }
+            && DurableFile.DeviceOf(path) == DurableFile.DeviceOf(data)
+        );
+        return new()
+        {
+            HoldsData =
+                Directory.Exists(Path.Combine(data, "base"))
+                || tablespaces.Length > 0
+                || Folders.Entries(wal).Any(File.Exists),
+            Bytes = linked.Append(data).Sum(folder => Folders.Size(folder, file => file.DirectoryName != wal)),
+        };
     }
 
     public async Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
@@ -34,8 +59,27 @@ internal sealed class PostgreSqlReplacement(AgentOptions options, DatabaseProgra
     public ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken) =>
         WalExport.Write(Path.Combine(programs.DataFolder, "pg_wal"), terms.Fork, folder, cancellationToken);
 
-    public Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
-        new PostgreSqlRejoin(options, programs, time).BuildAsync(request, progress, cancellationToken);
+    /// <summary>If the server does not start on the copy, it gets its old data back.</summary>
+    public async Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        var order = request.Order;
+        var problem = "The server did not start on the copy.";
+        RecordStart(order);
+        if (!journal.Has(order, Undoing))
+        {
+            try
+            {
+                await new PostgreSqlRejoin(options, programs, time).BuildAsync(request, progress, cancellationToken);
+                return;
+            }
+            catch (Exception e) when (e is not OperationCanceledException && CanUndo(order))
+            {
+                problem = e.Message;
+            }
+        }
+        await UndoAsync(order, progress, cancellationToken);
+        throw new ActionFailedException(problem);
+    }
 
     public Task DiscardAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
@@ -46,5 +90,47 @@ internal sealed class PostgreSqlReplacement(AgentOptions options, DatabaseProgra
         }
         _backup.KeepOldData(request.Order, progress);
         return Task.CompletedTask;
+    }
+
+    private void RecordStart(string order)
+    {
+        if (journal.Has(order, Begun))
+        {
+            return;
+        }
+        // Saved files show that an earlier rewind or backup left the data incomplete.
+        if (!_kept.AreSaved)
+        {
+            journal.Mark(order, WasWhole);
+        }
+        if (_server.IsRunning)
+        {
+            journal.Mark(order, WasRunning);
+        }
+        journal.Mark(order, Begun);
+    }
+
+    // A copy that runs may still catch up, and may have acknowledged commits.
+    private bool CanUndo(string order) => journal.Has(order, WasWhole) && !_backup.IsTorn && !_server.IsRunning;
+
+    private async Task UndoAsync(string order, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        progress.Say("restoring the old data");
+        progress.FolderIsHalfBuilt();
+        journal.Mark(order, Undoing);
+        await _server.EnsureStoppedAsync(cancellationToken);
+        if (!journal.Has(order, Rejected))
+        {
+            _backup.RejectCopy();
+            journal.Mark(order, Rejected);
+        }
+        _backup.RestoreOldData();
+        _kept.Forget();
+        progress.FolderIsWhole();
+        progress.Warn("The old data is back in place.");
+        if (journal.Has(order, WasRunning))
+        {
+            await _server.StartAsync(progress, cancellationToken);
+        }
     }
 }

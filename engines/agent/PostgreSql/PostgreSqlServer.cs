@@ -66,14 +66,30 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
     public Task StartAsync(IActionProgress progress, CancellationToken cancellationToken) =>
         StartAsync(HowToStart(), progress, cancellationToken);
 
-    public Task StartAsync(
+    public async Task StartAsync(
         (string Program, IReadOnlyList<string> Arguments) command,
         IActionProgress progress,
         CancellationToken cancellationToken
-    ) =>
-        programs
-            .With(_configuration.ReadVariables())
-            .DoAsync(command.Program, command.Arguments, progress, cancellationToken);
+    )
+    {
+        var log = new StartLog(_database);
+        try
+        {
+            await programs
+                .With(_configuration.ReadVariables())
+                .DoAsync(command.Program, command.Arguments, progress, cancellationToken);
+        }
+        catch (ActionFailedException e) when (e.Result is { TimedOut: false } result && log.FindCause() is { } cause)
+        {
+            throw new ActionFailedException(
+                command.Program,
+                result with
+                {
+                    Error = $"could not start server: {cause}",
+                }
+            );
+        }
+    }
 
     public async Task StopAsync(StopMode mode, IActionProgress? progress, CancellationToken cancellationToken)
     {

@@ -89,7 +89,7 @@ internal static class MemberHealth
     public static bool IsExcused(ClusterMember member) =>
         member.InMaintenance || member.Downtime is { Reason: not Downtime.LostInRecovery };
 
-    private static bool Replicates(ClusterTopology topology, ClusterMember member)
+    public static bool Replicates(ClusterTopology topology, ClusterMember member)
     {
         if (member.Snapshot.GroupName.Length > 0)
         {

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Reconciliation;
 
 namespace Ham4Db.Core.Health;
@@ -7,10 +8,11 @@ namespace Ham4Db.Core.Health;
 public static class RestartRules
 {
     /// <summary>Requires a healthy cluster. Manual failover and the shape of the topology are the operator's choice.</summary>
-    public static string? CheckHealth(ClusterHealth health) =>
+    public static string? CheckHealth(ClusterHealth health, ClusterTopology topology) =>
         health
             .Reasons.FirstOrDefault(reason =>
                 reason.Code is not (HealthCode.FailoverNotAutomatic or HealthCode.TopologyWarning)
+                && !(reason.Code == HealthCode.ReplicaNotReplicating && OnlyDelaysHoldBack(topology))
             )
             ?.Description;
 
@@ -26,6 +28,25 @@ public static class RestartRules
             ? $"{member.Key} belongs to a replication group, which Ham4Db does not switch over."
             : null;
     }
+
+    /// <summary>Requires that a server can start as a standby with its current configuration files.</summary>
+    public static string? CheckStart(InstanceKey key, StartCheck? start, InstanceSnapshot primary)
+    {
+        if (start is { Problem.Length: > 0 })
+        {
+            return $"{key} could not start again after its shutdown: {start.Problem}.";
+        }
+
+        return CheckLimits(key, start, primary) is { } tooLow
+            ? $"{tooLow} To lower this setting, restart the primary first."
+            : null;
+    }
+
+    /// <summary>Requires that no limit of a server is lower than the primary's after its next start.</summary>
+    public static string? CheckLimits(InstanceKey key, StartCheck? start, InstanceSnapshot primary) =>
+        StandbyLimitRules
+            .Compare(primary with { Key = key, StandbyLimits = start?.StandbyLimits }, primary)
+            .FirstOrDefault();
 
     /// <summary>Requires that the cluster keeps its primary and its durability without a replica.</summary>
     public static string? CheckStop(ClusterTopology topology, InstanceKey replica)
@@ -57,6 +78,23 @@ public static class RestartRules
             ? $"Commits wait for {required} of the replicas, and without {replica} only {left} would acknowledge them."
             : null;
     }
+
+    // After its restart, a delayed standby receives nothing for as long as its delay.
+    private static bool OnlyDelaysHoldBack(ClusterTopology topology) =>
+        topology
+            .Members.Values.Where(member =>
+                member.Key != topology.Primary?.Key && topology.CanonicalKey(member.Key) == member.Key
+            )
+            .Where(member => !MemberHealth.Replicates(topology, member))
+            .All(member =>
+                AwaitsDelay(member)
+                || (
+                    member.Snapshot.Replication is { IsRunning: true }
+                    && topology.AncestorsOf(member.Key).Any(AwaitsDelay)
+                )
+            );
+
+    private static bool AwaitsDelay(ClusterMember member) => member.Snapshot.Replication is { AwaitsDelay: true };
 
     private static bool Acknowledges(ClusterMember replica, ClusterMember primary)
     {

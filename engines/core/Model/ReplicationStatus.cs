@@ -66,6 +66,9 @@ public sealed record ReplicationStatus
     /// <summary>Configured delay in seconds.</summary>
     public long DelaySeconds { get; init; }
 
+    /// <summary>This delayed standby starts its WAL receiver only after it has replayed the WAL that it already has.</summary>
+    public bool AwaitsDelay { get; init; }
+
     /// <summary>Whether any replication filter is set.</summary>
     public bool HasFilters { get; init; }
 

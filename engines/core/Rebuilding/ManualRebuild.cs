@@ -5,13 +5,22 @@ namespace Ham4Db.Core.Rebuilding;
 /// <summary>The commands that rebuild a server without agents, for the default locations of Debian's packages.</summary>
 public static class ManualRebuild
 {
-    /// <summary>Saves all binary logs of a server in the current directory.</summary>
+    /// <summary>Saves the binary logs or the WAL of a server in the current directory.</summary>
     public static string SaveLogs(InstanceSnapshot server)
     {
+        if (server.Key.Engine != DatabaseEngine.MySql)
+        {
+            var wal = server.Key.Engine == DatabaseEngine.OpenGauss ? "pg_xlog" : "pg_wal";
+            return $"cp -aL \"$PGDATA/{wal}\" saved-wal";
+        }
         var (client, reader) =
             server.Flavor == ServerFlavor.MariaDb ? ("mariadb", "mariadb-binlog") : ("mysql", "mysqlbinlog");
         return $"{reader} --read-from-remote-server --raw $({client} -Ne 'SHOW BINARY LOGS' | cut -f1)";
     }
+
+    /// <summary>The warning of every operation that destroys a server's log.</summary>
+    public static string WarnOfLoss(InstanceSnapshot server) =>
+        $"Only an agent can save the transactions first. Without one, run this on {server.Key} beforehand: {SaveLogs(server)}";
 
     /// <summary>The commands, to be run on the server's host.</summary>
     public static IReadOnlyList<string> Commands(InstanceKey key, InstanceSnapshot donor, string clusterId)
@@ -49,6 +58,7 @@ public static class ManualRebuild
             $"ssh -n -- {host} sudo mariadb-backup --backup --stream=xbstream | mbstream -x -C $D.new",
             "GTID=$(cut -f3 $D.new/*_binlog_info)",
             "mariadb-backup --prepare --target-dir=$D.new",
+            "mariadbd --no-defaults --bootstrap --skip-innodb --default-storage-engine=Aria --user=root --datadir=$D.new <<<\"UPDATE mysql.event SET status = 'SLAVESIDE_DISABLED', created = created, modified = modified WHERE status = 'ENABLED';\"",
             "chown -R mysql: $D.new",
             .. Swap("mariadb"),
             "mariadb -e \"SET GLOBAL read_only = ON, GLOBAL gtid_slave_pos = '$GTID'\"",

@@ -55,6 +55,15 @@ public static class RebuildRules
         }
     }
 
+    /// <summary>Why a server's log cannot be compared with the primary's. An export changes nothing, so it needs no more.</summary>
+    public static IEnumerable<string> WhyNotExport(ClusterTopology topology, InstanceKey key) =>
+        topology.Primary switch
+        {
+            not { IsLastCheckValid: true } => [$"The cluster has no reachable primary to compare {key} with."],
+            var primary when primary.Key == topology.CanonicalKey(key) => [$"{key} is the primary."],
+            _ => [],
+        };
+
     /// <summary>The servers with a complete copy of the data, best first. The primary is last.</summary>
     public static IEnumerable<ClusterMember> Donors(ClusterTopology topology, ClusterMember primary, InstanceKey key)
     {
@@ -69,14 +78,22 @@ public static class RebuildRules
     }
 
     /// <summary>Why a server cannot join the cluster with its present server_id.</summary>
-    public static IEnumerable<string> WhyNotUnique(ClusterTopology topology, InstanceSnapshot server) =>
+    public static IEnumerable<string> WhyNotUnique(ClusterTopology topology, InstanceKey key, long serverId) =>
         topology
             .Members.Values.Where(member =>
-                member.Key != server.Key
-                && server.ServerNumber != 0
-                && member.Snapshot.ServerNumber == server.ServerNumber
+                member.Key != key && serverId != 0 && member.Snapshot.ServerNumber == serverId
             )
-            .Select(member => $"{server.Key} has the same server_id as {member.Key}. Change it first.");
+            .Select(member => $"{key} has the same server_id as {member.Key}. Change it first.");
+
+    /// <summary>Why a MySQL clone would run its donor's events. Unlike MariaDB's, they cannot be disabled in the files.</summary>
+    public static IEnumerable<string> WhyEventsWouldRun(InstanceSnapshot? server, InstanceSnapshot donor)
+    {
+        var hasEvents = donor.ScheduledEvents?.Any(known => known.IsEnabled == true) == true;
+        if (hasEvents && !donor.IsReplica && server is { Flavor: not ServerFlavor.MariaDb, IsSuperReadOnly: false })
+        {
+            yield return $"{server.Key} would run the scheduled events of {donor.Key}. Copy a replica, or run SET PERSIST super_read_only = ON on {server.Key}.";
+        }
+    }
 
     /// <summary>Why a server cannot follow the primary with the data that it has. The primary was probed later.</summary>
     public static IEnumerable<string> WhyNotAttach(InstanceSnapshot server, InstanceSnapshot primary)
@@ -96,6 +113,10 @@ public static class RebuildRules
         else if (!ErrantTransactions.AreDealtWith(server, primary, "") || HasUnknownWrites(server, primary))
         {
             yield return $"{server.Key} has transactions that {primary.Key} lacks, so it needs a new copy.";
+        }
+        else if (!server.IsSuperReadOnly && server.Risks.Any(risk => risk.Setting == "event_scheduler"))
+        {
+            yield return $"{server.Key} runs scheduled events that the manager cannot see. Disable them, or grant EVENT to the manager's account.";
         }
     }
 

@@ -126,6 +126,7 @@ internal sealed class SnapshotBuilder(
             RetrievedGtidSet = received,
             UsesWal = true,
             LagSeconds = facts.Received <= facts.Replayed ? 0 : facts.SecondsSinceReplayedCommit,
+            AwaitsDelay = !isConnected && !isStopped && facts.Startup == StartupState.Delayed,
             DelaySeconds = facts.ApplyDelaySeconds,
             UsesTls = source.SslMode is "require" or "verify-ca" or "verify-full",
             Read = Coordinates(0, facts.Received),

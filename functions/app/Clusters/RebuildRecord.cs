@@ -32,6 +32,9 @@ public sealed record RebuildRecord : StoredRecord
     /// <summary>The failed attempts at the current step.</summary>
     public int Failures { get; init; }
 
+    /// <summary>How many times in a row the donor was not available for the copy.</summary>
+    public int DonorFailures { get; init; }
+
     /// <summary>What the current step is doing or waiting for.</summary>
     public string Progress { get; init; } = "";
 

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Health;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Agents;
@@ -38,7 +39,9 @@ public sealed class RebuildPlanning(
             Refusals =
             [
                 .. WhyNotStart(topology, state, request, server),
-                .. await WhyUnsafeAsync(topology, key, cancellationToken),
+                .. request.Mode == RebuildMode.Export
+                    ? RebuildRules.WhyNotExport(topology, key)
+                    : await WhyUnsafeAsync(topology, key, cancellationToken),
             ],
         };
         try
@@ -136,7 +139,7 @@ public sealed class RebuildPlanning(
         {
             yield return $"{key} is a former primary. It rejoins by itself once it runs on a copy of the cluster's data.";
         }
-        foreach (var reason in server is null ? [] : RebuildRules.WhyNotUnique(topology, server))
+        foreach (var reason in RebuildRules.WhyNotUnique(topology, key, server?.ServerNumber ?? 0))
         {
             yield return reason;
         }
@@ -201,11 +204,7 @@ public sealed class RebuildPlanning(
         if (request.Mode == RebuildMode.Export)
         {
             return await agents.InspectAsync(key, cancellationToken) is null
-                ? new(key)
-                {
-                    Refusals = [NoAgent(key)],
-                    Commands = key.Engine == DatabaseEngine.MySql ? [ManualRebuild.SaveLogs(primary)] : [],
-                }
+                ? new(key) { Refusals = [NoAgent(key)], Commands = [ManualRebuild.SaveLogs(primary)] }
                 : new(key) { Steps = [ExportStep(key)] };
         }
         var plan = request.Copies()
@@ -264,6 +263,7 @@ public sealed class RebuildPlanning(
         {
             return manual with { Refusals = [NoAgent(key)] };
         }
+        var misfits = await CheckSettingsAsync(topology, key, host, cancellationToken);
         List<string> objections = [];
         foreach (var donor in donors)
         {
@@ -275,7 +275,12 @@ public sealed class RebuildPlanning(
                     Donor = donor.Key,
                     NeedsConfirmation = host.Data.HoldsData,
                     Steps = StepsOf(key, donor, topology.Members.ContainsKey(key)),
-                    Refusals = [.. WhyNotCopy(key, host, donor, bytes)],
+                    Refusals =
+                    [
+                        .. WhyNotCopy(key, host, donor, bytes),
+                        .. misfits,
+                        .. RebuildRules.WhyEventsWouldRun(server, donor),
+                    ],
                 };
             }
             catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
@@ -284,6 +289,23 @@ public sealed class RebuildPlanning(
             }
         }
         return manual with { Refusals = objections };
+    }
+
+    // The server keeps its settings. Its agent reports them, because the manager's account arrives only with the copy.
+    private async Task<IEnumerable<string>> CheckSettingsAsync(
+        ClusterTopology topology,
+        InstanceKey key,
+        Instance host,
+        CancellationToken cancellationToken
+    )
+    {
+        if (engines.For(key).CleanShutdown is not { } agent)
+        {
+            return RebuildRules.WhyNotUnique(topology, key, host.ServerId);
+        }
+        var primary = topology.Primary!.Snapshot;
+        var start = await agent.CheckStartAsync(key, primary.Key, cancellationToken);
+        return RestartRules.CheckLimits(key, start, primary) is { } tooLow ? [tooLow] : [];
     }
 
     /// <summary>The size of a donor's data, or 0 if unknown. Throws if the donor cannot be copied.</summary>

@@ -137,12 +137,27 @@ public sealed class RebuildStep(
         var known = await agents.FindOperationAsync(key, request.OperationId, cancellationToken);
         if (known is null or { Status: OperationStatus.OperationInterrupted })
         {
-            request.Rebuild.ExpectedBytes = await planning.MeasureDonorAsync(donor, cancellationToken);
-            if (donor.Flavor == ServerFlavor.MariaDb)
+            try
             {
-                request.Rebuild.MergeFrom(await agents.OfferBackupAsync(donor.Key, cancellationToken));
+                request.Rebuild.ExpectedBytes = await planning.MeasureDonorAsync(donor, cancellationToken);
+                if (donor.Flavor == ServerFlavor.MariaDb)
+                {
+                    request.Rebuild.MergeFrom(await agents.OfferBackupAsync(donor.Key, cancellationToken));
+                }
+            }
+            catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+            {
+                // The server's own agent has just confirmed that no copy is running, so the rebuild can end.
+                return rebuild.DonorFailures < OtherAttempts
+                    ? rebuild with
+                    {
+                        DonorFailures = rebuild.DonorFailures + 1,
+                        Progress = exception.Message,
+                    }
+                    : rebuild.Finish($"The donor {donor.Key} is not available. {exception.Message}");
             }
         }
+        rebuild = rebuild with { DonorFailures = 0 };
         return Follow(rebuild, await agents.RunAsync(key, request, cancellationToken), RebuildPhase.Export);
     }
 

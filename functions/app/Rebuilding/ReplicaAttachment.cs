@@ -61,12 +61,12 @@ public sealed class ReplicaAttachment(
                 && key.Engine == DatabaseEngine.MySql
                 && channel.SourceServerNumber == primary.ServerNumber
             );
-        if (!isPointed || server.Replication is not { IsRunning: true } || rebuild.Goal is null)
+        if (!isPointed || !Replicates(server) || rebuild.Goal is null)
         {
             if (
                 !isPointed
                 && RebuildRules
-                    .WhyNotUnique(topology, server)
+                    .WhyNotUnique(topology, key, server.ServerNumber)
                     .Concat(RebuildRules.WhyNotAttach(server, primary))
                     .FirstOrDefault()
                     is { } reason
@@ -107,13 +107,16 @@ public sealed class ReplicaAttachment(
         var seen = (await store.Members.ListAsync(clusterId, cancellationToken)).FirstOrDefault(member =>
             member.Key == key
         );
-        return seen is null or { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true }
+        return seen is null || (seen.IsLastCheckValid && Replicates(seen.Snapshot))
             ? rebuild.Finish()
             : rebuild with
             {
                 Progress = "waiting for the next probe",
             };
     }
+
+    private static bool Replicates(InstanceSnapshot server) =>
+        server.Replication is { IsRunning: true } or { AwaitsDelay: true };
 
     private async Task<InstanceSnapshot> ProbeAsync(InstanceKey key, CancellationToken cancellationToken)
     {
@@ -131,7 +134,7 @@ public sealed class ReplicaAttachment(
     {
         var key = server.Key;
         // An openGauss standby finds its source by itself.
-        if (key.Engine == DatabaseEngine.OpenGauss || (isPointed && server.Replication!.IsRunning))
+        if (key.Engine == DatabaseEngine.OpenGauss || (isPointed && Replicates(server)))
         {
             return;
         }
@@ -186,8 +189,18 @@ public sealed class ReplicaAttachment(
         CancellationToken cancellationToken
     )
     {
-        await session.SetReadOnlyAsync(readOnly: true, cancellationToken);
+        // super_read_only prevents ALTER EVENT. It also stops events, so only the second attempt has to succeed.
         await WriteFence.SwitchEventsAsync(session, enabled: false, cancellationToken);
+        await session.SetReadOnlyAsync(readOnly: true, cancellationToken);
+        await session.SetEventsAsync(enabled: false, cancellationToken);
+        var quiet = await session.ProbeAsync(cancellationToken);
+        if (
+            !quiet.IsReplica
+            && RebuildRules.WhyNotAttach(quiet, topology.Primary!.Snapshot).FirstOrDefault() is { } reason
+        )
+        {
+            throw new InstanceOperationException(reason);
+        }
         if (server.SemiSync.IsAvailable)
         {
             var own = topology.Desired.Find(server.Key);

@@ -37,6 +37,11 @@ internal sealed class RestartChecks(
             .Order()
             .ToList();
         var objection = replicas.Select(key => RestartRules.CheckStop(topology, key)).OfType<string>().FirstOrDefault();
+        foreach (var key in replicas.Append(primary))
+        {
+            objection ??= await CheckStartAsync(topology, key, cancellationToken);
+        }
+
         if (objection is not null)
         {
             throw OperationException.Refused(objection);
@@ -92,7 +97,33 @@ internal sealed class RestartChecks(
                 RestartRules.CheckMember(member) ?? await CheckAgentAsync(member.Key, cancellationToken)
             )
         );
-        return problems.Append(RestartRules.CheckHealth(health)).FirstOrDefault(problem => problem is not null);
+        return problems
+            .Append(RestartRules.CheckHealth(health, view.Topology))
+            .FirstOrDefault(problem => problem is not null);
+    }
+
+    /// <summary>Why a server would not come back as a replica; null if it would, or if its engine has no trial start.</summary>
+    public async Task<string?> CheckStartAsync(
+        ClusterTopology topology,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
+    {
+        if (engines.For(key).CleanShutdown is not { } agent || topology.Primary is not { } primary)
+        {
+            return null;
+        }
+
+        try
+        {
+            await agents.RefreshAsync(cancellationToken);
+            var start = await agent.CheckStartAsync(key, primary.Key, cancellationToken);
+            return RestartRules.CheckStart(key, start, primary.Snapshot);
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            return exception.Message;
+        }
     }
 
     // A heartbeat does not prove that the agent accepts this manager's calls.

@@ -89,7 +89,18 @@ internal sealed class RestartDriver(
         await run.RepeatAsync(async () =>
         {
             var view = await checks.ProbeAsync(run.Restart, run.Cancellation);
-            return run.Restart.IsCancelRequested ? null : await checks.FindProblemAsync(view, run.Cancellation);
+            if (run.Restart.IsCancelRequested)
+            {
+                return null;
+            }
+
+            // The configuration may have changed since the plan.
+            var problem = await checks.FindProblemAsync(view, run.Cancellation);
+            var stopsNext =
+                run.Restart.Steps.ElementAtOrDefault(run.Restart.Completed + 1) is { Action: RestartAction.Stop };
+            return problem is null && stopsNext
+                ? await checks.CheckStartAsync(view.Topology, run.Step.Instance, run.Cancellation)
+                : problem;
         });
         await run.SaveAsync(now =>
             now.IsCancelRequested ? now with { State = RestartState.Cancelled, Message = "" } : MoveBy(now, 1)

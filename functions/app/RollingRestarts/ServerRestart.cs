@@ -113,6 +113,12 @@ internal sealed class ServerRestart(
     private async Task<KnownInstance> BeginDowntimeAsync(RestartRun run)
     {
         var instance = await lookup.ReadInstanceAsync(run.Step.Instance, run.Cancellation);
+        if (instance.Member.Downtime is { Reason: not (DowntimeReason or Downtime.LostInRecovery) })
+        {
+            // An operator's downtime has the same effect, and must outlast the restart.
+            return instance;
+        }
+
         await decisions.BeginDowntimeAsync(
             instance,
             run.Caller.Actor,
@@ -164,7 +170,13 @@ internal sealed class ServerRestart(
         var key = run.Step.Instance;
         var view = await checks.ProbeAsync(run.Restart, run.Cancellation);
         var member = view.Topology.Members[key];
-        if (member is { IsLastCheckValid: true, Snapshot: { IsReadOnly: true, Replication.IsRunning: true } })
+        if (
+            member is
+            {
+                IsLastCheckValid: true,
+                Snapshot: { IsReadOnly: true, Replication: { IsRunning: true } or { AwaitsDelay: true } }
+            }
+        )
         {
             return null;
         }

@@ -9,6 +9,8 @@ internal sealed class MySqlLab(ServerFlavor flavor) : RebuildLab
 
     public override IReadOnlyList<DatabaseServer> Servers => _topology!.Servers;
 
+    public string ManagerUser => _topology!.ManagerUser;
+
     public override string Address(int server) => $"{Servers[server].Host}:{Servers[server].Port}";
 
     public override string Folder(int server) => Servers[server].Folder;

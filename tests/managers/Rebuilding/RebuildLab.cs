@@ -37,6 +37,7 @@ internal abstract class RebuildLab : IAsyncDisposable
             var settings = await lab.StartServersAsync();
             settings["AgentToken"] = NodeAgent.Token;
             settings["InstancePollSeconds"] = 1;
+            settings["SwitchoverBudgetMilliseconds"] = 20_000;
             settings["AutoRebuildClusterFilters"] = isAutomatic ? ["*"] : Array.Empty<string>();
             await lab.QueryAsync(0, "CREATE SCHEMA shop; CREATE TABLE shop.orders (id int PRIMARY KEY, item text)");
             await lab.WriteAsync("shared");
@@ -108,6 +109,43 @@ internal abstract class RebuildLab : IAsyncDisposable
         await using var connection = await Servers[1].ConnectAsync(Token);
         Primary = await Servers[1].IsWritableAsync(connection) ? 1 : 2;
         await WriteAsync("later");
+    }
+
+    /// <summary>Follows a switchover.</summary>
+    public async Task FindPrimaryAsync()
+    {
+        foreach (var (index, server) in Servers.Index())
+        {
+            await using var connection = await server.ConnectAsync(Token);
+            if (await server.IsWritableAsync(connection))
+            {
+                Primary = index;
+                return;
+            }
+        }
+    }
+
+    /// <summary>Runs a command that must fail for a reason.</summary>
+    public async Task AssertFailsAsync(string reason, params string[] command)
+    {
+        var failure = await Assert.ThrowsAsync<TopologyException>(() => Manager.RunAsync(command));
+        Assert.True(failure.Message.Contains(reason, StringComparison.Ordinal), failure.Message);
+    }
+
+    /// <summary>Waits until the dry run of a rolling restart contains a text.</summary>
+    public async Task WaitForRestartPlanAsync(string text = "\"planned\"")
+    {
+        var watch = Stopwatch.StartNew();
+        await WaitAsync(text, async () =>
+        {
+            await Task.Delay(500, Token);
+            var answer = await Manager.PostAsync(
+                $"api/v2/clusters/{Address(Primary)}/rolling-restart?dryRun=true",
+                new { }
+            );
+            Assert.True(watch.Elapsed < TimeSpan.FromMinutes(1), answer);
+            return answer.Contains(text, StringComparison.Ordinal);
+        });
     }
 
     public async Task<string> BeginAsync(int server, string mode = "rebuild")

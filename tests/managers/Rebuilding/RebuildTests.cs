@@ -12,8 +12,8 @@ public sealed class RebuildTests
         SkipIfLong(engine == "mysql");
         await using var lab = await RebuildLab.StartAsync(engine);
         await lab.DivergeAsync();
-        await AssertRefusedAsync(lab, "is the primary", "rebuild", lab.Address(lab.Primary), "--confirm");
-        await AssertRefusedAsync(lab, "holds data", "rebuild", lab.Address(0));
+        await lab.AssertFailsAsync("is the primary", "rebuild", lab.Address(lab.Primary), "--confirm");
+        await lab.AssertFailsAsync("holds data", "rebuild", lab.Address(0));
 
         var output = await UnderWritesAsync(lab, lab.Manager.RunAsync("rebuild", lab.Address(0), "--confirm"));
         await UnderWritesAsync(lab, lab.Manager.RunAsync("replica", "add", lab.Address(RebuildLab.Spare)));
@@ -114,7 +114,7 @@ public sealed class RebuildTests
         await lab.QueryAsync(2, "STOP REPLICA; RESET REPLICA ALL");
         await lab.WriteAsync("missed");
 
-        await AssertRefusedAsync(lab, "needs a new copy", "replica", "add", lab.Address(RebuildLab.Spare), "--attach");
+        await lab.AssertFailsAsync("needs a new copy", "replica", "add", lab.Address(RebuildLab.Spare), "--attach");
         await lab.Manager.RunAsync("replica", "add", lab.Address(2), "--attach", "--cluster", lab.Address(0));
 
         await lab.AssertFollowAsync(2);
@@ -170,12 +170,6 @@ public sealed class RebuildTests
         }
         var error = await lab.ErrorAsync();
         Assert.True(error.Length == 0, error);
-    }
-
-    private static async Task AssertRefusedAsync(RebuildLab lab, string reason, params string[] command)
-    {
-        var failure = await Assert.ThrowsAsync<TopologyException>(() => lab.Manager.RunAsync(command));
-        Assert.True(failure.Message.Contains(reason, StringComparison.Ordinal), failure.Message);
     }
 
     private static async Task<string> UnderWritesAsync(RebuildLab lab, Task<string> command)

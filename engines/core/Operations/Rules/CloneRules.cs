@@ -1,5 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Rebuilding;
 
 namespace Ham4Db.Core.Operations.Rules;
 
@@ -54,6 +55,7 @@ static class CloneRules
         draft.Warn(
             $"{key} restarts at the end. Where no service manager starts it again, start it within five minutes; {donor.Key} is slower while it is copied."
         );
+        draft.Warn(ManualRebuild.WarnOfLoss(context.Instance.Snapshot));
         if (donor.Key == topology.Primary!.Key)
         {
             draft.Warn($"No replica can be copied from, so that {donor.Key}, the primary, is.");

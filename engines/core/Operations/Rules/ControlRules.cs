@@ -1,5 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Core.Rebuilding;
 
 namespace Ham4Db.Core.Operations.Rules;
 
@@ -108,6 +109,9 @@ static class ControlRules
             return;
         }
         draft.Warn($"Everything that {key} alone has is lost.");
+        draft.Warn(
+            $"The build continues even if the agent cannot save the WAL. To be sure of a copy, run this on {key} beforehand: {ManualRebuild.SaveLogs(context.Instance.Snapshot)}"
+        );
         WarnOfReplicas(context, draft);
         Then(
             context,

@@ -89,9 +89,7 @@ static class ErrantRules
             $"What the transactions {errant} changed stays on {key} and is on no other instance; the server forgets that it ever executed them."
         );
         draft.Warn($"All binary logs of {key} are removed.");
-        draft.Warn(
-            $"Only an agent can save the transactions first. Without one, run this on {key} beforehand: {ManualRebuild.SaveLogs(context.Instance.Snapshot)}"
-        );
+        draft.Warn(ManualRebuild.WarnOfLoss(context.Instance.Snapshot));
         if (context.Instance.IsDemoted)
         {
             draft.Warn($"{key} lost its role in a recovery: it rejoins by itself afterwards.");

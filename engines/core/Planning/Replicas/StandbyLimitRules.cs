@@ -21,7 +21,8 @@ internal static class StandbyLimitRules
             .Where(standby => standby.ServerId == candidate.ServerId)
             .SelectMany(standby => Compare(standby, candidate));
 
-    private static IEnumerable<string> Compare(InstanceSnapshot standby, InstanceSnapshot candidate)
+    /// <summary>Describes each setting that is lower on the standby.</summary>
+    public static IEnumerable<string> Compare(InstanceSnapshot standby, InstanceSnapshot candidate)
     {
         foreach (var (name, value) in standby.StandbyLimits ?? new Dictionary<string, int>())
         {

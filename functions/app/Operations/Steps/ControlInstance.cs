@@ -2,11 +2,12 @@ using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Recovery.Rejoin;
 
 namespace Ham4Db.Functions.Operations.Steps;
 
 /// <summary>Carries out a command on a whole instance by the agent beside it. The instance may be down: no session is opened on it, and the agent does one action at a time.</summary>
-public sealed class ControlInstance(EngineRegistry engines, AgentDirectory agents)
+public sealed class ControlInstance(EngineRegistry engines, AgentDirectory agents, LostTransactions lost)
 {
     /// <summary>Runs the step. Run twice, it waits for what the first run has begun.</summary>
     public async Task RunAsync(FencingToken ticket, OperationStep step, CancellationToken cancellationToken)
@@ -17,6 +18,10 @@ public sealed class ControlInstance(EngineRegistry engines, AgentDirectory agent
             ?? throw new InstanceOperationException($"{step.Target} has no agent that could do that.");
         // What is known of agents may be some seconds old, or nothing in a process that has just begun.
         await agents.RefreshAsync(cancellationToken);
+        if (command == InstanceCommand.Build)
+        {
+            await lost.TrySaveAsync(ticket.ClusterId, step.Target, ticket.Uid, cancellationToken);
+        }
         await control.RunAsync(
             step.Target,
             command,

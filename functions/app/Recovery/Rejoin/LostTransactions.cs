@@ -11,7 +11,7 @@ using Ham4Db.OpenGaussAgent.Protocol;
 namespace Ham4Db.Functions.Recovery.Rejoin;
 
 /// <summary>Has an agent save what only its server has, and records the location in the recovery that lost it.</summary>
-public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader, FleetStore store)
+public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader, FleetStore store, TimeProvider time)
 {
     /// <summary>The step in the timeline.</summary>
     public const string Step = "export-lost-transactions";
@@ -24,6 +24,36 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
         while (!isDone)
         {
             isDone = await ExportAsync(clusterId, key, uid, cancellationToken) is not null;
+        }
+    }
+
+    /// <summary>Saves them before a repair that must also work on an unreadable log. The timeline shows a failure.</summary>
+    public async Task TrySaveAsync(string clusterId, InstanceKey key, string uid, CancellationToken cancellationToken)
+    {
+        var started = time.GetUtcNow();
+        try
+        {
+            // If the step runs twice, the repair may have begun.
+            var host = await agents.InspectAsync(key, cancellationToken);
+            if (host is { HalfBuilt: false, RunningOperation: "" } || host?.RunningOperation == OperationOf(uid))
+            {
+                await SaveAsync(clusterId, key, uid, cancellationToken);
+            }
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            await store.Steps.SaveAsync(
+                new(
+                    uid,
+                    Step,
+                    key,
+                    $"Save the transactions that only {key} has.",
+                    started,
+                    time.GetUtcNow(),
+                    exception.Message
+                ),
+                cancellationToken
+            );
         }
     }
 
@@ -54,7 +84,7 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
         }
         var request = new ActRequest
         {
-            OperationId = $"{uid}-export",
+            OperationId = OperationOf(uid),
             Order = uid,
             Action = OpenGaussAgent.Protocol.Action.Export,
             Rebuild = isMySql
@@ -78,6 +108,8 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
         await RecordAsync(demotion?.RecoveryUid ?? uid, key, note, operation, cancellationToken);
         return (note, result.Complete);
     }
+
+    private static string OperationOf(string uid) => $"{uid}-export";
 
     // A stopped replica may have more in its relay log, and a restored primary other transactions under the same GTIDs.
     private static bool LogsEverything(InstanceSnapshot server, DemotedInstance? demotion, bool follows) =>

@@ -1934,6 +1934,8 @@ export interface components {
             phase?: components["schemas"]["RebuildPhase"];
             /** @description The failed attempts at the current step. */
             failures?: number;
+            /** @description How many times in a row the donor was not available for the copy. */
+            donorFailures?: number;
             /** @description What the current step is doing or waiting for. */
             progress?: string;
             /** @description From 0 to 100; null if unknown. */
@@ -2251,6 +2253,8 @@ export interface components {
             lagSeconds?: number | null;
             /** @description Configured delay in seconds. */
             delaySeconds?: number;
+            /** @description This delayed standby starts its WAL receiver only after it has replayed the WAL that it already has. */
+            awaitsDelay?: boolean;
             /** @description Whether any replication filter is set. */
             hasFilters?: boolean;
             /** @description SQL cannot change the source of this standby, so it can be neither repointed nor promoted. */
