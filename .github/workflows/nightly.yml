@@ -44,6 +44,8 @@ jobs:
           global-json-file: global.json
       - run: .github/prepare.sh
       - run: ./bench.sh faults --seed "$((GITHUB_RUN_NUMBER * 100))" --rounds 100 --parallel 3
+      - run: ./bench.sh faults --draw handovers --seed "$((GITHUB_RUN_NUMBER * 100))" --rounds 20 --parallel 3
+      - run: ./bench.sh faults --draw agents --seed "$((GITHUB_RUN_NUMBER * 100))" --rounds 20 --parallel 3
       - uses: actions/upload-artifact@v5
         if: always()
         with:

@@ -60,6 +60,9 @@ internal enum FaultTarget
 
     /// <summary>A replica that is well: the first one.</summary>
     Replica,
+
+    /// <summary>The manager that probes the cluster.</summary>
+    ManagerInCharge,
 }
 
 /// <summary>What happens.</summary>

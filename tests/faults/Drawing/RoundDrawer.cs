@@ -87,6 +87,25 @@ internal static class RoundDrawer
         return round with { Faults = [FaultDrawer.DrawLongCut(draws, round)] };
     }
 
+    /// <summary>A round in which the manager in charge dies after the primary, so that the other one must recover.</summary>
+    public static Round DrawHandover(long seed, LabEngine? only = null)
+    {
+        var draws = new Draws(~seed);
+        var round = Draw(seed, only);
+        var kind = draws.Of((2, FaultKind.Kill), (1, FaultKind.Hang));
+        var recoveryStart = kind == FaultKind.Hang ? round.Settings.ToleranceMilliseconds : 0;
+        return round with
+        {
+            Placement = new Placement([.. round.SourceOf.Select(_ => 0)], [0, 0]) { Store = 0 },
+            BacklogSeconds = 6,
+            Faults =
+            [
+                new Fault(kind, FaultTarget.Primary, 0, recoveryStart + 20_000),
+                new Fault(FaultKind.ManagerKill, FaultTarget.ManagerInCharge, recoveryStart + draws.Below(800), 20_000),
+            ],
+        };
+    }
+
     private static Placement DrawPlacement(Draws draws, int servers)
     {
         var sides = draws.Of((3, 2), (4, 3), (1, 4));

@@ -31,7 +31,7 @@ internal sealed class FaultRunner(LabCluster cluster, ManagerGroup managers, Lab
 
     private async Task StrikeAsync(Fault fault)
     {
-        var manager = managers.First;
+        var manager = fault.Target == FaultTarget.ManagerInCharge ? await managers.FindInChargeAsync() : managers.First;
         var script = new OperatorScripts(cluster, managers, network, Log, story);
         switch (fault.Kind)
         {

@@ -49,6 +49,25 @@ internal sealed class ManagerGroup : IAsyncDisposable
 
     public Task StartAsync() => Task.WhenAll(All.Select(service => service.StartAsync()));
 
+    /// <summary>The manager that probes the only cluster.</summary>
+    public async Task<ServiceProcess> FindInChargeAsync()
+    {
+        foreach (var manager in All)
+        {
+            if (await manager.Api.GetAsync("work") is not { } work)
+            {
+                continue;
+            }
+
+            var prober = work.GetProperty("probers")[0].GetProperty("process");
+            if (prober.ValueEquals(work.GetProperty("process").GetString()))
+            {
+                return manager;
+            }
+        }
+        throw new InvalidOperationException("No manager is in charge.");
+    }
+
     /// <summary>The recoveries that any manager reports.</summary>
     public async Task<IReadOnlyList<RecoveryReport>> ReadRecoveriesAsync()
     {
