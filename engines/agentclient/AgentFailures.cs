@@ -47,7 +47,7 @@ public static class AgentFailures
                 ProbeFailureKind.Timeout,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"The agent at {agent} did not answer within {timeout.TotalMilliseconds:0} ms"
+                    $"The agent at {agent} did not respond within {timeout.TotalMilliseconds:0} ms"
                 )
             )
         );
@@ -104,7 +104,7 @@ public static class AgentFailures
         {
             StatusCode.DeadlineExceeded or StatusCode.Cancelled => Unreachable(
                 ProbeFailureKind.Timeout,
-                $"The agent at {agent} did not answer in time",
+                $"The agent at {agent} did not respond in time",
                 exception
             ),
             StatusCode.Unavailable => Unreachable(
@@ -114,7 +114,7 @@ public static class AgentFailures
             ),
             _ => Unreachable(
                 ProbeFailureKind.Error,
-                $"The agent at {agent} answered with {exception.StatusCode}: {Clean(exception.Status.Detail)}",
+                $"The agent at {agent} returned {exception.StatusCode}: {Clean(exception.Status.Detail)}",
                 exception
             ),
         };

@@ -185,7 +185,7 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         }
 
         throw new InstanceOperationException(
-            $"The agent at {agent} has reached the limit of {MostBuilds} builds for {order.Uid}. Rebuild the instance by hand."
+            $"The agent at {agent} has reached the limit of {MostBuilds} builds for {order.Uid}. Rebuild the instance manually."
         );
     }
 }

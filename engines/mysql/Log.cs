@@ -10,11 +10,11 @@ internal static partial class Log
     [LoggerMessage(
         4001,
         LogLevel.Warning,
-        "{Key}: query {Question} failed with error {Number}; its last answer is kept"
+        "{Key}: query {Question} failed with error {Number}; its last result is kept"
     )]
     public static partial void QueryFailed(ILogger logger, InstanceKey key, Question question, int number);
 
-    [LoggerMessage(4006, LogLevel.Debug, "{Key}: {Question} cannot be asked there, error {Number}")]
+    [LoggerMessage(4006, LogLevel.Debug, "{Key}: {Question} cannot be queried, error {Number}")]
     public static partial void QuestionRefused(ILogger logger, InstanceKey key, Question question, int number);
 
     [LoggerMessage(4002, LogLevel.Warning, "{Key}: the configured queries were lost: {Reason}")]
@@ -26,7 +26,7 @@ internal static partial class Log
     [LoggerMessage(
         4004,
         LogLevel.Warning,
-        "{Key}: became read-only as asked, {Milliseconds} ms after the request; {Killed} client connections ended"
+        "{Key}: became read-only as requested, {Milliseconds} ms after the request; {Killed} client connections killed"
     )]
     public static partial void Fenced(ILogger logger, InstanceKey key, long milliseconds, int killed);
 

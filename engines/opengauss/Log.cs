@@ -6,7 +6,11 @@ namespace Ham4Db.Engines.OpenGauss;
 /// <summary>Log messages of the engine, event ids 4200 to 4299. None carries credentials.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(4201, LogLevel.Warning, "{Key}: fenced, its agent has stopped it and keeps it from being a primary")]
+    [LoggerMessage(
+        4201,
+        LogLevel.Warning,
+        "{Key}: fenced, its agent has stopped it and prevents it from starting as a primary"
+    )]
     public static partial void Fenced(ILogger logger, InstanceKey key);
 
     [LoggerMessage(4202, LogLevel.Warning, "{Key}: not fenced: {Reason}")]
@@ -28,7 +32,7 @@ internal static partial class Log
     [LoggerMessage(
         4220,
         LogLevel.Warning,
-        "The agent beside {Instance} is too old to hold a lock: upgrade it, or managers with separate stores may each promote a primary"
+        "The agent for {Instance} is too old to hold a lock: upgrade it, or managers with separate stores may each promote a primary"
     )]
     public static partial void NoLeases(ILogger logger, InstanceKey instance);
 }

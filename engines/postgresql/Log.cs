@@ -12,14 +12,14 @@ internal static partial class Log
     [LoggerMessage(
         4102,
         LogLevel.Warning,
-        "{Key}: became read-only as asked, {Milliseconds} ms after the request; {Killed} client connections ended"
+        "{Key}: became read-only as requested, {Milliseconds} ms after the request; {Killed} client connections killed"
     )]
     public static partial void Fenced(ILogger logger, InstanceKey key, long milliseconds, int killed);
 
     [LoggerMessage(4103, LogLevel.Warning, "{Key}: did not become read-only: {Reason}")]
     public static partial void FenceFailed(ILogger logger, InstanceKey key, string reason);
 
-    [LoggerMessage(4104, LogLevel.Warning, "{Key}: is read-only, and these may go on writing: {Clients}")]
+    [LoggerMessage(4104, LogLevel.Warning, "{Key}: is read-only, and these can still write: {Clients}")]
     public static partial void ClientsLeft(ILogger logger, InstanceKey key, string clients);
 
     [LoggerMessage(
@@ -46,7 +46,7 @@ internal static partial class Log
     [LoggerMessage(
         4107,
         LogLevel.Warning,
-        "{Key}: subscribers may wait for standbys that are not there, as synchronized_standby_slots cannot be changed: {Reason}"
+        "{Key}: subscribers may wait for standbys that are missing, as synchronized_standby_slots cannot be changed: {Reason}"
     )]
     public static partial void SubscribersWait(ILogger logger, InstanceKey key, string reason);
 }

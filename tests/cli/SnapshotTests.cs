@@ -85,7 +85,7 @@ public sealed class SnapshotTests : IDisposable
     [InlineData(
         "plan --snapshot {0} --failed db-b.example.com",
         ExitCodes.Refused,
-        "losing it changes nothing for others"
+        "its failure affects no other instance"
     )]
     [InlineData(
         "plan shop --snapshot {0} --takeover nosuch",

@@ -25,7 +25,7 @@ public sealed class InterruptedTests
         await rig.Topology.Primary.RestartAsync(readOnly: false, Cancelled);
 
         await rig.RestartManagerAsync();
-        await EndsFailedAsync(rig, "answers again");
+        await EndsFailedAsync(rig, "responds again");
     }
 
     // The watch knows of a demoted primary that accepts writes, and is about to end that; meanwhile the recovery finds the same and gives it its role back.
@@ -53,7 +53,7 @@ public sealed class InterruptedTests
         // Time in which it would find a writable primary, and end, if it did not wait for the watch.
         await Task.Delay(200, Cancelled);
         rig.Manager.Go(fences);
-        await EndsFailedAsync(rig, "answers again");
+        await EndsFailedAsync(rig, "responds again");
     }
 
     [Fact]

@@ -80,7 +80,7 @@ public sealed class TwoManagersTests
             Assert.Single(both, m => m.Outcome!.IsSuccessful);
             var refused = Assert.Single(both, m => !m.Outcome!.IsSuccessful).Outcome!;
             Assert.Contains(
-                refused.WasAttempted ? "The takeover was asked for while" : "one at a time per cluster",
+                refused.WasAttempted ? "The switchover was requested while" : "one at a time per cluster",
                 Assert.Single(refused.Errors)
             );
             Assert.Equal(round, (await rig.RecoveriesAsync()).Count(r => r.Status == RecoveryStatus.Succeeded));

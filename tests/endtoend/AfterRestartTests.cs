@@ -116,7 +116,7 @@ public sealed class AfterRestartTests
 
             var recovery = await fleet.WaitForRecoveryAsync(TimeSpan.FromSeconds(40));
             Assert.Equal((RecoveryStatus.Succeeded, fleet.Key(1)), (recovery.Status, recovery.Successor));
-            Assert.Contains(recovery.Errors, error => error.Contains("as soon as it can be", StringComparison.Ordinal));
+            Assert.Contains(recovery.Errors, error => error.Contains("as soon as possible", StringComparison.Ordinal));
             Assert.Empty(recovery.LostReplicas);
         }
 

@@ -98,7 +98,7 @@ public sealed class GuaranteeTests
         await fleet.Server(1).ExecuteAsync("STOP SLAVE; SET GLOBAL read_only = OFF", Cancelled);
         await fleet.StartHostAsync(Cancelled);
 
-        await WaitForRefusalAsync(fleet, "somebody may have promoted it");
+        await WaitForRefusalAsync(fleet, "an operator may have promoted it");
         await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(3));
     }
 
@@ -285,7 +285,7 @@ public sealed class GuaranteeTests
         using var unknown = await http.PostAsync(accept, body, Cancelled);
         successor.Resume();
         Assert.Contains(
-            "does not answer",
+            "does not respond",
             await unknown.Content.ReadAsStringAsync(Cancelled),
             StringComparison.Ordinal
         );

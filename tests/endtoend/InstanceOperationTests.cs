@@ -147,7 +147,7 @@ public sealed class InstanceOperationTests
         await api.OkAsync($"flush-binary-logs/{api.Path(0)}");
         await fleet.Server(0).ExecuteAsync($"INSERT INTO {Table} (id, token) VALUES (1, 'first')", Cancelled);
         Assert.Contains(
-            "needs what would be removed",
+            "needs the logs that would be purged",
             await api.ErrorAsync($"purge-binary-logs/{api.Path(0)}/latest"),
             StringComparison.Ordinal
         );

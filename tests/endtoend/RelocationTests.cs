@@ -106,7 +106,7 @@ public sealed class RelocationTests
         Assert.Equal(RecoveryStatus.Succeeded, recovery.Status);
         var (code, message) = await operation;
         Assert.Equal("ERROR", code);
-        Assert.Contains($"Recovery {recovery.Uid} took the cluster over", message, StringComparison.Ordinal);
+        Assert.Contains($"Recovery {recovery.Uid} superseded this operation", message, StringComparison.Ordinal);
     }
 
     private static async Task<Fleet> StartAsync(ServerFlavor flavor, bool semiSync) =>

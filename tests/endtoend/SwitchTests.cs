@@ -32,14 +32,14 @@ public sealed class SwitchTests
             new GlobalSwitch(AreRecoveriesDisabled: true, "test", DateTimeOffset.UtcNow),
             Cancelled
         );
-        await KillAndReturnAsync(fleet, () => WaitForBlockAsync(fleet, "switched off globally by test"));
+        await KillAndReturnAsync(fleet, () => WaitForBlockAsync(fleet, "disabled globally by test"));
         await fleet.Store.GlobalSwitch.SaveAsync(
             new GlobalSwitch(AreRecoveriesDisabled: false, "test", DateTimeOffset.UtcNow),
             Cancelled
         );
 
         await fleet.SignalAsync(ClusterOperations.SetRecoveriesDisabled, true);
-        await KillAndReturnAsync(fleet, () => WaitForBlockAsync(fleet, "switched off for this cluster"));
+        await KillAndReturnAsync(fleet, () => WaitForBlockAsync(fleet, "disabled for this cluster"));
         await fleet.SignalAsync(ClusterOperations.SetRecoveriesDisabled, false);
 
         var now = DateTimeOffset.UtcNow;

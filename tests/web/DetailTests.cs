@@ -83,7 +83,7 @@ public sealed partial class DetailTests(Chromium chromium)
         await Assertions
             .Expect(
                 visit
-                    .Page.Locator("section", new PageLocatorOptions { HasText = "Last answer" })
+                    .Page.Locator("section", new PageLocatorOptions { HasText = "Last response" })
                     .GetByText("pager", new LocatorGetByTextOptions { Exact = true })
             )
             .ToBeVisibleAsync(Patiently);
@@ -197,7 +197,7 @@ public sealed partial class DetailTests(Chromium chromium)
         await visit.OpenAsync($"clusters/shop?instance={Uri.EscapeDataString(members[2].Key.ToString())}");
         await Assertions.Expect(visit.Text("test probes this cluster and has the measurements")).ToBeVisibleAsync();
         await Assertions
-            .Expect(visit.Text($"{Environment.MachineName}, which answers here, lacks them."))
+            .Expect(visit.Text($"{Environment.MachineName}, which serves this page, lacks them."))
             .ToBeVisibleAsync();
         Assert.Equal([], visit.Problems);
     }
@@ -232,7 +232,7 @@ public sealed partial class DetailTests(Chromium chromium)
             .Page.Locator("tr[data-orchestration]")
             .Filter(new LocatorFilterOptions { HasText = Hostile.Markup });
         await Assertions.Expect(accepted).ToContainTextAsync("Operation");
-        await Assertions.Expect(accepted).ToContainTextAsync("not begun");
+        await Assertions.Expect(accepted).ToContainTextAsync("pending");
         await Assertions.Expect(visit.Page.Locator("tr[data-queue=webhooks]")).ToContainTextAsync("2 h");
         await Assertions
             .Expect(visit.Page.Locator("tr[data-queue=orchestrations]"))

@@ -86,7 +86,7 @@ public sealed class LiveTests(Chromium chromium)
         {
             await Assertions
                 .Expect(page.Locator(".drop-hint[data-may=false]"))
-                .ToContainTextAsync("would make a circle");
+                .ToContainTextAsync("would create a replication loop");
             await visit.PictureAsync("live-drop-refused");
         });
         await Assertions.Expect(page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);

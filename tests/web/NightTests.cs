@@ -69,7 +69,10 @@ public sealed class NightTests(Chromium chromium)
         await visit.OpenAsync("problems");
         await Assertions
             .Expect(
-                visit.Page.GetByRole(AriaRole.Cell, new PageGetByRoleOptions { Name = "does not answer", Exact = true })
+                visit.Page.GetByRole(
+                    AriaRole.Cell,
+                    new PageGetByRoleOptions { Name = "does not respond", Exact = true }
+                )
             )
             .ToHaveCountAsync(2);
         Assert.Equal([], visit.Problems);
@@ -224,8 +227,8 @@ public sealed class NightTests(Chromium chromium)
             await Assertions.Expect(visit.Link("Recover now")).ToBeInViewportAsync();
             Assert.Equal(top, (await servers.BoundingBoxAsync())!.Y);
             await visit.PictureAsync($"night-off-{width}");
-            await visit.Button("Switch on").ClickAsync();
-            await visit.Confirm("Switch on").ClickAsync();
+            await visit.Button("Enable").ClickAsync();
+            await visit.Confirm("Enable").ClickAsync();
         }
 
         await Assertions.Expect(visit.Button("Acknowledge")).ToBeInViewportAsync();

@@ -49,7 +49,7 @@ public sealed class OpenGaussTests(Chromium chromium)
             .ToHaveAttributeAsync("aria-description", "It runs.");
         await visit.Button("Re-clone …").ClickAsync();
         await Assertions
-            .Expect(visit.Text($"The cluster of {members[1].Key} has no primary that answers"))
+            .Expect(visit.Text($"The cluster of {members[1].Key} has no reachable primary"))
             .ToBeVisibleAsync();
         await Assertions.Expect(visit.Button("Re-clone")).ToBeDisabledAsync();
         await visit.PictureAsync("opengauss-build");
@@ -57,7 +57,7 @@ public sealed class OpenGaussTests(Chromium chromium)
 
         await visit.OpenAsync($"clusters/gauss?instance={Uri.EscapeDataString(members[3].Key.ToString())}");
         await visit.Button("Rewind and rejoin …").ClickAsync();
-        await Assertions.Expect(visit.Text($"The agent beside {members[3].Key} does not answer.")).ToBeVisibleAsync();
+        await Assertions.Expect(visit.Text($"The agent for {members[3].Key} does not respond.")).ToBeVisibleAsync();
         await Assertions.Expect(visit.Button("Rewind and rejoin")).ToBeDisabledAsync();
         Assert.Equal([], visit.Problems);
     }

@@ -56,7 +56,7 @@ public sealed class OtherSiteTests(Chromium chromium)
         );
         await using var visit = await chromium.VisitAsync($"http://{name}:{new Uri(fleet.Address).Port}");
         await SwitchOffAsync(visit);
-        await Assertions.Expect(visit.Text("Automatic recoveries are switched off everywhere")).ToBeVisibleAsync();
+        await Assertions.Expect(visit.Text("Automatic recoveries are disabled globally")).ToBeVisibleAsync();
         Assert.True(await IsOffAsync(fleet));
     }
 
@@ -75,8 +75,8 @@ public sealed class OtherSiteTests(Chromium chromium)
     private static async Task SwitchOffAsync(Visit visit)
     {
         await visit.OpenAsync("status");
-        await visit.Button("Switch off").ClickAsync();
-        await visit.Confirm("Switch off").ClickAsync();
+        await visit.Button("Disable").ClickAsync();
+        await visit.Confirm("Disable").ClickAsync();
     }
 
     private static async Task<bool> IsOffAsync(StillFleet fleet) =>

@@ -111,7 +111,7 @@ internal sealed class ActionRunner(
         {
             return new(
                 StatusCode.FailedPrecondition,
-                $"Cannot start: build {id} did not finish, so the data folder is incomplete. Run the build again."
+                $"Cannot start: build {id} did not finish, so the data directory is incomplete. Run the build again."
             );
         }
         // Without a role a folder starts as whatever it was.

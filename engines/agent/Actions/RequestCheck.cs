@@ -22,7 +22,7 @@ internal static partial class RequestCheck
         }
         if (request.Action == Action.None)
         {
-            return Invalid("'action' is ACTION_NONE, which asks for nothing; name an action.");
+            return Invalid("'action' is ACTION_NONE, which requests nothing; specify an action.");
         }
         if (!Enum.IsDefined(request.Action))
         {

@@ -13,13 +13,13 @@ internal static class AgentOptionsCheck
         if (options.Database.DataFolder.Length == 0 || !Path.IsPathRooted(options.Database.DataFolder))
         {
             errors.Add(
-                $"Database:DataFolder is '{options.Database.DataFolder}'; it must be the full path of the instance's data folder."
+                $"Database:DataFolder is '{options.Database.DataFolder}'; it must be the full path of the instance's data directory."
             );
         }
         if (!Path.IsPathRooted(options.StateFolder) || IsInside(options.StateFolder, options.Database.DataFolder))
         {
             errors.Add(
-                $"StateFolder is '{options.StateFolder}'; it must be a full path outside the data folder, which a build replaces."
+                $"StateFolder is '{options.StateFolder}'; it must be a full path outside the data directory, which a build replaces."
             );
         }
         if (options.NodeName.Length == 0)
@@ -34,7 +34,7 @@ internal static class AgentOptionsCheck
         }
         if (options.Database.KeepFiles.Any(name => name.Contains('/', StringComparison.Ordinal)))
         {
-            errors.Add("Database:KeepFiles must hold names of files in the data folder, without a path.");
+            errors.Add("Database:KeepFiles must hold names of files in the data directory, without a path.");
         }
         if (options.Database.ConfigFile.Length > 0 && !File.Exists(options.Database.ConfigFile))
         {
@@ -66,7 +66,7 @@ internal static class AgentOptionsCheck
         var work = options.Database.MySql.WorkFolder;
         if (!Path.IsPathRooted(work) || IsInside(work, options.Database.DataFolder))
         {
-            errors.Add($"Database:WorkFolder is '{work}'; it must be a full path outside the data folder.");
+            errors.Add($"Database:WorkFolder is '{work}'; it must be a full path outside the data directory.");
         }
         if (options.Original.Port != 0)
         {
@@ -105,7 +105,7 @@ internal static class AgentOptionsCheck
         if (access.Token.Length == 0 && access.ClientAuthorityFile.Length == 0)
         {
             errors.Add(
-                "Neither Access:ClientAuthorityFile (mutual TLS) nor Access:Token or Access:TokenFile is set: nobody could call the agent."
+                "Neither Access:ClientAuthorityFile (mutual TLS) nor Access:Token or Access:TokenFile is set: no manager could call the agent."
             );
         }
         if (access.Token.Length is > 0 and < ShortestToken)
@@ -149,7 +149,7 @@ internal static class AgentOptionsCheck
         if (original.AllowedAddresses.Count == 0)
         {
             errors.Add(
-                "Original:AllowedAddresses is empty; the first Ham4DB's service has no credentials, so the addresses of its servers must be named."
+                "Original:AllowedAddresses is empty; the legacy Ham4DB service has no credentials, so the addresses of its servers must be listed."
             );
         }
         errors.AddRange(

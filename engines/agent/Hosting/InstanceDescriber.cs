@@ -83,7 +83,7 @@ internal sealed class InstanceDescriber(
                 _last?.Manager ?? options.Database.Manager,
                 _last?.SystemIdentifier ?? ""
             );
-            instance.Notes.Add($"The database has not answered for {patience.TotalSeconds:0.#} s or more.");
+            instance.Notes.Add($"The database has not responded for {patience.TotalSeconds:0.#} s or more.");
             return instance;
         }
     }

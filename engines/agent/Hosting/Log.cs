@@ -41,7 +41,7 @@ internal static partial class Log
     [LoggerMessage(
         21,
         LogLevel.Critical,
-        "Fencing failed: the primary may still accept writes. Stop it by hand. {Message}"
+        "Fencing failed: the primary may still accept writes. Stop it manually. {Message}"
     )]
     public static partial void FenceFailed(ILogger logger, string message);
 

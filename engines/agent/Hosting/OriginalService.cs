@@ -80,7 +80,7 @@ internal sealed class OriginalService(
             throw new RpcException(
                 new Status(
                     StatusCode.PermissionDenied,
-                    "Actions over the first Ham4DB's protocol are disabled. Set Original:Actions to true to allow them."
+                    "Actions over the legacy Ham4DB protocol are disabled. Set Original:Actions to true to allow them."
                 )
             );
         }

@@ -27,7 +27,7 @@ internal static class InstanceDescription
         if (postmaster.Process.State == "?")
         {
             instance.Notes.Add(
-                $"The agent may not read {options.Database.DataFolder}: it must run as the account that owns it."
+                $"The agent has no permission to read {options.Database.DataFolder}: it must run as the account that owns it."
             );
         }
         if (postmaster.Process.Alive && postmaster.StartedUnixSeconds is { } started)

@@ -134,7 +134,7 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
         if (!instance.Process.Alive)
         {
             instance.Process.Alive = true;
-            instance.Notes.Add("The server answers but has not locked its files. Check Database:DataFolder.");
+            instance.Notes.Add("The server responds but has not locked its files. Check Database:DataFolder.");
         }
         layout.Remember(variables);
     }

@@ -25,7 +25,7 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
         {
             await RunAsync(options.MySql.StartCommand, cancellationToken);
         }
-        await WaitAsync("does not answer", () => AnswersAsync(cancellationToken), cancellationToken);
+        await WaitAsync("does not respond", () => AnswersAsync(cancellationToken), cancellationToken);
     }
 
     /// <summary>The command runs even if the server is down, because its service manager may be about to restart it.</summary>
@@ -63,7 +63,7 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
             return;
         }
         await RunAsync(options.MySql.RestartCommand, cancellationToken);
-        await WaitAsync("does not answer", () => AnswersAsync(cancellationToken), cancellationToken);
+        await WaitAsync("does not respond", () => AnswersAsync(cancellationToken), cancellationToken);
     }
 
     public async Task<Dictionary<string, string>> ReadVariablesAsync(

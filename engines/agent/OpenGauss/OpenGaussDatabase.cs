@@ -40,7 +40,9 @@ internal sealed class OpenGaussDatabase(
         var (report, facts, lateFrom) = await look;
         if (lateFrom is not null)
         {
-            instance.Notes.Add($"{lateFrom} did not answer within {options.Database.QueryTimeout.TotalSeconds:0.#} s.");
+            instance.Notes.Add(
+                $"{lateFrom} did not respond within {options.Database.QueryTimeout.TotalSeconds:0.#} s."
+            );
         }
         if (report.Outcome == GsCtlOutcome.NotRunning)
         {
@@ -467,7 +469,7 @@ internal sealed class OpenGaussDatabase(
             if (instance.Process.Alive)
             {
                 instance.Notes.Add(
-                    "It did not answer gsql: positions without a receiver, read-only and the synchronous standbys are not known."
+                    "The instance did not respond to gsql: its positions (without a WAL receiver), read-only state and synchronous standbys are unknown."
                 );
             }
             return;

@@ -103,7 +103,7 @@ internal sealed class PostgreSqlDatabase(
             or Action.Start
             or Action.SetRole when request.Role is not (Role.Unknown or Role.Standby or Role.CascadeStandby) => new(
                 StatusCode.InvalidArgument,
-                $"'role' of {request.Action} cannot be '{request.Role}': a PostgreSQL becomes a primary by ACTION_FAILOVER alone."
+                $"'role' of {request.Action} cannot be '{request.Role}': only ACTION_FAILOVER promotes a PostgreSQL server."
             ),
             Action.SetRole when request.Role == Role.Unknown => new(
                 StatusCode.InvalidArgument,
@@ -273,7 +273,7 @@ internal sealed class PostgreSqlDatabase(
         catch (TimeoutException)
         {
             instance.Notes.Add(
-                $"The database did not answer within {options.Database.QueryTimeout.TotalSeconds:0.#} s."
+                $"The database did not respond within {options.Database.QueryTimeout.TotalSeconds:0.#} s."
             );
             (instance.State, instance.StateText) = (State.Unknown, "Unknown");
             return;
@@ -306,7 +306,7 @@ internal sealed class PostgreSqlDatabase(
         }
         catch (JsonException e)
         {
-            instance.Notes.Add($"The database's answer is not understood: {e.Message}");
+            instance.Notes.Add($"The database's response is not understood: {e.Message}");
         }
     }
 }

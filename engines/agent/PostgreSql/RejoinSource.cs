@@ -34,7 +34,7 @@ internal sealed class RejoinSource(
         var result = await RunAsync(SourceFacts.Sql, cancellationToken);
         if (!result.Succeeded)
         {
-            warn($"The source does not answer Database:ManagerUser: {result.Error.Trim()}");
+            warn($"The source does not respond to Database:ManagerUser: {result.Error.Trim()}");
             return null;
         }
 

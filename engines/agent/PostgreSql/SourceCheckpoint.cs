@@ -36,7 +36,7 @@ internal sealed class SourceCheckpoint(DatabasePrograms programs, TimeProvider t
             var seen = await programs.BuildAsync("psql", ask(IsNew), progress, cancellationToken);
             if (!seen.Succeeded)
             {
-                return $"The source does not answer Database:ManagerUser: {seen.Tail}";
+                return $"The source does not respond to Database:ManagerUser: {seen.Tail}";
             }
             if (seen.Output.Trim() == "t")
             {
@@ -44,7 +44,7 @@ internal sealed class SourceCheckpoint(DatabasePrograms programs, TimeProvider t
             }
             if (time.GetElapsedTime(start) > Patience)
             {
-                return "The source made no checkpoint since its promotion, and Database:ManagerUser may not ask for one (GRANT pg_checkpoint).";
+                return "The source made no checkpoint since its promotion, and Database:ManagerUser may not request one (GRANT pg_checkpoint).";
             }
             progress.Say(
                 "waiting for the source's next checkpoint: Database:ManagerUser may not request one (GRANT pg_checkpoint)"

@@ -48,7 +48,7 @@ internal sealed class TrialLogin(AgentOptions options, DatabasePrograms programs
             return null;
         }
 
-        logins.ReplicationProblem = result.TimedOut ? $"no answer within {Timeout.TotalSeconds:0} s" : result.Tail;
+        logins.ReplicationProblem = result.TimedOut ? $"no response within {Timeout.TotalSeconds:0} s" : result.Tail;
         return logins;
     }
 

@@ -54,7 +54,7 @@ internal sealed class RebuildActions(
     {
         if (journal.Has(request.Order, Closed) || journal.Has(request.Order, Installing))
         {
-            throw new ActionFailedException("This rebuild needs no copy any more.");
+            throw new ActionFailedException("This rebuild no longer needs a copy.");
         }
         await EnsureReplaceableAsync(request, cancellationToken);
         journal.Claim(request.Order);

@@ -73,21 +73,21 @@ static class DecisionTable
             UnreachablePrimaryWithLaggingReplicas,
             "UnreachableMasterWithLaggingReplicas",
             i => i.IsPrimary && i.Lost && i.AllLagUndelayed,
-            "The primary cannot be reached and all of its replicas lag: it may hang.",
+            "The primary cannot be reached and all of its replicas lag: it may be hung.",
             Detect
         ),
         new(
             UnreachablePrimary,
             "UnreachableMaster",
             i => i.IsPrimary && i.Lost && !i.Partial && i.Valid > 0 && i.Replicating > 0,
-            "The primary cannot be reached, but replicas are connected to it: the network between it and us may be cut.",
+            "The primary cannot be reached, but replicas are connected to it: a network partition may separate it from the manager.",
             Detect
         ),
         new(
             UnreachablePrimary,
             "UnreachableMaster",
             i => i.IsPrimary && i.Lost && i.Partial && i.Failing > 0 && i.Valid > 0 && i.Replicating > 0,
-            "The primary answers in part, some replicas are connected to it and some cannot connect.",
+            "The primary responds only partially: some replicas are connected to it and some cannot connect.",
             Detect
         ),
         new(
@@ -101,7 +101,7 @@ static class DecisionTable
             DuplicatePrimary,
             "DuplicatePrimary",
             i => i.IsSurplus,
-            "Two primaries accept writes, and the other has the newer timeline or more of the log: this one is to be stopped.",
+            "Two primaries accept writes, and the other has the newer timeline or more WAL: this one must be stopped.",
             RecoverDuplicatePrimary
         ),
         new(
@@ -120,7 +120,7 @@ static class DecisionTable
                 && i.Seen
                 && i.WaitsSemiSync
                 && i.Snapshot.SemiSync.ConnectedReplicas == 0,
-            "The primary has no synchronous standby: its commits wait for one, or, where most_available_sync is on, go on without a copy.",
+            "The primary has no synchronous standby: its commits wait for one, or, if most_available_sync is on, succeed without being replicated.",
             Detect
         ),
         new(
@@ -134,28 +134,28 @@ static class DecisionTable
                 && !i.HasHeir
                 && i.Snapshot.XidMark is not null
                 && !i.IsDemoted,
-            "The primary has restarted with an older state, and no standby can take over: they have written its log over their own, or are down for it, and will not follow it. Copy the rows that it lacks from a standby that still answers, then build the standbys anew.",
+            "The primary has restarted with stale data, and no standby can be promoted: the standbys have overwritten their WAL with the primary's, or are down as a result, and cannot replicate from it. Copy the missing rows from a standby that still responds, then rebuild the standbys.",
             Detect
         ),
         new(
             OutdatedPrimary,
             "OutdatedMaster",
             i => i.IsPrimary && i.IsInCharge && i.Seen && i.IsOutdated && i.HasHeir && !i.IsDemoted,
-            "The primary has restarted with an older state: its replicas have transactions that it lost, and new writes reuse their numbers. Fail over to a replica.",
+            "The primary has restarted with stale data: its replicas have transactions that it lost, and new writes reuse their positions. Fail over to a replica.",
             RecoverPrimary
         ),
         new(
             LockedSemiSyncPrimary,
             "LockedSemiSyncMaster",
             i => i.IsPrimary && i.WaitsSemiSync && i.TooFewSemiSync && i.IsBinlogStuck && i.RecoversLockedSemiSync,
-            "The primary's commits wait for semi-synchronous replicas that are not there.",
+            "The primary's commits wait for semi-synchronous replicas that are not connected.",
             RecoverSemiSync
         ),
         new(
             LockedSemiSyncPrimary,
             "LockedSemiSyncMaster",
             i => i.IsPrimary && i.WaitsSemiSync && i.TooFewSemiSync && i.IsBinlogStuck,
-            "The primary's commits wait for semi-synchronous replicas that are not there.",
+            "The primary's commits wait for semi-synchronous replicas that are not connected.",
             Detect
         ),
         new(
@@ -196,28 +196,28 @@ static class DecisionTable
             NoWriteablePrimary,
             "NoWriteableMasterStructureWarning",
             i => i.IsReadOnlyPrimary && i.RestartedReadOnly && (i.Replicating > 0 || i.Replicas == 0),
-            "The primary has restarted and is read-only since: nobody takes writes.",
+            "The primary has been read-only since it restarted: no server accepts writes.",
             MakeWritable
         ),
         new(
             NoWriteablePrimary,
             "NoWriteableMasterStructureWarning",
             i => i.IsReadOnlyPrimary && i.Replicas > 0,
-            "The primary is read-only: nobody takes writes. Make it writable, or let another take over.",
+            "The primary is read-only: no server accepts writes. Make it writable, or switch over to a replica.",
             Detect
         ),
         new(
             NoWriteablePrimary,
             "NoWriteableMasterStructureWarning",
             i => i.IsDemotedAndInCharge,
-            "The primary was demoted and has no successor: nobody takes writes. 'ham4db accept-primary' ends the demotion.",
+            "The primary was demoted and has no successor: no server accepts writes. 'ham4db accept-primary' ends the demotion.",
             Detect
         ),
         new(
             UnreachablePrimary,
             "UnreachableMaster",
             i => i.IsPrimary && i.IsInCharge && i.Seen && i.RefusesNewConnections,
-            "The primary answers on open connections but accepts no new ones.",
+            "The primary responds on open connections but accepts no new ones.",
             Detect
         ),
         new(
@@ -266,7 +266,7 @@ static class DecisionTable
             UnreachableCoPrimary,
             "UnreachableCoMaster",
             i => i.IsCoPrimary && i.Lost && !i.Partial && i.Valid > 0 && i.Replicating > 0,
-            "The co-primary cannot be reached, but replicas are connected to it: the network between it and us may be cut.",
+            "The co-primary cannot be reached, but replicas are connected to it: a network partition may separate it from the manager.",
             None
         ),
         new(
@@ -280,14 +280,14 @@ static class DecisionTable
             DeadCascadeStandby,
             "DeadCascadeStandby",
             i => !i.IsPrimary && !i.IsDemoted && i.HasCondition && i.Lost && i.IsCascade && i.IsKnownDown,
-            "The cascade standby is down, says its agent.",
+            "The agent reports that the cascade standby is down.",
             RecoverStandby
         ),
         new(
             DeadStandby,
             "DeadStandby",
             i => !i.IsPrimary && !i.IsDemoted && i.HasCondition && i.Lost && i.IsKnownDown,
-            "The standby is down, says its agent.",
+            "The agent reports that the standby is down.",
             RecoverStandby
         ),
         new(
@@ -329,14 +329,14 @@ static class DecisionTable
             UnreachableIntermediatePrimaryWithLaggingReplicas,
             "UnreachableIntermediateMasterWithLaggingReplicas",
             i => !i.IsPrimary && i.Lost && i.AllLagUndelayed,
-            "The intermediate primary cannot be reached and all of its replicas lag: it may hang.",
+            "The intermediate primary cannot be reached and all of its replicas lag: it may be hung.",
             Detect
         ),
         new(
             UnreachableIntermediatePrimary,
             "UnreachableIntermediateMaster",
             i => !i.IsPrimary && i.Lost && !i.Partial && i.Valid > 0 && i.Replicating > 0,
-            "The intermediate primary cannot be reached, but replicas are connected to it: the network between it and us may be cut.",
+            "The intermediate primary cannot be reached, but replicas are connected to it: a network partition may separate it from the manager.",
             None
         ),
         new(
@@ -386,14 +386,14 @@ static class DecisionTable
             NeedRepair,
             "NeedRepair",
             i => !i.IsPrimary && i.Seen && i.State == ServerState.NeedsRepair,
-            "The standby cannot follow its source any more and has to be built anew.",
+            "The standby can no longer replicate from its source and must be rebuilt.",
             Detect
         ),
         new(
             CascadeStandbyWithoutSource,
             "CascadeStandbyWithoutSource",
             i => i.Seen && i.IsCascade && i.State == ServerState.Disconnected,
-            "The cascade standby is healthy and receives from nobody.",
+            "The cascade standby is healthy but is not receiving WAL.",
             Detect
         ),
     ];

@@ -110,7 +110,9 @@ public static class FailureAnalysis
             row.Code == AnalysisCode.NeedRepair && member.Snapshot.Condition is { } condition
                 ? $" It says: {condition.Words}."
                 : "";
-        var guess = member.IsUnseen ? " It has never answered here: its replicas name it." : "";
+        var guess = member.IsUnseen
+            ? " The server has never responded to Ham4Db and is known only from its replicas."
+            : "";
         if (member is { IsUnseen: true, IsExpected: false } && row.Action == FindingAction.RecoverPrimary)
         {
             guess +=
@@ -119,7 +121,7 @@ public static class FailureAnalysis
 
         var manager =
             row.Code != AnalysisCode.NoProblem && OtherManagers.Of(topology) is { } name
-                ? $" {name} decides over this cluster's roles: it is observed only."
+                ? $" {name} manages this cluster, so Ham4Db only observes it."
                 : "";
         return row.Sentence + words + guess + manager;
     }

@@ -197,7 +197,7 @@ public static class HealthVerdict
             yield return new(
                 HealthCode.TopologyWarning,
                 HealthState.AtRisk,
-                "The topology has weaknesses.",
+                "The topology has warnings.",
                 $"ham4db analysis {topology.ClusterId}"
             );
         }

@@ -59,8 +59,8 @@ public static class EngineOperations
             : Of(key.Engine).Contains(kind)
                 ? null
                 : ByAgent.Contains(kind)
-                    ? $"{kind} is an operation on openGauss, and {key} is a {Name(key.Engine)} server, which has no such thing. It has {string.Join(", ", Of(key.Engine))}."
-                    : $"{kind} is an operation on MySQL and MariaDB, and {key} is a {Name(key.Engine)} server, which has no such thing. It has {string.Join(", ", Of(key.Engine))}.";
+                    ? $"{kind} is an operation on openGauss, and {key} is a {Name(key.Engine)} server, which does not support it. Supported operations: {string.Join(", ", Of(key.Engine))}."
+                    : $"{kind} is an operation on MySQL and MariaDB, and {key} is a {Name(key.Engine)} server, which does not support it. Supported operations: {string.Join(", ", Of(key.Engine))}.";
 
     static string[] Of(DatabaseEngine engine) => engine == DatabaseEngine.OpenGauss ? SelfFinding : Physical;
 

@@ -15,7 +15,7 @@ public static class OperationPlanner
         if (OperationRules.Find(request.Kind) is not { } rule)
         {
             draft.Refuse(
-                $"'{request.Kind}' is no operation; there are {string.Join(", ", OperationRules.All.Select(r => r.Kind))}."
+                $"'{request.Kind}' is not an operation; allowed: {string.Join(", ", OperationRules.All.Select(r => r.Kind))}."
             );
             return draft.Build();
         }
@@ -31,9 +31,7 @@ public static class OperationPlanner
         CheckWords(rule, request, draft);
         if (rule.NeedsTarget && request.Target is null)
         {
-            draft.Refuse(
-                $"{rule.Kind} needs a second instance: name the one that {request.Instance} is to be below or beside."
-            );
+            draft.Refuse($"{rule.Kind} needs a second instance: specify the destination for {request.Instance}.");
         }
         if (!draft.IsRefused)
         {
@@ -46,11 +44,11 @@ public static class OperationPlanner
     {
         if (request.Target is { } target && !rule.TakesTarget)
         {
-            draft.Refuse($"{rule.Kind} is about one instance: leave {target} out.");
+            draft.Refuse($"{rule.Kind} takes one instance: omit {target}.");
         }
         if (request.Pattern.Length > 0 && !rule.TakesPattern)
         {
-            draft.Refuse($"{rule.Kind} takes no pattern: leave '{request.Pattern}' out.");
+            draft.Refuse($"{rule.Kind} takes no pattern: omit '{request.Pattern}'.");
         }
         foreach (var argument in rule.Arguments.Where(a => a.IsRequired && !request.Arguments.ContainsKey(a.Name)))
         {
@@ -69,7 +67,7 @@ public static class OperationPlanner
             return member;
         }
         draft.Refuse(
-            $"{key} is not a known instance of this cluster: only instances of one cluster can be moved about each other. Discover it first."
+            $"{key} is not a known instance of this cluster: instances can be moved only within their cluster. Discover it first."
         );
         return null;
     }

@@ -26,11 +26,11 @@ static class Preconditions
         }
         if (snapshot.OtherChannels.Count > 0)
         {
-            yield return $"{member.Key} replicates from several sources: these are shown and never touched.";
+            yield return $"{member.Key} replicates from several sources: this operation does not support multi-source replicas.";
         }
         if (IsGroupSecondary(snapshot))
         {
-            yield return $"{member.Key} is a secondary of the group {snapshot.GroupName}: the group decides whom it follows, and only the group's primary can be moved.";
+            yield return $"{member.Key} is a secondary of the group {snapshot.GroupName}: the group chooses its source, and only the group's primary can be moved.";
         }
     }
 
@@ -75,7 +75,7 @@ static class Preconditions
             && behind > context.Policy.Replication.MaintenanceLagSeconds
         )
         {
-            yield return $"{member.Key} lags by {behind} s, and at most {context.Policy.Replication.MaintenanceLagSeconds} s are reasonable: let it catch up first.";
+            yield return $"{member.Key} lags by {behind} s, and the limit is {context.Policy.Replication.MaintenanceLagSeconds} s: let it catch up first.";
         }
     }
 
@@ -108,7 +108,7 @@ static class Preconditions
     {
         if (member.Snapshot.Replication is { IsRunning: false })
         {
-            yield return $"{member.Key} is not replicating now; it is started.";
+            yield return $"{member.Key} is not replicating now; replication will be started.";
         }
         if (!string.IsNullOrEmpty(member.ErrantGtidSet))
         {
@@ -116,7 +116,7 @@ static class Preconditions
         }
         if (member.Snapshot.Replication is { HasFilters: true })
         {
-            yield return $"{member.Key} has replication filters; they stay.";
+            yield return $"{member.Key} has replication filters; they are kept.";
         }
     }
 

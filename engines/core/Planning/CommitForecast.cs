@@ -42,7 +42,7 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
         var shortfall = DescribeShortfall(key, needed, available);
         if (DurabilityDifference.MayDegrade(context.Topology, context.Policy))
         {
-            var degraded = "The policy is to degrade: they do not wait until enough replicas are back.";
+            var degraded = "The policy is to degrade: commits do not wait until enough replicas are back.";
             return new(needed, available, CommitOutcome.Degraded, $"{shortfall} {degraded}");
         }
 
@@ -56,7 +56,7 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
         }
 
         var command = $"ham4db desired {context.Topology.ClusterId} --when-too-few degrade";
-        var blocked = $"They are blocked until a replica joins. To release them instead, run '{command}'.";
+        var blocked = $"Commits are blocked until a replica joins. To release them instead, run '{command}'.";
         return new(needed, available, CommitOutcome.Blocked, $"{shortfall} {blocked}");
     }
 

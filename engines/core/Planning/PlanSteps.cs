@@ -35,7 +35,7 @@ static class PlanSteps
                     PlanStepKind.CatchUp,
                     key,
                     source,
-                    $"Let {key} apply what it received and fetch what it lacks from {source}."
+                    $"Let {key} apply its received transactions and fetch the missing ones from {source}."
                 )
                 {
                     GtidSet = $"{reached}",
@@ -50,7 +50,7 @@ static class PlanSteps
                     PlanStepKind.CatchUp,
                     key,
                     donor.Key,
-                    $"Let {key} apply what it received and fetch what it lacks from {donor.Key}, at the position that its Pseudo-GTID entries tell."
+                    $"Let {key} apply its received transactions and fetch the missing ones from {donor.Key}, at the position found by Pseudo-GTID."
                 )
                 {
                     Positioning = Positioning.PseudoGtid,
@@ -195,7 +195,7 @@ static class PlanSteps
     // A server that ran as a primary follows no other by what SQL can do.
     static string Rejoin(InstanceKey old, InstanceKey key) =>
         old.Engine == DatabaseEngine.PostgreSql
-            ? $"Stop {old} and set it back as a standby of {key}; that needs an agent beside it, and without one it stays read-only."
+            ? $"Stop {old} and rewind it to be a standby of {key}; that needs an agent on its host, and without one it stays read-only."
             : $"Point {old} at {key}.";
 
     static PlanStep Detach(InstanceKey key, InstanceKey source, int stage) =>
@@ -223,8 +223,8 @@ static class PlanSteps
         var description = way switch
         {
             Positioning.SamePlace =>
-                $"Let {key} apply everything that it received, and point it at {source}, at the position at which {source} stood then.",
-            Positioning.PseudoGtid => $"Point {key} at {source}, at the position that its Pseudo-GTID entries tell.",
+                $"Let {key} apply everything that it received, and point it at {source}, at the position that {source} had at that time.",
+            Positioning.PseudoGtid => $"Point {key} at {source}, at the position found by Pseudo-GTID.",
             _ => $"Point {key} at {source}.",
         };
         return new PlanStep(stage, PlanStepKind.Repoint, key, source, description) { Positioning = way };
@@ -239,7 +239,7 @@ static class PlanSteps
                 PlanStepKind.FenceOldPrimary,
                 m.Key,
                 null,
-                $"Ask {m.Key} to be read-only, if it can be reached."
+                $"Make {m.Key} read-only, if it can be reached."
             ));
 
     static bool NeedsFence(FailoverContext context, ClusterMember member)

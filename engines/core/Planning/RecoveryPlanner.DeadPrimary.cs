@@ -74,7 +74,7 @@ public static partial class RecoveryPlanner
         }
         // One that lost its role may still be all that there is: when a failover broke off half-way.
         return member.IsDemoted && topology.Primary is { } primary && primary.Key != member.Key
-            ? $"{member.Key} lost its role before: {primary.Key} is the primary."
+            ? $"{member.Key} was demoted earlier: {primary.Key} is the primary."
             : null;
     }
 
@@ -83,7 +83,7 @@ public static partial class RecoveryPlanner
         topology.Members.Values.FirstOrDefault(member => OtherManagers.Of(member).Length > 0) is { } managed
             ? new(
                 BlockerCode.ManagedElsewhere,
-                $"{OtherManagers.Of(managed)} decides over the roles of this cluster, as {managed.Key} says: Ham4Db observes it and changes nothing."
+                $"{OtherManagers.Of(managed)} manages this cluster, as {managed.Key} reports: Ham4Db observes it and changes nothing."
             )
             : null;
 

@@ -30,7 +30,7 @@ public static partial class RecoveryPlanner
                     BlockerCode.NoSurplusPrimary,
                     rivals.Count < 2
                         ? $"{key} is not one of two primaries."
-                        : $"Of {string.Join(" and ", rivals)}, which accept writes as primaries, it is not known that {key} is the one to be stopped: timelines, positions in the log and standbys do not say the same."
+                        : $"{string.Join(" and ", rivals)} accept writes as primaries, and it is unclear whether {key} is the one to stop: their timelines, WAL positions and standbys disagree."
                 )
             );
         }
@@ -42,7 +42,7 @@ public static partial class RecoveryPlanner
             Loss = new DataLoss(
                 topology.Durability,
                 "",
-                $"Nothing now: what {key} alone has stays on it until somebody decides over it."
+                $"Nothing now: the unreplicated transactions of {key} stay there until an operator resolves them."
             ),
             Verdicts =
             [
@@ -52,7 +52,7 @@ public static partial class RecoveryPlanner
                         k,
                         k == stays,
                         k == stays,
-                        $"{stays} has the newer timeline or more of the log, and stays the primary."
+                        $"{stays} has the newer timeline or more WAL, and stays the primary."
                     )),
             ],
             Steps =
@@ -62,7 +62,7 @@ public static partial class RecoveryPlanner
                     PlanStepKind.StopDuplicatePrimary,
                     key,
                     null,
-                    $"Stop {key}, and keep it from being a primary: {stays} is one, and has the newer timeline or more of the log."
+                    $"Stop {key}, and prevent it from starting as a primary: {stays} is one, and has the newer timeline or more WAL."
                 ),
             ],
         };
@@ -94,7 +94,7 @@ public static partial class RecoveryPlanner
                 topology,
                 new(
                     BlockerCode.NotADeadStandby,
-                    $"{key} cannot be started: no agent says that it is down ({member.LastCheckError.TrimEnd('.')})."
+                    $"{key} cannot be started: no agent reports that it is down ({member.LastCheckError.TrimEnd('.')})."
                 )
             );
         }
@@ -105,7 +105,7 @@ public static partial class RecoveryPlanner
                 topology,
                 new(
                     BlockerCode.NotADeadStandby,
-                    $"{key} was a primary when it was last seen: it comes back by a rejoin, or is started by hand."
+                    $"{key} was a primary when it was last seen: rejoin it, or start it manually."
                 )
             );
         }
@@ -118,7 +118,7 @@ public static partial class RecoveryPlanner
                     .Members.Keys.Where(k => k != key)
                     .Select(k => new CandidateVerdict(k, false, false, "No role changes.")),
             ],
-            Steps = [new(1, PlanStepKind.StartStandby, key, null, $"Start {key} as the standby that it was.")],
+            Steps = [new(1, PlanStepKind.StartStandby, key, null, $"Start {key} in its previous standby role.")],
         };
     }
 }

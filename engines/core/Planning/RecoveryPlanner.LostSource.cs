@@ -129,7 +129,7 @@ public static partial class RecoveryPlanner
                             PlanStepKind.WaitForApply,
                             moves.Key,
                             null,
-                            $"Wait until {moves.Key} has applied what its new replicas have."
+                            $"Wait until {moves.Key} has applied the transactions that its new replicas have."
                         )
                         {
                             GtidSet = lacking,
@@ -219,7 +219,7 @@ public static partial class RecoveryPlanner
                 true,
                 requested is null
                     ? $"{candidate?.ToString() ?? "Another"} is nearer, or no replica can follow this one."
-                    : $"It could take over, but {requested} was asked for."
+                    : $"It could take over, but {requested} was requested."
             );
     }
 }

@@ -22,7 +22,7 @@ public static partial class RecoveryPlanner
             return Refuse(
                 plan,
                 topology,
-                new(BlockerCode.NotThePrimary, $"{primary} lost its role in an earlier failover.")
+                new(BlockerCode.NotThePrimary, $"{primary} was demoted in an earlier failover.")
             );
         }
         if (topology.Primary?.Key != primary)
@@ -30,7 +30,7 @@ public static partial class RecoveryPlanner
             return Refuse(
                 plan,
                 topology,
-                new(BlockerCode.NotThePrimary, $"{topology.Primary?.Key} is the primary in charge.")
+                new(BlockerCode.NotThePrimary, $"{topology.Primary?.Key} is the current primary.")
             );
         }
         if (IsGroupMember(member))

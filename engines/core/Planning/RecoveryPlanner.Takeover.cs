@@ -41,7 +41,7 @@ public static partial class RecoveryPlanner
                 topology,
                 new(
                     BlockerCode.PrimaryUnreachable,
-                    $"{primary.Key} cannot be reached: it cannot hand its role over. A failover can take it away."
+                    $"{primary.Key} cannot be reached: a switchover is not possible. Use a failover to replace it."
                 )
             );
         }

@@ -166,14 +166,14 @@ public static partial class RecoveryPlanner
         }
         if (chosen is null)
         {
-            return new CandidateVerdict(key, false, true, $"It could be promoted, but {requested} was asked for.");
+            return new CandidateVerdict(key, false, true, $"It could be promoted, but {requested} was requested.");
         }
         return new CandidateVerdict(
             key,
             false,
             true,
             chosen.Key == requested
-                ? $"It could be promoted, but {requested} was asked for."
+                ? $"It could be promoted, but {requested} was requested."
                 : $"{chosen.Key} is better: {CandidateOrder.Advantage(chosen, own, policy.DataLoss)}."
         );
     }
@@ -186,14 +186,14 @@ public static partial class RecoveryPlanner
     )
     {
         var why =
-            chosen.Key == requested ? "It was asked for"
+            chosen.Key == requested ? "It was requested"
             : order.Count == 1 ? "It is the only one that can be promoted"
             : $"It is better than the next best, {order[1].Key}: {CandidateOrder.Advantage(chosen, order[1], policy.DataLoss)}";
         var errant = chosen.Transactions.HasErrant
             ? $" Every candidate has errant transactions; it has {chosen.Transactions.Errant}, which its replicas will receive."
             : "";
         return chosen.Route?.Stops is [_, ..] stops
-            ? $"{why}. It first fetches what it lacks from {string.Join(" and ", stops.Select(s => s.Source))}.{errant}"
+            ? $"{why}. It first fetches its missing transactions from {string.Join(" and ", stops.Select(s => s.Source))}.{errant}"
             : $"{why}.{errant}";
     }
 

@@ -8,21 +8,21 @@ internal sealed class NoBinlogSession(InstanceKey key) : IBinlogSession
 {
     /// <inheritdoc/>
     public Task SetClientsShutOutAsync(bool shutOut, CancellationToken cancellationToken) =>
-        throw NoSuchThing("a way to shut ordinary clients out that SQL can switch; pg_hba.conf on its host can");
+        throw NoSuchThing("locking out clients through SQL; use pg_hba.conf on its host");
 
     /// <inheritdoc/>
     public Task<bool> AreClientsShutOutAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 
     /// <inheritdoc/>
     public Task<string?> WhyNotCloneAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<string?>($"{key} cannot be copied over SQL: its agent builds it anew.");
+        Task.FromResult<string?>($"{key} cannot be copied over SQL: its agent can rebuild it.");
 
     /// <inheritdoc/>
     public Task<bool> IsCloningAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 
     /// <inheritdoc/>
     public Task CloneAsync(InstanceKey donor, TimeSpan timeout, CancellationToken cancellationToken) =>
-        throw NoSuchThing("a copy over SQL");
+        throw NoSuchThing("cloning over SQL");
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> ListLogFilesAsync(LogKind kind, CancellationToken cancellationToken) =>
@@ -48,7 +48,7 @@ internal sealed class NoBinlogSession(InstanceKey key) : IBinlogSession
         BinlogCoordinates position,
         TimeSpan timeout,
         CancellationToken cancellationToken
-    ) => throw NoSuchThing("replay up to a position and no further");
+    ) => throw NoSuchThing("stopping replay at a given position");
 
     /// <inheritdoc/>
     public Task SetGtidPositioningAsync(bool enabled, CancellationToken cancellationToken) =>
@@ -60,7 +60,7 @@ internal sealed class NoBinlogSession(InstanceKey key) : IBinlogSession
 
     /// <inheritdoc/>
     public Task<bool> SkipEventGroupAsync(BinlogCoordinates failedAt, CancellationToken cancellationToken) =>
-        throw NoSuchThing("transactions that a standby could leave out");
+        throw NoSuchThing("skipping transactions on a standby");
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> GetRestartStatementsAsync(
@@ -89,6 +89,6 @@ internal sealed class NoBinlogSession(InstanceKey key) : IBinlogSession
 
     private InstanceOperationException NoSuchThing(string what) =>
         new(
-            $"{key} is {(key.Engine == DatabaseEngine.OpenGauss ? "an openGauss" : "a PostgreSQL")} server, which has no such thing as {what}."
+            $"{key} is {(key.Engine == DatabaseEngine.OpenGauss ? "an openGauss" : "a PostgreSQL")} server, which does not support {what}."
         );
 }

@@ -60,7 +60,7 @@ internal static partial class MemberDifferences
 
         if (HasGivenUp(channel) && topology.SourceOf(key) is { IsLastCheckValid: true })
         {
-            yield return new(key, DifferenceKind.GaveUp, $"{key} has given up reconnecting to {channel.Source}.");
+            yield return new(key, DifferenceKind.GaveUp, $"{key} has stopped trying to reconnect to {channel.Source}.");
         }
 
         if (channel is { ReceiverErrorNumber: AccessDenied, IsConnected: false })
@@ -104,7 +104,7 @@ internal static partial class MemberDifferences
 
         if (!entry.WaitsForReplicas && snapshot.SemiSync.SourceEnabled)
         {
-            yield return new(key, DifferenceKind.WaitsForReplicas, $"The replica {key} waits for acknowledgements.");
+            yield return new(key, DifferenceKind.WaitsForReplicas, $"The replica {key} waits for acknowledgments.");
         }
 
         if (entry.Acknowledges && !snapshot.SemiSync.ReplicaEnabled)

@@ -43,7 +43,7 @@ internal static class FailureClassifier
                 when refused.Message.Contains("Timeout", StringComparison.Ordinal) => Timeout(key, timeout),
             MySqlException farewell when Farewells.Contains(farewell.Number) => new(
                 ProbeFailureKind.Disconnected,
-                $"{key} ended the connection"
+                $"{key} terminated the connection"
             )
             {
                 IsRestarting = farewell.ErrorCode == MySqlErrorCode.ServerShutdown,
@@ -59,17 +59,17 @@ internal static class FailureClassifier
             MySqlException { SqlState: null } plain
                 when plain.Message.Contains("secure connection", StringComparison.Ordinal) => new(
                 ProbeFailureKind.AccessDenied,
-                $"{key} asks for the password itself, which is not sent over this connection: use TLS, best with a checked certificate"
+                $"{key} requires the cleartext password, which is not sent over this connection: use TLS, preferably with a verified certificate"
             ),
             MySqlException { SqlState: null } plain
                 when plain.Message.Contains("not support SSL", StringComparison.Ordinal) => new(
                 ProbeFailureKind.Error,
-                $"{key} offers no TLS, which TlsMode asks for",
+                $"{key} offers no TLS, which TlsMode requires",
                 IsPartial: true
             ),
             NotSupportedException => new(
                 ProbeFailureKind.AccessDenied,
-                $"{key} asks for a way of authentication that is not supported"
+                $"{key} requires an authentication method that is not supported"
             ),
             IOException or MySqlException { InnerException: IOException } => new(
                 ProbeFailureKind.Disconnected,
@@ -79,7 +79,7 @@ internal static class FailureClassifier
                 new(ProbeFailureKind.Error, $"{key} does not speak the MySQL protocol as expected"),
             MySqlException { ErrorCode: MySqlErrorCode.UnableToConnectToHost } => new(
                 ProbeFailureKind.Disconnected,
-                $"{key} cannot be connected to"
+                $"{key} did not accept the connection"
             ),
             _ => new(ProbeFailureKind.Error, $"{key}: {exception.GetType().Name} while talking to the server"),
         };
@@ -88,7 +88,10 @@ internal static class FailureClassifier
     public static ProbeFailure Timeout(InstanceKey key, TimeSpan timeout) =>
         new(
             ProbeFailureKind.Timeout,
-            string.Create(CultureInfo.InvariantCulture, $"{key} did not answer within {timeout.TotalMilliseconds:0} ms")
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{key} did not respond within {timeout.TotalMilliseconds:0} ms"
+            )
         );
 
     /// <summary>Class and sentence of a socket error while connecting.</summary>
@@ -115,7 +118,7 @@ internal static class FailureClassifier
     private static ProbeFailure Untrusted(InstanceKey key) =>
         new(
             ProbeFailureKind.Error,
-            $"{key}: no TLS connection as TlsMode asks for: the certificate is not trusted, does not name the host, or the protocol version does not fit",
+            $"{key}: no TLS connection as TlsMode requires: the certificate is not trusted, does not name the host, or the protocol version is not supported",
             IsPartial: true
         );
 
@@ -124,13 +127,16 @@ internal static class FailureClassifier
         {
             1040 or 1203 or 1226 => new(
                 ProbeFailureKind.TooManyConnections,
-                $"{key} has no connection left for us (error {error.Number})"
+                $"{key} has too many connections (error {error.Number})"
             ),
             1129 => new(
                 ProbeFailureKind.AccessDenied,
-                $"{key} blocks our host after too many broken connections; FLUSH HOSTS there lifts it, from MySQL 8.3 on TRUNCATE TABLE performance_schema.host_cache (error 1129)"
+                $"{key} blocks the manager's host after too many connection errors; FLUSH HOSTS there unblocks it, from MySQL 8.3 on TRUNCATE TABLE performance_schema.host_cache (error 1129)"
             ),
-            1130 => new(ProbeFailureKind.AccessDenied, $"{key} does not allow connections from our host (error 1130)"),
+            1130 => new(
+                ProbeFailureKind.AccessDenied,
+                $"{key} does not allow connections from the manager's host (error 1130)"
+            ),
             1044 or 1045 or 1251 or 1524 or 1698 or 1820 or 1862 or 3118 or 3159 or 3955 or 4150 or 4151 => new(
                 ProbeFailureKind.AccessDenied,
                 $"{key} rejected the login (error {error.Number}): check MySQLTopologyUser, MySQLTopologyPassword and the account's grants"
@@ -138,7 +144,7 @@ internal static class FailureClassifier
             // Numbers of 2000 and 9000 are those of client libraries and proxies: they speak of somebody else.
             _ => new(
                 ProbeFailureKind.Error,
-                $"{key} answered with error {error.Number}: {Clean(error.Message)}",
+                $"{key} returned error {error.Number}: {Clean(error.Message)}",
                 IsPartial: error.Number is (> 0 and < 2000) or (>= 3000 and < 9000)
             ),
         };

@@ -34,7 +34,7 @@ internal sealed class LifeSigns(ConnectionOpener opener, InstanceKey key)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new InstanceUnreachableException(new(ProbeFailureKind.Timeout, $"{key} has stopped answering"));
+            throw new InstanceUnreachableException(new(ProbeFailureKind.Timeout, $"{key} has stopped responding"));
         }
     }
 

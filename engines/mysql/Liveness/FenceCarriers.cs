@@ -58,7 +58,7 @@ internal sealed class FenceCarriers(InstanceKey key, ConnectionOpener opener)
             var answer = await connection.QueryAsync($"KILL {id}", EndPatience, cancellationToken);
             if (answer.Error is { Number: not UnknownThread } error)
             {
-                throw NotWithdrawn($"ending connection {id} failed with error {error.Number}");
+                throw NotWithdrawn($"killing connection {id} failed with error {error.Number}");
             }
         }
 
@@ -67,7 +67,7 @@ internal sealed class FenceCarriers(InstanceKey key, ConnectionOpener opener)
         {
             if (Stopwatch.GetElapsedTime(started) > EndPatience)
             {
-                throw NotWithdrawn($"connection {ids[0]} does not end");
+                throw NotWithdrawn($"connection {ids[0]} is still open after KILL");
             }
 
             await Task.Delay(Pause, cancellationToken);

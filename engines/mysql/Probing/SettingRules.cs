@@ -30,7 +30,7 @@ internal static class SettingRules
             "log_bin",
             s => !s.Snapshot.LogBin,
             _ => "OFF",
-            _ => "Nobody can replicate from it: it cannot be promoted.",
+            _ => "The server cannot be a replication source, so it cannot be promoted.",
             "log_bin"
         ),
         new(
@@ -38,7 +38,7 @@ internal static class SettingRules
             s => s.Snapshot is { LogBin: true, LogReplicaUpdates: false },
             _ => "OFF",
             _ =>
-                "What it receives is not in its binary log, so that replicas below it would lack it: it cannot be promoted.",
+                "The server does not write replicated transactions to its binary log, so its replicas would miss them: it cannot be promoted.",
             "log_replica_updates=ON (log_slave_updates=ON)"
         ),
         new(
@@ -46,14 +46,14 @@ internal static class SettingRules
             s => s.Snapshot.LogBin && s.Is("sync_binlog", value => value != "1"),
             s => s["sync_binlog"],
             _ =>
-                "As a primary it comes back from a power cut without the end of its binary log, which its replicas have.",
+                "As a primary, the server can lose the end of its binary log in a power failure, although its replicas have received it.",
             "sync_binlog=1"
         ),
         new(
             "innodb_flush_log_at_trx_commit",
             s => s.Is("innodb_flush_log_at_trx_commit", value => value != "1"),
             s => s["innodb_flush_log_at_trx_commit"],
-            _ => "A power cut takes the transactions of about the last second, though they were acknowledged.",
+            _ => "A power failure loses about the last second of acknowledged transactions.",
             "innodb_flush_log_at_trx_commit=1"
         ),
         // MDEV-33465.
@@ -62,14 +62,14 @@ internal static class SettingRules
             s => s.IsMariaDb && s.Snapshot.SemiSync.ReplicaEnabled && CutsItsLog(s.Version),
             _ => "ON",
             s =>
-                $"MariaDB {s.Version.ToString(3)} cuts the end of its binary log when it restarts as a primary, with rows that were acknowledged.",
+                $"MariaDB {s.Version.ToString(3)} truncates its binary log when it restarts as a primary, losing rows that were acknowledged.",
             "10.6.19, 10.11.9, 11.4.3 or later"
         ),
         new(
             "SOURCE_RETRY_COUNT",
             s => !s.IsMariaDb && s.GivesUpAfter is > 0 and < ShortAbsenceSeconds,
             s => $"{s.RetryCount}",
-            s => $"It gives its source up for good after {s.GivesUpAfter} s without it.",
+            s => $"The replica stops reconnecting after its source has been unreachable for {s.GivesUpAfter} s.",
             "SOURCE_RETRY_COUNT=86400"
         ),
         // A replica of MariaDB by GTID fetches its relay logs anew.
@@ -77,7 +77,7 @@ internal static class SettingRules
             "relay_log_recovery",
             s => !s.IsMariaDb && s.Snapshot.IsReplica && s.Is("relay_log_recovery", IsOff),
             _ => "OFF",
-            _ => "A power cut can leave it with a torn relay log, at which replication stops.",
+            _ => "A power failure can corrupt the relay log, which stops replication.",
             "relay_log_recovery=ON"
         ),
         // ON by itself from 8.0.27 on.
@@ -89,15 +89,16 @@ internal static class SettingRules
                 && (s.Is("replica_preserve_commit_order", IsOff) || s.Is("slave_preserve_commit_order", IsOff)),
             _ => "OFF",
             _ =>
-                "Its workers commit in another order than the source did: when it is promoted while one is behind, transactions are missing in between.",
+                "Parallel workers do not preserve the source's commit order: promoting the replica while a worker is behind leaves gaps in its transactions.",
             "replica_preserve_commit_order=ON"
         ),
         new(
             "event_scheduler",
             s => s.HasHiddenEvents,
             _ => "ON",
-            _ => "It runs scheduled events that our account may not see: after a failover they run nowhere.",
-            "GRANT EVENT to our account, and what lets it keep their definers"
+            _ =>
+                "The server runs scheduled events that the manager's account cannot see: after a failover they run nowhere.",
+            "GRANT EVENT to the manager's account, and the privileges to preserve their definers"
         ),
     ];
 

@@ -47,7 +47,10 @@ internal static class ClientConnections
 
         if (clients.Count == 0 && await AreHiddenAsync(connection, timeout, cancellationToken))
         {
-            return new(0, ["the clients of other accounts: our account cannot see them without the PROCESS privilege"]);
+            return new(
+                0,
+                ["the clients of other accounts: the manager's account cannot see them without the PROCESS privilege"]
+            );
         }
 
         List<string> left = [];
@@ -122,7 +125,7 @@ internal static class ClientConnections
 
     private static string Reason(MySqlException refused) =>
         refused.ErrorCode == MySqlErrorCode.KillDenied
-            ? "our account may not end it; on MySQL that takes CONNECTION_ADMIN, and SYSTEM_USER for accounts that have it, on MariaDB CONNECTION ADMIN"
+            ? "the manager's account may not kill it; on MySQL that requires CONNECTION_ADMIN, and SYSTEM_USER for accounts that have it, on MariaDB CONNECTION ADMIN"
             : $"error {refused.Number}: {FailureClassifier.Clean(refused.Message)}";
 
     // A class, for which lists and their methods are compiled already: this runs while nobody can write.

@@ -20,7 +20,7 @@ internal sealed partial class MySqlSession
         {
             null => true,
             { Number: UnknownThread } => false,
-            { } error => throw Refused("ending a statement", error),
+            { } error => throw Refused("killing a statement", error),
         };
     }
 
@@ -45,7 +45,7 @@ internal sealed partial class MySqlSession
         }
 
         await RunAsync(
-            shutOut ? "shutting clients out" : "letting clients in",
+            shutOut ? "enabling offline mode" : "disabling offline mode",
             $"SET GLOBAL offline_mode = {(shutOut ? "ON" : "OFF")}",
             cancellationToken
         );

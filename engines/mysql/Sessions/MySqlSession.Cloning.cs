@@ -48,7 +48,7 @@ internal sealed partial class MySqlSession
         }
         var account = options.AccountFor?.Invoke(donor) ?? new MySqlAccount(options.User, options.Password);
         await RunAsync(
-            "naming the donor",
+            "setting the donor",
             $"SET GLOBAL clone_valid_donor_list = {SqlText.Quote($"{donor.Host}:{donor.Port}")}",
             cancellationToken
         );
@@ -56,7 +56,7 @@ internal sealed partial class MySqlSession
             $"CLONE INSTANCE FROM {SqlText.Quote(account.User)}@{SqlText.Quote(donor.Host)}:{donor.Port} IDENTIFIED BY {SqlText.Quote(account.Password)}";
         // A copy cannot begin under super_read_only; read_only keeps ordinary clients from writing all the same.
         await RunAsync(
-            "making it read-only for others alone",
+            "making it read-only for other accounts only",
             "SET GLOBAL read_only = ON; SET GLOBAL super_read_only = OFF",
             cancellationToken
         );
@@ -69,14 +69,14 @@ internal sealed partial class MySqlSession
             throw new InstanceUnreachableException(
                 new(
                     ProbeFailureKind.Disconnected,
-                    $"{Key} has copied {donor} and stopped, because nothing is there that starts it again"
+                    $"{Key} has copied {donor} and stopped, because no service manager restarts it"
                 )
             );
         }
         catch (MySqlException exception)
         {
             await SetReadOnlyAsync(readOnly: true, cancellationToken);
-            throw Refused("copying another server", exception);
+            throw Refused("cloning another server", exception);
         }
     }
 }

@@ -48,7 +48,7 @@ internal sealed partial class MySqlSession
             if (state is not { } wasOn)
             {
                 problems.Add(
-                    $"{next.Quoted}: it was not seen on a primary since it was changed, so that nobody knows whether it was on"
+                    $"{next.Quoted}: it was not seen on a primary since it was changed, so whether it was enabled is unknown"
                 );
             }
             else if (wasOn && await AlterAsync(next, "ENABLE", cancellationToken) is { } refused)
@@ -57,7 +57,7 @@ internal sealed partial class MySqlSession
             }
         }
 
-        Tell("These events are off", problems);
+        Tell("These events are disabled", problems);
     }
 
     /// <summary>Only here, so that nothing is written that others lack. MySQL keeps events from writing by super_read_only, under which they cannot be changed either.</summary>
@@ -79,7 +79,7 @@ internal sealed partial class MySqlSession
         {
             return;
         }
-        await RunAsync("leaving the binary log out", "SET SESSION sql_log_bin = 0", cancellationToken);
+        await RunAsync("disabling binary logging", "SET SESSION sql_log_bin = 0", cancellationToken);
         List<string> problems = [];
         try
         {
@@ -98,11 +98,11 @@ internal sealed partial class MySqlSession
         {
             if (connection.IsUsable)
             {
-                await RunAsync("writing the binary log again", "SET SESSION sql_log_bin = 1", CancellationToken.None);
+                await RunAsync("enabling binary logging", "SET SESSION sql_log_bin = 1", CancellationToken.None);
             }
         }
 
-        Tell("These events are still on", problems);
+        Tell("These events are still enabled", problems);
     }
 
     /// <summary>Changes one event and leaves it with its definer: whoever changes it without saying so becomes its owner.</summary>
@@ -119,7 +119,7 @@ internal sealed partial class MySqlSession
 
     private string Why(MySqlException refused) =>
         refused.Number is 1044 or 1142 or 1227
-            ? $"our account needs EVENT, and {(Dialect.IsMariaDb ? "SET USER" : "SET_ANY_DEFINER (SET_USER_ID before MySQL 8.2) and SYSTEM_USER (both are SUPER before MySQL 8.0)")}, to switch it and leave it with its definer"
+            ? $"the manager's account needs EVENT, and {(Dialect.IsMariaDb ? "SET USER" : "SET_ANY_DEFINER (SET_USER_ID before MySQL 8.2) and SYSTEM_USER (both are SUPER before MySQL 8.0)")}, to alter the event and preserve its definer"
             : $"error {refused.Number}: {FailureClassifier.Clean(refused.Message)}";
 
     private void Tell(string what, List<string> problems)

@@ -25,7 +25,7 @@ internal sealed partial class MySqlSession
     public async Task TakeServerNumberBackAsync(long number, CancellationToken cancellationToken)
     {
         await StopReplicationAsync(cancellationToken);
-        await RunAsync("taking the server_id back", $"SET GLOBAL server_id = {number}", cancellationToken);
+        await RunAsync("restoring the server_id", $"SET GLOBAL server_id = {number}", cancellationToken);
     }
 
     /// <summary>The same without GTIDs, where nobody can tell what was lost: whatever it was, it stands in the source's log already.</summary>
@@ -35,7 +35,7 @@ internal sealed partial class MySqlSession
         var told = await other.QueryAsync(other.Dialect.BinlogStatus, options.OperationTimeout, cancellationToken);
         if (told is not { Error: null, Tables: [{ Count: > 0 } log] })
         {
-            throw new InstanceOperationException($"{source} does not tell where its binary log ends");
+            throw new InstanceOperationException($"{source} does not report where its binary log ends");
         }
         var end = new BinlogCoordinates(
             log.Find(0, "File") ?? "",
@@ -77,7 +77,7 @@ internal sealed partial class MySqlSession
             AllowDiscardingRelayLog();
             await ResetReplicationAsync(cancellationToken);
             throw new InstanceOperationException(
-                $"{Key} cannot fetch from {source} what it has lost of its own log ({lost}): {exception.Message}",
+                $"{Key} cannot fetch from {source} the transactions missing from its own log ({lost}): {exception.Message}",
                 exception
             );
         }
@@ -109,7 +109,7 @@ internal sealed partial class MySqlSession
         if (told.Error is { } refused)
         {
             throw new InstanceOperationException(
-                $"{source} does not tell which transactions it has: error {refused.Number}"
+                $"{source} does not report which transactions it has: error {refused.Number}"
             );
         }
         if (Dialect.IsMariaDb)

@@ -167,7 +167,7 @@ internal sealed partial class MySqlSession
             return;
         }
         throw new InstanceOperationException(
-            $"{Key}: the applier waits for the rest of a transaction that its source did not send whole, and does not end"
+            $"{Key}: the applier waits for the rest of a transaction that its source did not send completely, and does not stop"
         );
     }
 

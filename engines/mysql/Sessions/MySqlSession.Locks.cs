@@ -49,7 +49,7 @@ internal sealed partial class MySqlSession
             return;
         }
         await RunAsync(
-            "giving a named lock back",
+            "releasing a named lock",
             $"SELECT RELEASE_LOCK({LockLiteral(name)}){(MarkOf(name) is { } mark ? $", RELEASE_LOCK({mark})" : "")}",
             cancellationToken
         );
@@ -78,7 +78,7 @@ internal sealed partial class MySqlSession
         }
         var holder = $"IS_USED_LOCK({LockLiteral(name)})";
         var found = await RunAsync(
-            "looking who holds a lock",
+            "finding the holder of a lock",
             $"SELECT USER, HOST FROM information_schema.PROCESSLIST WHERE ID = {holder}",
             cancellationToken
         );
@@ -113,7 +113,7 @@ internal sealed partial class MySqlSession
         var locks = names.Select(LockLiteral).ToList();
         var holders = (
             await RunAsync(
-                "looking who holds locks",
+                "finding the holders of locks",
                 $"SELECT {string.Join(", ", locks.Select(name => $"IS_USED_LOCK({name})"))}",
                 cancellationToken
             )
@@ -129,7 +129,7 @@ internal sealed partial class MySqlSession
             );
             if (answer.Error is { Number: not UnknownThread } refused)
             {
-                throw Refused("ending the holder of a lock", refused);
+                throw Refused("killing the holder of a lock", refused);
             }
             hasEnded |= answer.Error is null;
         }

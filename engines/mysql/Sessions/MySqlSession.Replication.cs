@@ -110,7 +110,7 @@ internal sealed partial class MySqlSession
         if (channel.UsesMariaDbGtid && channel.Applier != ReplicationThreadState.Running)
         {
             throw new InstanceOperationException(
-                $"{Key}: the receiver is left as it is, because the applier does not run and received transactions would be lost"
+                $"{Key}: the receiver is left unchanged, because the applier does not run and received transactions would be lost"
             );
         }
         await StopAsync("stopping the receiver", Dialect.StopReceiver, cancellationToken);

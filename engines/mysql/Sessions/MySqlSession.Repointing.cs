@@ -158,7 +158,7 @@ internal sealed partial class MySqlSession
             return [Dialect.IsMariaDb ? "MASTER_USE_GTID = slave_pos" : $"{Dialect.Source}_AUTO_POSITION = 1"];
         }
         return at.IsEmpty
-            ? throw new InstanceOperationException($"{Key}: no position in a binary log is known to start at")
+            ? throw new InstanceOperationException($"{Key}: the binary log position to start from is unknown")
             : AtCoordinates(at);
     }
 

@@ -129,7 +129,7 @@ internal sealed partial class MySqlSession
             var ended = await ClientConnections.EndAsync(helper, timeout, cancellationToken);
             if (ended.Left.Count > 0)
             {
-                return $"These clients could not be ended: {string.Join("; ", ended.Left)}.";
+                return $"These clients could not be disconnected: {string.Join("; ", ended.Left)}.";
             }
 
             // Commits that wait for an acknowledgment outlive their clients.

@@ -37,7 +37,7 @@ internal sealed partial class MySqlSession
 
     /// <inheritdoc/>
     public Task FlushBinaryLogsAsync(CancellationToken cancellationToken) =>
-        RunAsync("beginning a new binary log", "FLUSH BINARY LOGS", cancellationToken);
+        RunAsync("rotating the binary log", "FLUSH BINARY LOGS", cancellationToken);
 
     /// <inheritdoc/>
     public async Task PurgeBinaryLogsAsync(string file, CancellationToken cancellationToken)
@@ -91,7 +91,9 @@ internal sealed partial class MySqlSession
             && (channel.Receiver != ReplicationThreadState.Stopped || channel.Applier != ReplicationThreadState.Stopped)
         )
         {
-            throw new InstanceOperationException($"{Key}: the GTID history is left as it is, because replication runs");
+            throw new InstanceOperationException(
+                $"{Key}: the GTID history is left unchanged, because replication is running"
+            );
         }
         var wanted = SqlText.Quote(ChannelReader.OneLine(gtidSet));
         var (own, asked, setting) = Dialect.IsMariaDb
@@ -126,7 +128,7 @@ internal sealed partial class MySqlSession
         catch (InstanceOperationException exception)
         {
             throw new InstanceOperationException(
-                $"{exception.Message}. Its GTID history was {ChannelReader.OneLine(before ?? "")}; where it is empty now, set {setting} to what it is to be",
+                $"{exception.Message}. Its GTID history was {ChannelReader.OneLine(before ?? "")}; if it is empty now, set {setting} to the intended value",
                 exception
             );
         }
@@ -138,7 +140,7 @@ internal sealed partial class MySqlSession
         if (!GtidSet.TryParse(Dialect.IsMariaDb ? GtidKind.MariaDb : GtidKind.Oracle, gtidSet, out var set))
         {
             throw new InstanceOperationException(
-                $"{Key}: '{FailureClassifier.Clean(gtidSet)}' is no GTID set; nothing was changed"
+                $"{Key}: '{FailureClassifier.Clean(gtidSet)}' is not a GTID set; nothing was changed"
             );
         }
         if (Dialect.IsMariaDb || !Tag().IsMatch($"{set}"))
@@ -154,7 +156,7 @@ internal sealed partial class MySqlSession
         if (answer.Error is not null)
         {
             throw new InstanceOperationException(
-                $"{Key}: the set has GTIDs with tags, and our account lacks TRANSACTION_GTID_TAG to write them; nothing was changed"
+                $"{Key}: the set has GTIDs with tags, and the manager's account lacks TRANSACTION_GTID_TAG to write them; nothing was changed"
             );
         }
     }

@@ -115,7 +115,7 @@ internal sealed partial class MySqlSession(
         }
         catch (MySqlException exception)
         {
-            throw Refused("ending client connections", exception);
+            throw Refused("killing client connections", exception);
         }
     }
 

@@ -149,11 +149,11 @@ internal sealed class InstanceLook(
             { Fenced: true } => null,
             { Process: not { Alive: true }, HalfBuilt: true } => new(
                 ProbeFailureKind.Refused,
-                $"{key} is down, says its agent: its last build did not finish. Run the build again."
+                $"{key} is down, according to its agent: its last build did not finish. Run the build again."
             ),
             { Process: not { Alive: true } } => new(
                 ProbeFailureKind.Refused,
-                $"{key} is down, says its agent: {AgentStatus.Describe(instance)}."
+                $"{key} is down, according to its agent: {AgentStatus.Describe(instance)}."
             )
             {
                 IsDown = true,
@@ -164,7 +164,7 @@ internal sealed class InstanceLook(
             ),
             { Answers: false } => new(
                 ProbeFailureKind.Timeout,
-                $"{key} does not answer its agent; its process is in the state {AgentStatus.Clean(instance.Process.State)}."
+                $"{key} does not respond to its agent; its process is in the state {AgentStatus.Clean(instance.Process.State)}."
             )
             {
                 IsRestarting = instance.State == State.Starting,

@@ -31,7 +31,7 @@ internal sealed class OpenGaussSetBack(
         {
             { Manager: { Length: > 0 } manager } =>
                 $"{manager} controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl.",
-            { AgentAnswers: false } => $"The agent beside {key} does not answer.",
+            { AgentAnswers: false } => $"The agent for {key} does not respond.",
             _ => null,
         };
 

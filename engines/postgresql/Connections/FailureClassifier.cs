@@ -28,7 +28,7 @@ internal static class FailureClassifier
             _ when InnerSocketError(exception) is { } socketError => OfSocket(key, socketError, timeout),
             AuthenticationException or NpgsqlException { InnerException: AuthenticationException } => new(
                 ProbeFailureKind.Error,
-                $"{key}: no TLS connection as PostgreSQLTopologySSLMode asks for: the certificate is not trusted or does not name the host"
+                $"{key}: no TLS connection as PostgreSQLTopologySSLMode requires: the certificate is not trusted or does not name the host"
             ),
             NpgsqlException { InnerException: IOException } or IOException => new(
                 ProbeFailureKind.Disconnected,
@@ -36,11 +36,11 @@ internal static class FailureClassifier
             ),
             NpgsqlException plain when plain.Message.Contains("SSL", StringComparison.Ordinal) => new(
                 ProbeFailureKind.Error,
-                $"{key} offers no TLS, which PostgreSQLTopologySSLMode asks for"
+                $"{key} offers no TLS, which PostgreSQLTopologySSLMode requires"
             ),
             NpgsqlException plain when plain.Message.Contains("password", StringComparison.OrdinalIgnoreCase) => new(
                 ProbeFailureKind.AccessDenied,
-                $"{key} asks for a password and none is configured: set PostgreSQLTopologyPassword"
+                $"{key} requires a password and none is configured: set PostgreSQLTopologyPassword"
             ),
             NpgsqlException or ObjectDisposedException or InvalidOperationException => new(
                 ProbeFailureKind.Disconnected,
@@ -53,7 +53,10 @@ internal static class FailureClassifier
     public static ProbeFailure Timeout(InstanceKey key, TimeSpan timeout) =>
         new(
             ProbeFailureKind.Timeout,
-            string.Create(CultureInfo.InvariantCulture, $"{key} did not answer within {timeout.TotalMilliseconds:0} ms")
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{key} did not respond within {timeout.TotalMilliseconds:0} ms"
+            )
         );
 
     /// <summary>A server's text on one line and of bounded length.</summary>
@@ -88,24 +91,24 @@ internal static class FailureClassifier
         {
             PostgresErrorCodes.CannotConnectNow => new(
                 ProbeFailureKind.Refused,
-                $"{key} takes no connections: {Clean(error.MessageText)}"
+                $"{key} accepts no connections: {Clean(error.MessageText)}"
             )
             {
                 IsRestarting = true,
             },
             var state when EndsConnection(state) => new(
                 ProbeFailureKind.Disconnected,
-                $"{key} ended the connection: {Clean(error.MessageText)}"
+                $"{key} terminated the connection: {Clean(error.MessageText)}"
             ),
             PostgresErrorCodes.TooManyConnections => new(
                 ProbeFailureKind.TooManyConnections,
-                $"{key} has no connection left for us ({error.SqlState})"
+                $"{key} has too many connections ({error.SqlState})"
             ),
             ['2', '8', ..] or PostgresErrorCodes.InvalidCatalogName or PostgresErrorCodes.InsufficientPrivilege => new(
                 ProbeFailureKind.AccessDenied,
                 $"{key} rejected the login ({error.SqlState}): {Clean(error.MessageText)}; check PostgreSQLTopologyUser, PostgreSQLTopologyPassword and pg_hba.conf"
             ),
-            _ => new(ProbeFailureKind.Error, $"{key} answered with error {error.SqlState}: {Clean(error.MessageText)}"),
+            _ => new(ProbeFailureKind.Error, $"{key} returned error {error.SqlState}: {Clean(error.MessageText)}"),
         };
 
     private static bool EndsConnection(string state) =>

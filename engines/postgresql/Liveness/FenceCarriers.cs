@@ -72,7 +72,7 @@ internal sealed class FenceCarriers(InstanceKey key, ConnectionOpener opener)
             {
                 if (Stopwatch.GetElapsedTime(started) > EndPatience)
                 {
-                    throw NotWithdrawn($"process {pid} does not end");
+                    throw NotWithdrawn($"process {pid} does not terminate");
                 }
 
                 await Task.Delay(Pause, cancellationToken);

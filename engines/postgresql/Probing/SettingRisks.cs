@@ -32,7 +32,7 @@ internal sealed class SettingRisks(
         var withoutSlot = senders.FirstOrDefault(s => s is { IsStandby: true, Slot: "" });
         var abandoned = slots
             .Where(s => s is { IsActive: false, KeepsMuch: true })
-            .Select(s => $"'{s.Name}', which keeps {s.Kept} of log")
+            .Select(s => $"'{s.Name}', which keeps {s.Kept} of WAL")
             .ToList();
 
         // One line is one rule.
@@ -47,7 +47,7 @@ internal sealed class SettingRisks(
             (
                 "full_page_writes",
                 Is("full_page_writes", "off"),
-                "A crash of the machine can leave pages half written, which nothing mends.",
+                "A crash of the machine can leave torn pages, which cannot be repaired.",
                 "full_page_writes=on"
             ),
             (
@@ -59,19 +59,19 @@ internal sealed class SettingRisks(
             (
                 "synchronous_standby_names",
                 impostor is not null,
-                $"{impostor?.Name} can acknowledge commits and is no standby: a failover loses what it alone has.",
+                $"{impostor?.Name} can acknowledge commits and is not a standby: a failover loses the transactions that only it received.",
                 "the names of the standbys in place of *"
             ),
             (
                 "wal_log_hints",
                 Is("wal_log_hints", "off") && Is("data_checksums", "off"),
-                "pg_rewind cannot set this server back after a failover: all of it has to be copied anew.",
+                "pg_rewind cannot rewind this server after a failover: it will need a new base backup.",
                 "wal_log_hints=on"
             ),
             (
                 "wal_keep_size",
                 Is("wal_keep_size", "0") && Is("archive_mode", "off") && withoutSlot is not null,
-                $"{withoutSlot?.Name} streams without a slot: once it was away for a moment too long it has to be copied anew.",
+                $"{withoutSlot?.Name} streams without a slot: if it is disconnected for too long, it must be rebuilt.",
                 "wal_keep_size=1GB"
             ),
             (
@@ -83,19 +83,19 @@ internal sealed class SettingRisks(
             (
                 "max_wal_senders",
                 senders.Count >= Number("max_wal_senders"),
-                "All of them are in use: no other standby can follow this server.",
+                "All WAL senders are in use: no other standby can follow this server.",
                 "a higher max_wal_senders"
             ),
             (
                 "max_replication_slots",
                 slots.Count > 0 && slots.Count >= Number("max_replication_slots"),
-                "All of them are in use: no standby that streams through a slot can be moved below this server.",
+                "All replication slots are in use: no standby that streams through a slot can be moved below this server.",
                 "a higher max_replication_slots"
             ),
             (
                 "max_slot_wal_keep_size",
                 Is("max_slot_wal_keep_size", "-1") && abandoned.Count > 0,
-                $"Nobody uses the slot {string.Join(", nor ", abandoned)}: that grows until the disk is full.",
+                $"No client uses the slot {string.Join(", nor ", abandoned)}: the retained WAL grows until the disk is full.",
                 "pg_drop_replication_slot"
             ),
             (
@@ -107,7 +107,7 @@ internal sealed class SettingRisks(
             (
                 "default_transaction_read_only",
                 writers.Count > 0,
-                $"It is off for {string.Join(", ", writers)} whatever the server's is: these write on a primary that has lost its role, and the rows are lost.",
+                $"The setting is off for {string.Join(", ", writers)}, overriding the server's value: these can write on a demoted primary, and the rows are lost.",
                 "ALTER ROLE … RESET default_transaction_read_only"
             ),
             (

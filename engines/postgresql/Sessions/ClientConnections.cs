@@ -57,7 +57,7 @@ internal static class ClientConnections
             remaining.Select(process =>
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{told[process]}: it was told to end and has not within {Patience.TotalSeconds:0} s"
+                    $"{told[process]}: the session did not terminate within {Patience.TotalSeconds:0} s"
                 )
             )
         );
@@ -67,10 +67,10 @@ internal static class ClientConnections
     private static string Explain(string obstacle) =>
         obstacle switch
         {
-            "superuser" => "a superuser's session, which only a superuser may end",
-            "hidden" => "the manager's account cannot see what it is: it lacks pg_monitor",
+            "superuser" => "a superuser's session, which only a superuser may terminate",
+            "hidden" => "the manager's account cannot inspect the session: it lacks pg_monitor",
             "subscription" => "the worker of a subscription, which writes until the subscription is disabled",
-            _ => "the manager's account may not end it: it lacks pg_signal_backend",
+            _ => "the manager's account may not terminate it: it lacks pg_signal_backend",
         };
 
     /// <summary>Tells all at once; where one of them is refused for a reason of that server's own, one after the other.</summary>

@@ -65,7 +65,7 @@ internal sealed partial class PostgreSqlSession
         if (!isFinal)
         {
             throw new InstanceOperationException(
-                $"{key} receives nothing any more and still replays from its archive (restore_command): its position is not final after {ArchivePatience.TotalSeconds:F0} s."
+                $"{key} no longer streams but still replays from its archive (restore_command): its position is not final after {ArchivePatience.TotalSeconds:F0} s."
             );
         }
     }
@@ -299,7 +299,7 @@ internal sealed partial class PostgreSqlSession
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or PostgresException)
         {
-            return $" Its WAL sender on {facts.Source} cannot be ended: {FailureClassifier.Clean(exception.Message)}";
+            return $" Its WAL sender on {facts.Source} cannot be terminated: {FailureClassifier.Clean(exception.Message)}";
         }
     }
 }

@@ -61,7 +61,7 @@ internal sealed partial class PostgreSqlSession
         if (repoint.Position is not null)
         {
             throw new InstanceOperationException(
-                $"{key} is a PostgreSQL server: it is given no position, and finds its place by itself."
+                $"{key} is a PostgreSQL server: it takes no position, because it determines its starting point automatically."
             );
         }
         var facts = await StandbyAsync(cancellationToken);
@@ -120,7 +120,7 @@ internal sealed partial class PostgreSqlSession
         return facts.IsInRecovery
             ? facts
             : throw new InstanceOperationException(
-                $"{key} runs as a primary. To follow another it has to be stopped, set back with pg_rewind (or copied anew with pg_basebackup) and started as a standby, which SQL cannot do: the agent on its host can."
+                $"{key} runs as a primary. To follow another server it must be stopped, rewound with pg_rewind (or rebuilt with pg_basebackup) and started as a standby, which SQL cannot do: the agent on its host can."
             );
     }
 
@@ -174,7 +174,7 @@ internal sealed partial class PostgreSqlSession
         catch (PostgresException exception)
         {
             throw new InstanceOperationException(
-                $"The replication slot '{slot}' of {key} cannot be made on {source}: {FailureClassifier.Clean(exception.MessageText)}",
+                $"The replication slot '{slot}' of {key} cannot be created on {source}: {FailureClassifier.Clean(exception.MessageText)}",
                 exception
             );
         }

@@ -30,7 +30,7 @@ internal sealed partial class PostgreSqlSession
             if (facts.PrimaryConnInfo.HasSource)
             {
                 throw new InstanceOperationException(
-                    $"{key} is a standby of {facts.PrimaryConnInfo.Source}: only a standby that follows nobody is promoted."
+                    $"{key} is a standby of {facts.PrimaryConnInfo.Source}: only a standby without a source can be promoted."
                 );
             }
             await SetAsync("default_transaction_read_only", "off", cancellationToken);
@@ -114,7 +114,7 @@ internal sealed partial class PostgreSqlSession
         if (!await UntilAsync(IsPromotedAsync, options.OperationTimeout, Pause, cancellationToken))
         {
             throw new InstanceOperationException(
-                $"{key} was told to end its recovery and has not within {options.OperationTimeout.TotalSeconds:F0} s."
+                $"{key} did not complete its promotion within {options.OperationTimeout.TotalSeconds:F0} s."
             )
             {
                 MayStillHappen = true,

@@ -39,7 +39,7 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
             return new OwnTransactions(
                 null,
                 AreBeforeRestart: false,
-                "it is not known where its log and that of its successor part"
+                "the point at which its WAL diverged from its successor's is unknown"
             );
         }
         if (theirs.Timeline <= own.Timeline || theirs.EndOf(own.Timeline) is not { } fork)
@@ -47,7 +47,7 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
             return new OwnTransactions(
                 null,
                 AreBeforeRestart: false,
-                $"it is on timeline {own.Timeline}, of which {successor.Key} knows nothing"
+                $"it is on timeline {own.Timeline}, which is not in the history of {successor.Key}"
             );
         }
         // What it wrote since it came back with an older state stands at places where its successor has something else.
@@ -70,7 +70,7 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
             return new OwnTransactions(
                 null,
                 AreBeforeRestart: false,
-                $"its log {place} can be read up to {WalSet.Position(part.End)} only"
+                $"its WAL {place} can be read up to {WalSet.Position(part.End)} only"
             );
         }
         if (part.Commits == 0)
@@ -79,10 +79,7 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
         }
         var since =
             part.CommitsSinceStart > 0
-                ? string.Create(
-                    CultureInfo.InvariantCulture,
-                    $", {part.CommitsSinceStart} of them since it was started again"
-                )
+                ? string.Create(CultureInfo.InvariantCulture, $", {part.CommitsSinceStart} of them since it restarted")
                 : "";
         return new OwnTransactions(
             (long)part.Commits,

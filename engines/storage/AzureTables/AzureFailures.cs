@@ -45,10 +45,10 @@ internal sealed class AzureFailures(Uri service)
             RequestFailedException { Status: 401 or 403 } refused =>
                 $"Azure Tables at {address} refused the credentials or the role of this process ({refused.Status} {refused.ErrorCode}).",
             RequestFailedException { Status: not 0 } failed =>
-                $"Azure Tables at {address} answered with an error ({failed.Status} {failed.ErrorCode}): {FirstLine(e)}",
+                $"Azure Tables at {address} returned an error ({failed.Status} {failed.ErrorCode}): {FirstLine(e)}",
             AggregateException { InnerException: { } inner } =>
                 $"Azure Tables at {address} cannot be reached: {FirstLine(inner)}",
-            OperationCanceledException => $"Azure Tables at {address} did not answer in time.",
+            OperationCanceledException => $"Azure Tables at {address} did not respond in time.",
             _ => $"Azure Tables at {address} cannot be reached: {FirstLine(e)}",
         };
 

@@ -54,7 +54,7 @@ public sealed class StoreCopy(
     private static async Task<IReadOnlyList<string>> TablesAsync(ITableStore store, CancellationToken ct) =>
         store is ITableCatalogue catalogue
             ? [.. (await catalogue.GetTablesAsync(ct)).Where(table => table != Mark)]
-            : throw new ArgumentException($"{store.GetType().Name} does not tell its tables.", nameof(store));
+            : throw new ArgumentException($"{store.GetType().Name} cannot list its tables.", nameof(store));
 
     /// <summary>Goes through all tables.</summary>
     /// <returns>False for a difference that was found by a check.</returns>

@@ -61,7 +61,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
             {
                 _detached = new StoreNotice(
                     time.GetUtcNow(),
-                    "Changes that were made while it could not be reached are merged first."
+                    "Changes that were made while the store could not be reached are merged first."
                 );
             }
         }
@@ -312,7 +312,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         {
             if (_detached is not null)
             {
-                throw new OperationCanceledException("The store is not the one that is copied any more.");
+                throw new OperationCanceledException("The local copy no longer belongs to this store.");
             }
             await _local.WriteBatchAsync(table, writes, _stop.Token);
         }

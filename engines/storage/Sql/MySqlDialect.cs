@@ -127,11 +127,11 @@ internal sealed class MySqlDialect : SqlDialect
         (error as MySqlException)?.ErrorCode switch
         {
             MySqlErrorCode.AccessDenied =>
-                $"it refused the user '{address.User}': check user and password, and that the account may come from this machine",
+                $"it refused the user '{address.User}': check user and password, and that the account may connect from this machine",
             MySqlErrorCode.DatabaseAccessDenied or MySqlErrorCode.TableAccessDenied or MySqlErrorCode.UnknownDatabase =>
-                $"the user '{address.User}' may not use the schema '{address.Schema}', or may not make it: CREATE DATABASE IF NOT EXISTS `{address.Schema}`; GRANT ALL ON `{address.Schema}`.* TO the account",
+                $"the user '{address.User}' may not use the schema '{address.Schema}', or may not create it: CREATE DATABASE IF NOT EXISTS `{address.Schema}`; GRANT ALL ON `{address.Schema}`.* TO the account",
             _ when error.Message.Contains("secure connection", StringComparison.Ordinal) =>
-                "it takes this account's password over TLS only: see sslmode, or add get-server-public-key=1",
+                "it accepts this account's password over TLS only: see sslmode, or add get-server-public-key=1",
             MySqlErrorCode.UnableToConnectToHost => $"it cannot be reached: {Reach}",
             MySqlErrorCode.PacketTooLarge => $"its max_allowed_packet is too small: set it to {NeededPacket} or more",
             _ => null,

@@ -123,9 +123,9 @@ internal sealed class PostgreSqlDialect : SqlDialect
         (error as PostgresException)?.SqlState switch
         {
             PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
-                $"it refused the user '{address.User}' ({FirstLine(error)}): check user and password, and that pg_hba.conf lets the account in from this machine",
+                $"it refused the user '{address.User}' ({FirstLine(error)}): check user and password, and that pg_hba.conf allows the account to connect from this machine",
             PostgresErrorCodes.InsufficientPrivilege or PostgresErrorCodes.InvalidCatalogName =>
-                $"the user '{address.User}' may not use the database '{address.Schema}', or may not make it: CREATE DATABASE \"{address.Schema}\" OWNER \"{address.User}\"",
+                $"the user '{address.User}' may not use the database '{address.Schema}', or may not create it: CREATE DATABASE \"{address.Schema}\" OWNER \"{address.User}\"",
             _ => null,
         };
 

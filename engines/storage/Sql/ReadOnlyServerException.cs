@@ -1,4 +1,4 @@
 namespace Ham4Db.Storage;
 
 /// <summary>A server that took writes does so no more.</summary>
-internal sealed class ReadOnlyServerException() : Exception("it takes no writes any more (it is read-only)");
+internal sealed class ReadOnlyServerException() : Exception("it no longer accepts writes (it is read-only)");

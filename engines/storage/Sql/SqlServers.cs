@@ -233,7 +233,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
         await using var command = new SqlText($"SELECT {dialect.ReadOnly}").On(connection);
         return SqlDialect.IsOff(await command.ExecuteScalarAsync())
             ? await dialect.ObjectionAsync(connection, CancellationToken.None)
-            : "it takes no writes (it is read-only)";
+            : "it accepts no writes (it is read-only)";
     }
 
     /// <summary>Makes the tables, or sees that they are of a format that is known; after another server a new count of changes begins.</summary>
@@ -301,13 +301,13 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     {
         var known = address
             .Hosts.Select(host =>
-                (Host: host, Refusal: refusals.GetValueOrDefault(host) ?? new("it has not answered yet", null))
+                (Host: host, Refusal: refusals.GetValueOrDefault(host) ?? new("it has not responded yet", null))
             )
             .ToList();
         return new(
             known is [var only]
                 ? $"The store on {address.Product} at {only.Host} cannot be used: {only.Refusal.Why}."
-                : $"None of the servers of the store on {address.Product} takes writes. {string.Join(" ", known.Select(answer => $"{answer.Host}: {answer.Refusal.Why}."))}",
+                : $"None of the servers of the store on {address.Product} accepts writes. {string.Join(" ", known.Select(answer => $"{answer.Host}: {answer.Refusal.Why}."))}",
             known.Select(answer => answer.Refusal.Error).FirstOrDefault(error => error is not null)
         );
     }
@@ -319,7 +319,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     {
         if (IsOfTls(error))
         {
-            return "no encrypted connection to it can be made: check sslmode, sslrootcert, and that its certificate is made out to this host";
+            return "no encrypted connection to it can be made: check sslmode, sslrootcert, and that its certificate is issued for this host";
         }
         if (dialect.Advice(error, address) is { } advice)
         {
@@ -327,7 +327,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
         }
         if (error is OperationCanceledException)
         {
-            return "it does not answer";
+            return "it does not respond";
         }
         // The drivers' own sentences say that something failed, the innermost one says what.
         var cause = error;
@@ -337,7 +337,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
         }
         return cause switch
         {
-            TimeoutException or OperationCanceledException => "it does not answer",
+            TimeoutException or OperationCanceledException => "it does not respond",
             SocketException => $"it cannot be reached ({cause.Message}): {SqlDialect.Reach}",
             _ => cause.Message.Split('\n')[0].Trim().TrimEnd('.'),
         };

@@ -47,7 +47,7 @@ internal sealed class SqlWriter : IDisposable
                 {
                     call.Failed(
                         new StoreUnavailableException(
-                            $"The store {store} did not answer a write within {CallLimit.TotalSeconds} s.",
+                            $"The store {store} did not acknowledge a write within {CallLimit.TotalSeconds} s.",
                             e
                         )
                     );

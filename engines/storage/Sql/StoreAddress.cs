@@ -185,7 +185,7 @@ public sealed record StoreAddress
             "sslkey" or "ssl-key" => this with { KeyFile = value },
             "get-server-public-key" when !IsPostgreSql => this with { AsksForServerKey = value is "" or "1" or "true" },
             _ => throw new FormatException(
-                $"The store's address has the option '{name}', which is not known. There are sslmode, sslrootcert (ssl-ca), sslcert (ssl-cert), sslkey (ssl-key) and, on MySQL, get-server-public-key."
+                $"The store's address has the option '{name}', which is not known. The options are sslmode, sslrootcert (ssl-ca), sslcert (ssl-cert), sslkey (ssl-key) and, on MySQL, get-server-public-key."
             ),
         };
     }
@@ -199,7 +199,7 @@ public sealed record StoreAddress
             "verify-ca" => StoreTls.VerifyCa,
             "verify-full" or "verify-identity" => StoreTls.VerifyFull,
             _ => throw new FormatException(
-                "The store's address has an sslmode that is not known. There are disable, prefer, require, verify-ca and verify-full."
+                "The store's address has an sslmode that is not known. The modes are disable, prefer, require, verify-ca and verify-full."
             ),
         };
 }

@@ -39,7 +39,7 @@ internal sealed class SqliteFile
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new StoreUnavailableException(
-                $"The folder of the store file '{Path}' cannot be made: {e.Message}",
+                $"The directory of the store file '{Path}' cannot be created: {e.Message}",
                 e
             );
         }
@@ -110,11 +110,11 @@ internal sealed class SqliteFile
             e.SqliteErrorCode switch
             {
                 SQLitePCL.raw.SQLITE_NOTADB or SQLitePCL.raw.SQLITE_CORRUPT =>
-                    $"The store file '{Path}' is damaged or is not a store file ({e.Message}). Restore it from a backup, or move it away: "
-                        + "a new and empty one is then made.",
+                    $"The store file '{Path}' is damaged or is not a store file ({e.Message}). "
+                        + "Restore it from a backup, or move it away: a new, empty file is then created.",
                 SQLitePCL.raw.SQLITE_CANTOPEN or SQLitePCL.raw.SQLITE_READONLY or SQLitePCL.raw.SQLITE_PERM =>
-                    $"The store file '{Path}' cannot be opened for writing ({e.Message}). The account that the service runs under needs to "
-                        + "write to the file and to its folder.",
+                    $"The store file '{Path}' cannot be opened for writing ({e.Message}). "
+                        + "The account that the service runs under needs to write to the file and to its directory.",
                 SQLitePCL.raw.SQLITE_BUSY or SQLitePCL.raw.SQLITE_LOCKED =>
                     $"The store file '{Path}' was locked by another process for more than {BusySeconds} seconds.",
                 SQLitePCL.raw.SQLITE_FULL => $"The disk of the store file '{Path}' is full.",

@@ -37,14 +37,14 @@ internal sealed class AgentRegistration(
         {
             throw new OperationException(
                 OperationError.Conflict,
-                $"A standby is about to take the role of the instance beside {report.Id}, which could not be reached: take this for the loss of the manager."
+                $"A standby is about to replace the instance managed by {report.Id}, which could not be reached: treat this as the loss of the manager."
             );
         }
         var known = directory.Find(report.Id);
         if (known is null && !directory.HasRoom)
         {
             throw OperationException.Refused(
-                $"{AgentDirectory.MaxCount} agents are known, which is the most; forget some with DELETE /api/v2/agents/address:port."
+                $"{AgentDirectory.MaxCount} agents are registered, which is the limit; forget some with DELETE /api/v2/agents/address:port."
             );
         }
         var host = known?.Host ?? report.Address;

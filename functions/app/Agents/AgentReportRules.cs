@@ -92,7 +92,7 @@ internal sealed class AgentReportRules(AllowList allowed, Ham4DbOptions options)
         catch (SocketException)
         {
             throw Invalid(
-                $"'address': the name {report.Address} leads to no address here; allowed: a name that this service can look up, or an address."
+                $"'address': the name {report.Address} cannot be resolved; allowed: a name that this service can resolve, or an address."
             );
         }
     }

@@ -26,12 +26,12 @@ internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions option
         }
         if (record.Report.Protocol == AgentProtocol.Original)
         {
-            warnings.Add("It speaks the first Ham4DB's protocol only: it is listed, and nothing is asked of it.");
+            warnings.Add("The agent supports only the legacy Ham4DB protocol: it is listed, but receives no requests.");
         }
         if (!engines.Has(record.Report.Engine))
         {
             warnings.Add(
-                $"The engine {record.Report.Engine} is not part of this deployment: its instance is not watched."
+                $"The engine {record.Report.Engine} is not part of this deployment: its instance is not monitored."
             );
         }
         if (
@@ -39,12 +39,12 @@ internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions option
             && HostFilters.Matches(options.DiscoveryIgnoreHostnameFilters, key.Host, key.Port)
         )
         {
-            warnings.Add($"{key} matches DiscoveryIgnoreHostnameFilters: it is not watched.");
+            warnings.Add($"{key} matches DiscoveryIgnoreHostnameFilters: it is not monitored.");
         }
         if (record.Instance is { } own && beside.Where(id => id != record.Report.Id).ToList() is { Count: > 0 } others)
         {
             warnings.Add(
-                $"{string.Join(", ", others)} {(others.Count == 1 ? "says" : "say")} that it is beside {own} too; the one that was heard last is asked."
+                $"{string.Join(", ", others)} {(others.Count == 1 ? "says" : "say")} that it manages {own} too; the agent with the latest heartbeat is used."
             );
         }
         return warnings;

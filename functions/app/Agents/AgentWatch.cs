@@ -48,7 +48,7 @@ public sealed class AgentWatch(
                 "",
                 agent.Instance,
                 Actor,
-                $"The agent at {agent.Report.Id} has not been heard since {agent.SeenAt:u}."
+                $"The agent at {agent.Report.Id} has sent no heartbeat since {agent.SeenAt:u}."
             ),
             cancellationToken
         );

@@ -14,7 +14,7 @@ internal static class AlertJson
         && json.TryGetProperty(name, out var found)
         && found.ValueKind == JsonValueKind.Object
             ? found
-            : throw new AlertFormatException($"{place}{name} is missing or is no object.");
+            : throw new AlertFormatException($"{place}{name} is missing or is not an object.");
 
     /// <summary>The array of a property.</summary>
     /// <exception cref="AlertFormatException">There is none.</exception>
@@ -23,7 +23,7 @@ internal static class AlertJson
         && json.TryGetProperty(name, out var found)
         && found.ValueKind == JsonValueKind.Array
             ? found
-            : throw new AlertFormatException($"{place}{name} is missing or is no array.");
+            : throw new AlertFormatException($"{place}{name} is missing or is not an array.");
 
     /// <summary>Adds the texts of an object.</summary>
     public static void AddTexts(JsonElement json, Dictionary<string, string> labels)

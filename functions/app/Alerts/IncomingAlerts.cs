@@ -51,7 +51,7 @@ public sealed class IncomingAlerts(
                 ignored.Add(
                     new IgnoredAlert(
                         alert.Name,
-                        $"{MaxUnknown} unknown addresses are tried for one message, {MaxLookups} alerts looked up for them, and no more."
+                        $"The limit for one message is {MaxUnknown} unknown addresses and {MaxLookups} alert lookups."
                     )
                 );
                 continue;

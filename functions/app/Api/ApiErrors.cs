@@ -74,7 +74,7 @@ internal sealed class ApiErrors(ILogger<ApiErrors> logger)
             await AnswerAsync(
                 context,
                 StatusCodes.Status500InternalServerError,
-                $"Internal error; the log tells more under the id {context.TraceIdentifier}.",
+                $"Internal error; search the log for the id {context.TraceIdentifier}.",
                 details: null
             );
         }

@@ -8,6 +8,6 @@ internal static partial class ApiLog
     [LoggerMessage(1102, LogLevel.Error, "A request failed because the store cannot be used")]
     public static partial void StoreUnavailable(ILogger logger, Exception exception);
 
-    [LoggerMessage(1103, LogLevel.Warning, "The OpenID provider cannot be asked for its keys")]
+    [LoggerMessage(1103, LogLevel.Warning, "The signing keys of the OpenID provider cannot be fetched")]
     public static partial void OidcUnavailable(ILogger logger, Exception exception);
 }

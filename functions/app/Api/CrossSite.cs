@@ -9,11 +9,11 @@ namespace Ham4Db.Functions.Api;
 internal static class CrossSite
 {
     private const string Foreign =
-        "the browser says that a page of another site made this request. Changes are accepted from this site's own pages, and from scripts.";
+        "the browser reports that a page of another site made this request. Changes are accepted from this site's own pages, and from scripts.";
 
     private const string Unsaid =
-        "a browser asked for this change and does not say whose page led to it, as it never does over plain http, so that it may be another site's. "
-        + $"Change it on the page of this service, with ham4db or with a script such as curl, or come by https; {nameof(Ham4DbOptions.HTTPAllowBrowserLinks)}: true accepts it as it is.";
+        "a browser requested this change without identifying its origin, which browsers omit over plain http, so it may come from another site. "
+        + $"Use the web UI, ham4db or a script such as curl, or connect over https; {nameof(Ham4DbOptions.HTTPAllowBrowserLinks)}: true allows such requests.";
 
     /// <summary>Why a change is not accepted, as a sentence; null if it is. Clients of scripts send nothing of what is looked at here, and a page can take none of it away.</summary>
     public static string? WhyNot(HttpRequest request, Ham4DbOptions options)
@@ -52,8 +52,8 @@ internal static class CrossSite
             return null;
         }
         return Array.Find(hosts, host => !OwnNames.Contains(host.Host, options)) is { HasValue: true } strange
-            ? $"a browser asked for this change by the name {strange.Host}, which any site could make lead here. If it is this service's, add it to {nameof(Ham4DbOptions.HTTPHostNames)}, which holds at once after reload-configuration; "
-                + "by this machine's address or by https the page works without."
+            ? $"a browser requested this change through the host name {strange.Host}, which any site could point at this service. "
+                + $"If the name belongs to this service, add it to {nameof(Ham4DbOptions.HTTPHostNames)} and run reload-configuration; the web UI needs no entry when opened by this machine's address or over https."
             : null;
     }
 

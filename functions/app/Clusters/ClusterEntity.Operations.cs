@@ -86,7 +86,7 @@ public sealed partial class ClusterEntity
 
         if (decided.ActiveRecovery?.Uid == cancel.Uid)
         {
-            return "A running recovery cannot be cancelled: that could leave the cluster without a writable primary. It rolls back by itself if it fails.";
+            return "A running recovery cannot be canceled: that could leave the cluster without a writable primary. It rolls back automatically if it fails.";
         }
         if (
             await store.Accepted.FindAsync(cancel.Uid, CancellationToken.None)
@@ -95,7 +95,7 @@ public sealed partial class ClusterEntity
         {
             return "It has ended.";
         }
-        await RefuseAcceptedAsync(cancel.Uid, $"It was cancelled by {cancel.Cancel.By} before it began.");
+        await RefuseAcceptedAsync(cancel.Uid, $"The operation was canceled by {cancel.Cancel.By} before it began.");
         return "";
     }
 }

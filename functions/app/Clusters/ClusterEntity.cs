@@ -452,7 +452,7 @@ public sealed partial class ClusterEntity(
             demoted.RecoveryUid,
             RecoveryTimeline.ConfirmFence,
             key,
-            $"{key} accepts no writes any more.",
+            $"{key} no longer accepts writes.",
             now,
             now,
             Error: ""
@@ -510,7 +510,7 @@ public sealed partial class ClusterEntity(
             { Refusal.Length: > 0 } refused => refused.Refusal,
             { OpenedAt: not null }
                 when active(await store.States.GetAsync(Key.ClusterId, CancellationToken.None)) != uid =>
-                "It was begun before, and has ended.",
+                "The request was already started and has finished.",
             _ => null,
         };
 

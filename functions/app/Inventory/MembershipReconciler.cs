@@ -103,7 +103,7 @@ public sealed class MembershipReconciler(
             await AuditAsync(
                 "forget",
                 known[stranger.Key],
-                $"An unrelated server answers at the former primary's address {stranger.Key}, which was therefore forgotten.",
+                $"An unrelated server responds at the former primary's address {stranger.Key}, which was therefore forgotten.",
                 cancellationToken
             );
         }
@@ -138,7 +138,7 @@ public sealed class MembershipReconciler(
             await AuditAsync(
                 "server-replaced",
                 entry,
-                $"Another server answers at {member.Key}: its identity was {before.ServerId} and is {entry.ServerId}.",
+                $"Another server responds at {member.Key}: its identity was {before.ServerId} and is {entry.ServerId}.",
                 cancellationToken
             );
         }
@@ -194,7 +194,7 @@ public sealed class MembershipReconciler(
             await AuditAsync(
                 "instance-moved",
                 known[here.Key],
-                $"The server of {old.Key} answers at {here.Key} now; the decisions about it went along.",
+                $"The server of {old.Key} responds at {here.Key} now; its settings moved with it.",
                 cancellationToken
             );
             Log.Moved(logger, old.Key, here.Key);
@@ -229,7 +229,7 @@ public sealed class MembershipReconciler(
             members.Remove(member);
             var why =
                 discovery.IsIgnored(member.Key) ? "matches DiscoveryIgnoreHostnameFilters"
-                : member.IsUnseen ? "has never answered here, and its replicas do not miss it any more, so that it"
+                : member.IsUnseen ? "has never responded to Ham4Db, and its replicas no longer try to reach it, so it"
                 : $"was last seen {member.Snapshot.SeenAt:u}, more than UnseenInstanceForgetHours ago";
             await AuditAsync("forget", known[member.Key], $"{member.Key} {why} and was forgotten.", cancellationToken);
         }

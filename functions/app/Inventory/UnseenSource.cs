@@ -33,7 +33,7 @@ public static class UnseenSource
             },
             IsLastCheckValid = false,
             LastChecked = now,
-            LastCheckError = $"It has never answered here; {replica.Key} names it as its source.",
+            LastCheckError = $"The server has never responded to Ham4Db; {replica.Key} names it as its source.",
             IsUnseen = true,
             IsExpected = options.DiscoverySeeds.Any(seed =>
                 DiscoverySeed.TryParse(seed, options.DefaultInstancePort, out var key) && key == neighbour.Key

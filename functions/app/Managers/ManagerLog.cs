@@ -37,7 +37,7 @@ internal static partial class ManagerLog
     [LoggerMessage(
         1075,
         LogLevel.Warning,
-        "The store that the managers share is back; what was decided meanwhile is in it"
+        "The shared store is reachable again; changes made during the outage are merged"
     )]
     public static partial void Attached(ILogger logger);
 

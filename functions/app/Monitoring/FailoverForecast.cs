@@ -115,7 +115,7 @@ public sealed class FailoverForecast(
             null => null,
             // By the clock and not by what is left of the time: it is written down, and would be another sentence each second.
             { Until: { } until, BlockingUid.Length: > 0 } block =>
-                $"Until {until:u} another dead primary is not replaced by itself, unless recovery {block.BlockingUid} is acknowledged.",
+                $"Until {until:u} another dead primary is not replaced automatically, unless recovery {block.BlockingUid} is acknowledged.",
             { Until: { } until } => $"Until {until:u} {primary.Key} is downtimed or under maintenance.",
             var block => block.Reason,
         };

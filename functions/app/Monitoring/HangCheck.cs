@@ -89,7 +89,7 @@ public sealed class HangCheck(
                 await cluster.AuditAsync(
                     "heartbeats-overdue",
                     source.Key,
-                    $"{source.Key} did not answer, and none of its replicas has received an event or a heartbeat.",
+                    $"{source.Key} did not respond, and none of its replicas has received an event or a heartbeat.",
                     cancellationToken
                 );
                 return first;
@@ -144,7 +144,7 @@ public sealed class HangCheck(
         await cluster.AuditAsync(
             "reconnect-replicas",
             source.Key,
-            $"{source.Key} did not answer: its replicas were asked to connect anew.",
+            $"{source.Key} did not respond: its replicas were asked to reconnect.",
             cancellationToken
         );
     }

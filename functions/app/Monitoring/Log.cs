@@ -30,7 +30,7 @@ internal static partial class Log
     [LoggerMessage(1008, LogLevel.Error, "Monitoring cluster {ClusterId} failed; retrying at the next tick")]
     public static partial void WatchFailed(ILogger logger, Exception exception, string clusterId);
 
-    [LoggerMessage(1010, LogLevel.Warning, "The server of {From} answers at {To} now")]
+    [LoggerMessage(1010, LogLevel.Warning, "The server of {From} responds at {To} now")]
     public static partial void Moved(ILogger logger, InstanceKey from, InstanceKey to);
 
     [LoggerMessage(1009, LogLevel.Error, "Demoted primary {Instance} could not be made read-only: {Reason}")]

@@ -46,7 +46,7 @@ public sealed class ExecuteOperation(
         }
         return now.Steps.Select(Essence).SequenceEqual(plan.Steps.Select(Essence))
             ? null
-            : "The cluster has changed since this was planned, and other steps would be needed now. Nothing was changed: ask again.";
+            : "The cluster has changed since this was planned, and other steps would be needed now. Nothing was changed: submit the request again.";
 
         static (int, string, InstanceKey, InstanceKey?, InstanceKey?, string) Essence(OperationStep s) =>
             (s.Stage, s.Action, s.Target, s.From, s.Source, s.Value);

@@ -35,7 +35,7 @@ public static class OperationGate
             : End(
                 state,
                 OperationStatus.Superseded,
-                $"Recovery {recoveryUid} took the cluster over; what was done until then is in the steps.",
+                $"Recovery {recoveryUid} superseded this operation; the steps show what was completed.",
                 now
             );
 
@@ -44,7 +44,7 @@ public static class OperationGate
         state switch
         {
             { ActiveRecovery: { } recovery } =>
-                $"Recovery {recovery.Uid} of {recovery.Failed} runs since {recovery.StartedAt:u}: wait until it has ended.",
+                $"Recovery {recovery.Uid} of {recovery.Failed} has been running since {recovery.StartedAt:u}: wait until it has ended.",
             { ActiveOperation: { } operation } => $"{Describe(operation)}; one at a time per cluster.",
             _ => null,
         };
@@ -55,7 +55,7 @@ public static class OperationGate
 
     /// <summary>An operation that runs, in words.</summary>
     public static string Describe(OperationRecord operation) =>
-        $"Operation {operation.Uid} ({operation.Request.Kind} of {operation.Request.Instance}, asked for by {operation.Actor}) runs since {operation.StartedAt:u}";
+        $"Operation {operation.Uid} ({operation.Request.Kind} of {operation.Request.Instance}, requested by {operation.Actor}) has been running since {operation.StartedAt:u}";
 
     private static ClusterState End(ClusterState state, OperationStatus status, string why, DateTimeOffset now)
     {

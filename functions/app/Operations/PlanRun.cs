@@ -51,7 +51,7 @@ internal sealed class PlanRun(
                 OperationStatus.Cancelled,
                 done,
                 [
-                    $"It was cancelled by {cancel.By} at {cancel.At:u}; the steps say what was done until then.",
+                    $"The operation was canceled by {cancel.By} at {cancel.At:u}; the steps show what was completed.",
                     .. _errors,
                 ]
             );
@@ -73,7 +73,7 @@ internal sealed class PlanRun(
             .ToList();
         if (standing.Count > 0)
         {
-            yield return $"Replication may stand still on {string.Join(", ", standing)}.";
+            yield return $"Replication may be stopped on {string.Join(", ", standing)}.";
         }
     }
 

@@ -32,10 +32,10 @@ public sealed record StepRun(FencingToken Ticket, OperationStep Step, IInstanceS
         {
             return snapshot;
         }
-        var now = source is null ? "replicates from nobody" : $"replicates from {source}";
-        var then = Step.From is null ? "replicated from nobody" : $"replicated from {Step.From}";
+        var now = source is null ? "has no source" : $"replicates from {source}";
+        var then = Step.From is null ? "had no source" : $"replicated from {Step.From}";
         throw new InstanceOperationException(
-            $"{Step.Target} {now}, and {then} when this was planned: somebody else changed that. It was left as it is."
+            $"{Step.Target} {now}, and {then} when this was planned: another operator changed that. It was left unchanged."
         );
     }
 
@@ -53,7 +53,7 @@ public sealed record StepRun(FencingToken Ticket, OperationStep Step, IInstanceS
                 is { Receiver: ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Stopped }
             ? snapshot
             : throw new InstanceOperationException(
-                $"{key} was to stand still and replicates, or forgot its source: somebody else changed that. {Step.Target} was left where it is."
+                $"{key} should be stopped but is replicating, or its source was reset: another operator changed that. {Step.Target} was left where it is."
             );
     }
 
@@ -71,7 +71,7 @@ public sealed record StepRun(FencingToken Ticket, OperationStep Step, IInstanceS
         if (!await Session.Binlog.ApplyUntilAsync(position, ApplyTimeout, cancellationToken))
         {
             throw new InstanceOperationException(
-                $"{Step.Target} did not apply up to {position}, where {whose} stands, within {ApplyTimeout.TotalSeconds:F0} s."
+                $"{Step.Target} did not apply up to {position}, the position of {whose}, within {ApplyTimeout.TotalSeconds:F0} s."
             );
         }
     }

@@ -17,7 +17,7 @@ public sealed class PseudoGtidMatching(EngineRegistry engines, TimeProvider time
     public PseudoGtidRules Rules =>
         _rules
         ?? throw new InstanceOperationException(
-            "Pseudo-GTID is not configured: set AutoPseudoGTID, or PseudoGTIDPattern to what the entries look like."
+            "Pseudo-GTID is not configured: set AutoPseudoGTID, or PseudoGTIDPattern to a pattern that matches the entries."
         );
 
     /// <summary>Whether an event is an entry, which changes nothing.</summary>

@@ -137,7 +137,7 @@ public sealed class RebuildPlanning(
         }
         if (request.Mode == RebuildMode.Attach && state.Demoted.Any(d => d.Key == key))
         {
-            yield return $"{key} is a former primary. It rejoins by itself once it runs on a copy of the cluster's data.";
+            yield return $"{key} is a former primary. It rejoins automatically once it runs on a copy of the cluster's data.";
         }
         foreach (var reason in RebuildRules.WhyNotUnique(topology, key, server?.ServerNumber ?? 0))
         {
@@ -213,7 +213,7 @@ public sealed class RebuildPlanning(
             {
                 Steps = [AttachStep(key)],
                 Refusals = server is null
-                    ? [$"{key} does not answer."]
+                    ? [$"{key} does not respond."]
                     : [.. RebuildRules.WhyNotAttach(server, primary)],
             };
         var lacksAccount =

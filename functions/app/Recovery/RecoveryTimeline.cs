@@ -43,7 +43,7 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
     {
         var now = time.GetUtcNow();
         var message =
-            $"{place.Second} has executed the log of {place.First} up to {place.FirstPosition} and stands at {place.SecondPosition} of its own.";
+            $"{place.Second} has executed the log of {place.First} up to {place.FirstPosition} and is at {place.SecondPosition} in its own binary log.";
         return store.Steps.SaveAsync(
             new RecoveryStepRecord(ticket.Uid, "fix-position", place.Second, message, now, now, Error: "")
             {

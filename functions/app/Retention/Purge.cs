@@ -38,7 +38,7 @@ public sealed class Purge(FleetStore store, Ham4DbOptions options, TimeProvider 
             ("detections", () => store.Detections.PurgeAsync(before, limit, cancellationToken)),
             ("analysis changes", () => store.AnalysisChanges.PurgeAsync(before, limit, cancellationToken)),
             ("topology history", () => PurgeHistoryAsync(clusters, before, limit, cancellationToken)),
-            ("webhooks that were given up", () => store.Deliveries.PurgeAsync(before, limit, cancellationToken)),
+            ("failed webhook deliveries", () => store.Deliveries.PurgeAsync(before, limit, cancellationToken)),
             ("tags", () => store.Tags.PurgeAsync(instances, limit, cancellationToken)),
             ("agents", () =>
                 store.Agents.PurgeAsync(

@@ -41,7 +41,7 @@ public sealed class RouterUpdater(
     internal static string Describe(Router router, Exception exception)
     {
         var text = exception is OperationCanceledException or TimeoutException
-            ? "it did not answer in time"
+            ? "it did not respond in time"
             : VisibleText.Of(exception.Message);
         return $"{router.Name}: {text[..Math.Min(text.Length, MaxProblemLength)].TrimEnd('.')}.";
     }

@@ -102,7 +102,7 @@ internal sealed class RouterWatch(
             _unassigned[id] = matches.Count;
             RoutingLog.Problem(
                 logger,
-                $"{router.Name} is not managed, because its Clusters choose {matches.Count} clusters instead of one."
+                $"{router.Name} is not managed, because its Clusters match {matches.Count} clusters instead of one."
             );
         }
 

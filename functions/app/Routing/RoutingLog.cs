@@ -8,11 +8,7 @@ internal static partial class RoutingLog
     [LoggerMessage(1552, LogLevel.Warning, "A router needs attention: {Problem}")]
     public static partial void Problem(ILogger logger, string problem);
 
-    [LoggerMessage(
-        1553,
-        LogLevel.Warning,
-        "The primary of cluster {ClusterId} could not be announced; it is tried again"
-    )]
+    [LoggerMessage(1553, LogLevel.Warning, "The primary of cluster {ClusterId} could not be published; retrying")]
     public static partial void Failed(ILogger logger, Exception exception, string clusterId);
 
     [LoggerMessage(1554, LogLevel.Debug, "An agent check was not answered")]

@@ -51,7 +51,7 @@ internal static class TrafficRoles
         }
 
         var isReadOnly = member is { IsLastCheckValid: true, Snapshot.IsReadOnly: true } && !IsInFlux(view, member);
-        var check = member.IsDemoted || isReadOnly ? RoleCheck.No("No primary takes writes.") : RoleCheck.Yes(key);
+        var check = member.IsDemoted || isReadOnly ? RoleCheck.No("No primary accepts writes.") : RoleCheck.Yes(key);
 
         // Without the shared store, a manager that has lost the primary may also have missed its replacement.
         var isCutOff = view.DetachedSince is not null && (view.IsStale || !member.IsLastCheckValid);
@@ -66,7 +66,7 @@ internal static class TrafficRoles
             { InMaintenance: true } => "is under maintenance",
             { Downtime: not null } => "is downtimed",
             { IsDemoted: true } => "was the primary and has not rejoined",
-            { Snapshot.IsReplica: false } => "is no replica",
+            { Snapshot.IsReplica: false } => "is not a replica",
             _ => null,
         };
         if (excluded is not null)
@@ -84,7 +84,7 @@ internal static class TrafficRoles
                 || member.Snapshot.LagSeconds.GetValueOrDefault() + age > maxLagSeconds;
             var seesOthers = !view.IsStale && view.Topology.Members.Values.Any(other => other.IsLastCheckValid);
             var last = isGone
-                ? RoleCheck.No($"{member.Key} does not answer.")
+                ? RoleCheck.No($"{member.Key} does not respond.")
                 : ByReplication(view, member, age, maxLagSeconds);
             return last with { IsGuess = !isGone || !seesOthers };
         }

@@ -56,7 +56,7 @@ public sealed class DataDiskCheck(Ham4DbOptions options, TimeProvider time)
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return $"The disk of {options.DataFolder} is full or cannot be written ({exception.Message.Split(" : ")[0]}). Make room, or give the folder back; until then nothing is changed and no recovery begins.";
+            return $"The disk of {options.DataFolder} is full or cannot be written ({exception.Message.Split(" : ")[0]}). Free disk space, or restore access to the directory; until then nothing is changed and no recovery begins.";
         }
     }
 }

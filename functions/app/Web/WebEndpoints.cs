@@ -20,13 +20,13 @@ internal sealed class WebEndpoints(WebFiles files, SignInDiscovery discovery)
         endpoints
             .MapMethods("/", Methods, (HttpContext context) => Redirect(context, ""))
             .WithName("ToWebPage")
-            .WithSummary("Leads to the web page.");
+            .WithSummary("Redirects to the web UI.");
         endpoints
             .MapMethods("/web/{**path}", Methods, (HttpContext context, string? path) =>
                 Redirect(context, OldAddresses.Find(path ?? ""))
             )
             .WithName("FromOldWebPage")
-            .WithSummary("Leads from addresses of orchestrator's pages to ours.");
+            .WithSummary("Redirects orchestrator's page addresses to the web UI.");
         endpoints
             .MapMethods(WebPage.Root + "{**path}", Methods, (HttpContext context, string? path) =>
                 AnswerAsync(context, path ?? "")

@@ -65,7 +65,7 @@ public sealed class ApprovalWebhooks(
                     if (endpoint.OnError == WebhookEndpoint.Refuse)
                     {
                         throw new HookRefusedException(
-                            $"The webhook {endpoint.Name} could not be asked, and nothing is done without it: {problem}. Nothing was changed."
+                            $"The webhook {endpoint.Name} could not be called, and its approval is required: {problem}. Nothing was changed."
                         );
                     }
                     WebhookLog.NotAsked(logger, endpoint.Name, hook.Id, problem);
@@ -100,7 +100,7 @@ public sealed class ApprovalWebhooks(
             if (answer is { IsTaken: true, IsPartial: true } && isAllowed && answer.Text.TrimStart() is "" or ['{', ..])
             {
                 // The missing part may contain a refusal.
-                return (null, "its answer is incomplete or longer than 1 MiB");
+                return (null, "its response is incomplete or longer than 1 MiB");
             }
             if (answer.IsTaken)
             {

@@ -21,11 +21,11 @@ internal static partial class WebhookLog
     [LoggerMessage(
         1403,
         LogLevel.Error,
-        "{Event} was given up for webhook {Endpoint} after {Attempts} attempts: {Problem}"
+        "{Event} failed permanently for webhook {Endpoint} after {Attempts} attempts: {Problem}"
     )]
     public static partial void GivenUp(ILogger logger, string @event, string endpoint, int attempts, string problem);
 
-    [LoggerMessage(1404, LogLevel.Error, "{Event} could not be handled for webhook {Endpoint}; it is tried again")]
+    [LoggerMessage(1404, LogLevel.Error, "{Event} could not be handled for webhook {Endpoint}; retrying")]
     public static partial void DeliveryFailed(ILogger logger, Exception exception, string @event, string endpoint);
 
     [LoggerMessage(1405, LogLevel.Warning, "Webhook {Endpoint} refused {Event}: {Reason}")]
@@ -34,7 +34,7 @@ internal static partial class WebhookLog
     [LoggerMessage(
         1406,
         LogLevel.Warning,
-        "Webhook {Endpoint} could not be asked about {Event}, which goes on: {Problem}"
+        "Webhook {Endpoint} could not be called to approve {Event}, which proceeds: {Problem}"
     )]
     public static partial void NotAsked(ILogger logger, string endpoint, string @event, string problem);
 }

@@ -13,7 +13,7 @@ internal static class DataFolderLock
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new RuntimeStartupException($"The data folder '{folder}' cannot be created: {e.Message}", e);
+            throw new RuntimeStartupException($"The data directory '{folder}' cannot be created: {e.Message}", e);
         }
 
         var path = Path.Combine(folder, "runtime.lock");
@@ -23,18 +23,18 @@ internal static class DataFolderLock
         }
         catch (UnauthorizedAccessException e)
         {
-            throw new RuntimeStartupException($"The data folder '{folder}' cannot be written: {e.Message}", e);
+            throw new RuntimeStartupException($"The data directory '{folder}' cannot be written: {e.Message}", e);
         }
         catch (IOException e) when (IsHeldByAnother(path))
         {
             throw new RuntimeStartupException(
-                $"The data folder '{folder}' is in use by another process; stop that one or choose another folder.",
+                $"The data directory '{folder}' is in use by another process; stop that one or choose another directory.",
                 e
             );
         }
         catch (IOException e)
         {
-            throw new RuntimeStartupException($"The data folder '{folder}' cannot be written: {e.Message}", e);
+            throw new RuntimeStartupException($"The data directory '{folder}' cannot be written: {e.Message}", e);
         }
     }
 

@@ -13,7 +13,8 @@ namespace Ham4Db.Runtime.Persistence;
 /// </summary>
 internal static class FirstFormat
 {
-    public const string Closed = "It had not ended when Ham4Db was upgraded, and the new version cannot go on with it.";
+    public const string Closed =
+        "The orchestration had not ended when Ham4Db was upgraded, and the new version cannot resume it.";
 
     /// <summary>Moves the old tables out of the way, so that the new ones can be made.</summary>
     public const string SetAside = """

@@ -53,7 +53,7 @@ public sealed class RebuildGuardTests
         await server.ExecuteAsync("SET GLOBAL read_only = ON", Token);
         await ExpectAsync(Action.Discard, "done");
         await ExpectAsync(Action.Install, "no complete copy");
-        await ExpectAsync(Action.Copy, "no copy any more");
+        await ExpectAsync(Action.Copy, "no longer needs a copy");
         await ExpectAsync(Action.Copy, "401", order: "second");
         Assert.Equal(pid, server.Pid);
 

@@ -137,7 +137,7 @@ public sealed class RegistrationTests
     [InlineData("address", "\"::\"", "unspecified address")]
     [InlineData("address", "\"169.254.169.254\"", "link-local address")]
     [InlineData("address", "\"a b\"", "is not a host name")]
-    [InlineData("address", "\"no-such-name.invalid\"", "leads to no address")]
+    [InlineData("address", "\"no-such-name.invalid\"", "cannot be resolved")]
     [InlineData("port", "0", "'port' is 0; allowed: 1 to 65535")]
     [InlineData("port", "null", "'port' is missing")]
     [InlineData("port", "15000", "two ports")]
@@ -239,7 +239,7 @@ public sealed class RegistrationTests
         await host.BeatAsync();
         await host.BeatAsync(body => body["agentPort"] = 16000);
         Assert.Contains(
-            "10.0.0.1:16000 says that it is beside 10.0.0.1:5432 too",
+            "10.0.0.1:16000 says that it manages 10.0.0.1:5432 too",
             (await host.GetAsync("/api/v2/agents/10.0.0.1:15000")).Text,
             StringComparison.Ordinal
         );

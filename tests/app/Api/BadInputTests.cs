@@ -22,7 +22,7 @@ public sealed class BadInputTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyF
     [InlineData("cluster-info/nosuch:1:2", "Unable to determine cluster name. clusterHint=nosuch:1:2")]
     [InlineData("topology/nosuch", "Unable to determine cluster name. clusterHint=nosuch")]
     [InlineData("replication-analysis/nosuch", "Unable to determine cluster name. clusterHint=nosuch")]
-    [InlineData("recover/db1/3306", "Recovery not attempted: db1:3306 is well (NoProblem).")]
+    [InlineData("recover/db1/3306", "Recovery not attempted: db1:3306 is healthy (NoProblem).")]
     [InlineData("recover/other/3306", "Cannot read instance: other:3306")]
     [InlineData("graceful-master-takeover/nosuch", "Unable to determine cluster name. clusterHint=nosuch")]
     [InlineData("graceful-master-takeover/shop/other/3306", "Instance not found: other:3306")]

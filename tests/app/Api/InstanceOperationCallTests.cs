@@ -85,15 +85,15 @@ public sealed class InstanceOperationCallTests
     [Theory]
     [InlineData(
         "set-writeable/db2/3306",
-        "To move the role, ask for a takeover. With force=true it is done all the same."
+        "To move the role, request a switchover. With force=true the operation runs anyway."
     )]
     [InlineData("unfence-writes/db2/3306", "db2:3306 is not the primary of its cluster: db1:3306 is")]
-    [InlineData("purge-binary-logs/db1/3306/x", "'x' is no binary log")]
-    [InlineData("delay-replication/db2/3306/soon", "'soon' is no delay")]
+    [InlineData("purge-binary-logs/db1/3306/x", "'x' is not a binary log")]
+    [InlineData("delay-replication/db2/3306/soon", "'soon' is not a valid delay")]
     [InlineData("skip-query/db2/3306", "there is nothing to skip")]
     [InlineData("gtid-errant-reset-master/db2/3306", "gtid-errant-reset-master will not operate on db2:3306")]
     [InlineData("locate-gtid-errant/db2/3306", "db2:3306 has no errant transactions")]
-    [InlineData("reclone/db1/3306", "db1:3306 is the primary: what it has would be lost")]
+    [InlineData("reclone/db1/3306", "db1:3306 is the primary: its data would be lost")]
     public async Task What_must_not_be_done_is_refused_in_words(string path, string part)
     {
         await using var host = await ApiHost.StartAsync();
@@ -169,7 +169,7 @@ public sealed class InstanceOperationCallTests
         Assert.Equal("succeeded", done.GetProperty("operation").GetProperty("status").GetString());
         Assert.True(host.Fleet[keys[0]].IsReadOnly);
         Assert.Contains(
-            "'fly' is no operation",
+            "'fly' is not an operation",
             (await host.SendAsync(HttpMethod.Post, "/api/v2/instances/db1:3306/fly")).Problem(
                 HttpStatusCode.BadRequest
             ),

@@ -235,7 +235,7 @@ public sealed class OperationCallTests
     [InlineData(
         """{"kind":"fly","instance":"db3"}""",
         HttpStatusCode.BadRequest,
-        "'fly' is no operation; there are relocate,"
+        "'fly' is not an operation; allowed: relocate,"
     )]
     [InlineData("""{"kind":"relocate"}""", HttpStatusCode.BadRequest, "Give a kind")]
     [InlineData(
@@ -246,9 +246,9 @@ public sealed class OperationCallTests
     [InlineData(
         """{"kind":"relocate","instance":"db3","below":"db2","pattern":"("}""",
         HttpStatusCode.BadRequest,
-        "'(' is not a regular expression that can be used"
+        "'(' is not a valid regular expression"
     )]
-    [InlineData("nothing", HttpStatusCode.BadRequest, "The body is not right; one such as")]
+    [InlineData("nothing", HttpStatusCode.BadRequest, "The body is invalid; a valid example is")]
     [InlineData(
         """{"kind":"relocate","instance":"nosuch","below":"db2"}""",
         HttpStatusCode.NotFound,
@@ -302,12 +302,12 @@ public sealed class OperationCallTests
         var (first, release) = await BeginAsync(host);
 
         Assert.Contains(
-            "relocate of db3:3306, asked for by api) runs since",
+            "relocate of db3:3306, requested by api) has been running since",
             (await host.GetAsync("/api/relocate/db2/3306/db3/3306")).Error,
             StringComparison.Ordinal
         );
         Assert.Contains(
-            "a planned takeover waits until it has ended",
+            "a switchover waits until it has ended",
             (await host.GetAsync("/api/graceful-master-takeover/shop/db2/3306")).Error,
             StringComparison.Ordinal
         );
@@ -361,7 +361,7 @@ public sealed class OperationCallTests
         host.Fleet[keys[2]].IsReceiving = false;
 
         release.SetResult();
-        Assert.Contains("took the cluster over", (await operation).Error, StringComparison.Ordinal);
+        Assert.Contains("superseded this operation", (await operation).Error, StringComparison.Ordinal);
         Assert.False(host.Fleet[keys[2]].IsReceiving);
         var record = Assert.Single((await host.GetAsync("/api/v2/operations")).Raw.EnumerateArray());
         Assert.Equal("superseded", record.GetProperty("status").GetString());

@@ -87,7 +87,7 @@ public sealed class RecoveryCallTests
         await host.KillAsync(keys[2]);
         await host.KillAsync(keys[0]);
         Assert.Contains(
-            "Recovery not attempted: db1:3306 is found DeadMasterAndReplicas",
+            "Recovery not attempted: db1:3306 has the finding DeadMasterAndReplicas",
             (await host.GetAsync("/api/recover/db1/3306")).Error,
             StringComparison.Ordinal
         );
@@ -188,7 +188,7 @@ public sealed class RecoveryCallTests
 
         var second = (await host.GetAsync("/api/force-master-failover/shop")).Error;
         Assert.StartsWith(
-            "Recovery not attempted: a recovery of cluster db1:3306 runs already, recovery ",
+            "Recovery not attempted: a recovery of cluster db1:3306 is already running, recovery ",
             second,
             StringComparison.Ordinal
         );

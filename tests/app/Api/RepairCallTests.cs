@@ -270,7 +270,7 @@ public sealed class RepairCallTests
             (await host.GetAsync("/api/disable-cluster-recoveries/shop")).Message
         );
         Assert.Contains(
-            "switched off for this cluster",
+            "disabled for this cluster",
             (await host.GetAsync("/api/check-cluster-recoveries/shop")).Message,
             StringComparison.Ordinal
         );

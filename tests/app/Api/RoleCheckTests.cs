@@ -60,7 +60,7 @@ public sealed class RoleCheckTests
         host.Fleet[keys[1]].Source = keys[0];
         host.Fleet[keys[0]].IsReadOnly = true;
         await host.ProbeAsync();
-        Assert.Equal("No primary takes writes.", await ProblemAsync(host, "clusters/shop/primary"));
+        Assert.Equal("No primary accepts writes.", await ProblemAsync(host, "clusters/shop/primary"));
 
         host.Fleet[keys[0]].IsReadOnly = false;
         await host.ProbeAsync();

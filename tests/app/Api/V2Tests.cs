@@ -98,8 +98,8 @@ public sealed class V2Tests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFleet>
         HttpStatusCode.UnprocessableEntity,
         "other:3306 is not an instance"
     )]
-    [InlineData("recoveries?size=0", HttpStatusCode.BadRequest, "'0' is no size")]
-    [InlineData("recoveries?page=x", HttpStatusCode.BadRequest, "'x' is no page")]
+    [InlineData("recoveries?size=0", HttpStatusCode.BadRequest, "'0' is not a valid size")]
+    [InlineData("recoveries?page=x", HttpStatusCode.BadRequest, "'x' is not a valid page")]
     [InlineData("recoveries?cluster=nosuch", HttpStatusCode.NotFound, "clusterHint=nosuch")]
     [InlineData("recoveries/nosuch", HttpStatusCode.NotFound, "There is no recovery nosuch.")]
     [InlineData("nonsense", HttpStatusCode.NotFound, "There is nothing at /api/v2/nonsense.")]

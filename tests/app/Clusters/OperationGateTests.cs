@@ -41,7 +41,7 @@ public sealed class OperationGateTests
         var state = OperationGate.Supersede(With(Now), "r1", Now);
         Assert.Equal((null, OperationStatus.Superseded), (state.ActiveOperation, state.LastOperation!.Status));
         Assert.Equal(
-            "Recovery r1 took the cluster over; what was done until then is in the steps.",
+            "Recovery r1 superseded this operation; the steps show what was completed.",
             Assert.Single(state.LastOperation.Errors)
         );
         var idle = new ClusterState();
@@ -53,7 +53,7 @@ public sealed class OperationGateTests
     {
         Assert.Null(OperationGate.Refuse(new ClusterState()));
         Assert.Equal(
-            "Operation u1 (move-up of db3:3306, asked for by me) runs since 2026-05-04 12:00:00Z; one at a time per cluster.",
+            "Operation u1 (move-up of db3:3306, requested by me) has been running since 2026-05-04 12:00:00Z; one at a time per cluster.",
             OperationGate.Refuse(With(Now))
         );
         var recovery = new RecoveryRecord
@@ -64,7 +64,7 @@ public sealed class OperationGateTests
             StartedAt = Now,
         };
         Assert.Equal(
-            "Recovery r1 of db1:3306 runs since 2026-05-04 12:00:00Z: wait until it has ended.",
+            "Recovery r1 of db1:3306 has been running since 2026-05-04 12:00:00Z: wait until it has ended.",
             OperationGate.Refuse(new ClusterState { ActiveRecovery = recovery })
         );
     }

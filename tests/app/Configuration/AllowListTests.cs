@@ -30,8 +30,8 @@ public sealed class AllowListTests
     [InlineData("0xA9FEA9FE")]
     public void Addresses_that_no_database_has_are_always_refused(string host)
     {
-        Assert.Contains("never connected to", new AllowList([]).Refuse(host, 3306));
-        Assert.Contains("never connected to", new AllowList(["*", "0.0.0.0/0", "::/0"]).Refuse(host, 3306));
+        Assert.Contains("never connects to", new AllowList([]).Refuse(host, 3306));
+        Assert.Contains("never connects to", new AllowList(["*", "0.0.0.0/0", "::/0"]).Refuse(host, 3306));
     }
 
     [Theory]
@@ -116,8 +116,8 @@ public sealed class AllowListTests
     }
 
     [Theory]
-    [InlineData("", "db-1", "169.254.169.254", "never connected to")]
-    [InlineData("db-*", "db-1", "169.254.169.254", "never connected to")]
+    [InlineData("", "db-1", "169.254.169.254", "never connects to")]
+    [InlineData("db-*", "db-1", "169.254.169.254", "never connects to")]
     [InlineData("10.0.0.0/24", "db-1", "10.0.1.1 192.168.0.1", "outside")]
     [InlineData("10.0.0.0/24:3307", "db-1", "10.0.0.1", "outside")]
     [InlineData("web", "db-1", "10.0.0.1", "outside")]

@@ -30,7 +30,7 @@ public sealed class ReloadTests : IDisposable
         Assert.Equal(["MySQLTopologyUser"], outcome.AtNextStart);
         Assert.Equal((5, "one"), (options.RecoveryPeriodBlockSeconds, options.MySQLTopologyUser));
         Assert.StartsWith(
-            "Config reloaded in this process. In force now: RecoveryPeriodBlockSeconds. From the next start on: MySQLTopologyUser. ",
+            "Config reloaded in this process. In force now: RecoveryPeriodBlockSeconds. Effective after a restart: MySQLTopologyUser. ",
             outcome.ToString()
         );
         Assert.EndsWith("Xyzzy is not a key that Ham4Db knows.", outcome.ToString());

@@ -39,10 +39,7 @@ public sealed class WebhookOptionTests
         """{"Name": "a b", "Url": "https://x"}""",
         "has an item with the Name \"a b\"; allowed: 1 to 40 letters"
     )]
-    [InlineData(
-        """{"Name": "ops", "Url": "ftp://x/secret-path"}""",
-        "ops has a Url that is not right (it is not shown)"
-    )]
+    [InlineData("""{"Name": "ops", "Url": "ftp://x/secret-path"}""", "ops has a Url that is invalid (it is not shown)")]
     [InlineData("""{"Name": "ops", "Url": "https://user:secret-path@x"}""", "without a user name")]
     [InlineData(
         """{"Name": "ops", "Url": "http://169.254.169.254/secret-path"}""",
@@ -55,7 +52,7 @@ public sealed class WebhookOptionTests
     [InlineData("""{"Name": "ops", "Url": "https://x", "Clusters": ["("]}""", "has \"(\" among its Clusters")]
     [InlineData(
         """{"Name": "ops", "Url": "https://x", "Secrets": ["secret-path"]}""",
-        "has a secret that is not right (it is not shown); allowed: whsec_"
+        "has a secret that is invalid (it is not shown); allowed: whsec_"
     )]
     [InlineData("""{"Name": "ops", "Url": "https://x", "SecretsFile": "nosuch"}""", "allowed: a file that can be read")]
     [InlineData(
@@ -68,7 +65,7 @@ public sealed class WebhookOptionTests
     )]
     [InlineData(
         """{"Name": "ops", "Url": "https://x", "Format": "slack", "Events": ["pre-failover"]}""",
-        "an event that waits for an answer"
+        "an event that waits for a response"
     )]
     [InlineData(
         """{"Name": "ops", "Url": "https://x", "OnError": "ignore"}""",
@@ -85,15 +82,15 @@ public sealed class WebhookOptionTests
     )]
     [InlineData(
         """{"Name": "ops", "Url": "https://x"}, {"Name": "OPS", "Url": "https://y"}""",
-        "a name of its own for each"
+        "a unique name for each"
     )]
     [InlineData(
         """{"Name": "ops", "Url": "https://x", "Secret": "secret-path"}""",
-        "is not right at $[0].Secret (its value is not shown); allowed: a list of objects with the fields Name, Url,"
+        "is invalid at $[0].Secret (its value is not shown); allowed: a list of objects with the fields Name, Url,"
     )]
-    [InlineData("""{"Name": "ops", "Url": "https://x", "Events": "detection"}""", "is not right at $[0].Events")]
-    [InlineData("null", "is not right")]
-    [InlineData("\"secret-path\"", "is not right")]
+    [InlineData("""{"Name": "ops", "Url": "https://x", "Events": "detection"}""", "is invalid at $[0].Events")]
+    [InlineData("null", "is invalid")]
+    [InlineData("\"secret-path\"", "is invalid")]
     [InlineData("""{"Name": "ops", "Url": "${NOT_SET}"}""", "uses the environment variable NOT_SET, which is not set")]
     public void What_is_wrong_is_named_and_no_value_that_may_be_a_secret_is_shown(string item, string error)
     {

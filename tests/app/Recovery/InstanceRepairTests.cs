@@ -53,7 +53,7 @@ public sealed class InstanceRepairTests
         else
         {
             Assert.Contains(
-                "does not say any more that it accepts writes",
+                "no longer reports that it accepts writes",
                 (await Assert.ThrowsAsync<InstanceOperationException>(stop)).Message,
                 StringComparison.Ordinal
             );

@@ -11,8 +11,8 @@ namespace Ham4Db.Functions.Tests.Recovery;
 public sealed class StaleRejoinTests
 {
     [Theory]
-    [InlineData(false, "somebody else may have promoted it")]
-    [InlineData(true, "is no primary any more")]
+    [InlineData(false, "another operator may have promoted it")]
+    [InlineData(true, "is no longer a primary")]
     public async Task A_demoted_instance_that_was_promoted_meanwhile_stays_the_primary(
         bool hasFormerFollowed,
         string reason
@@ -46,7 +46,7 @@ public sealed class StaleRejoinTests
             .RunAsync(new RejoinRequest(ticket, keys[2], keys[1]) { IsReplica = true }, ApiHost.Cancellation);
 
         Assert.Equal(keys[0], host.Fleet[keys[2]].Source);
-        Assert.Contains("is no primary any more", report.Problem, StringComparison.Ordinal);
+        Assert.Contains("is no longer a primary", report.Problem, StringComparison.Ordinal);
     }
 
     private static async Task<FencingToken> DemoteAsync(ApiHost host, InstanceKey key)

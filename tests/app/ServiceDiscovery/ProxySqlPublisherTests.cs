@@ -188,7 +188,7 @@ public sealed class ProxySqlPublisherTests
         """{"Address": "p:6032", "User": "u", "Password": "planted", "Clusters": ["*"], "WriterHostgroup": 1, "ReaderHostgroup": 1}""",
         "allowed: two numbers from 0"
     )]
-    [InlineData("""{"Address": "p:6032", "Pass": "planted"}""", "is not right at $[0].Pass (its value is not shown)")]
+    [InlineData("""{"Address": "p:6032", "Pass": "planted"}""", "is invalid at $[0].Pass (its value is not shown)")]
     public void What_is_wrong_is_named(string item, string error)
     {
         using var folder = new ConfigurationFolder();

@@ -8,7 +8,7 @@ public sealed class RouterSettingTests
 {
     [Theory]
     [InlineData("HAProxyAdmins", """[{"Address": "proxy"}]""", "allowed: host:port")]
-    [InlineData("HAProxyAdmins", """[{"Address": null}]""", "is not right at")]
+    [InlineData("HAProxyAdmins", """[{"Address": null}]""", "is invalid at")]
     [InlineData("HAProxyAdmins", """[{"WriterBackend": "a;b", "Clusters": [null]}]""", "no valid WriterBackend")]
     [InlineData("HAProxyAdmins", """[{"WriterBackend": "a", "ReaderBackend": "a"}]""", "has a 2 times")]
     [InlineData("PgBouncerAdmins", """[{"Password": "planted", "ConfigFile": "/a.ini"}]""", "needs either")]

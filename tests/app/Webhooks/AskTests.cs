@@ -42,7 +42,7 @@ public sealed class AskTests
     [Theory]
     [InlineData(200, """{"allow": false, "reason": "backup \u001b[2J runs"}""", "backup [2J runs")]
     [InlineData(409, """{"reason": "change freeze"}""", "change freeze")]
-    [InlineData(403, "nothing in JSON", "it answered 403")]
+    [InlineData(403, "nothing in JSON", "it returned 403")]
     [InlineData(200, """{"allow": false}""", "it gave no reason")]
     public async Task A_veto_stops_a_failover_before_anything_is_changed_and_its_reason_is_shown(
         int status,
@@ -234,7 +234,7 @@ public sealed class AskTests
         }
 
         Assert.Contains(
-            $"could not be asked, and nothing is done without it: {(status == 0 ? "it did not answer within 1 s" : "it answered 500")}",
+            $"could not be called, and its approval is required: {(status == 0 ? "it did not respond within 1 s" : "it returned 500")}",
             reply.Error,
             StringComparison.Ordinal
         );

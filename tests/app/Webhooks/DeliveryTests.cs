@@ -123,7 +123,7 @@ public sealed class DeliveryTests
         await UntilAsync(async () => (await host.GetAsync("/api/v2/webhook-deliveries")).Raw.GetArrayLength() == 1);
         var dead = (await host.GetAsync("/api/v2/webhook-deliveries?status=dead")).Raw[0];
         Assert.Equal(
-            ("ops", $"{uid}-post-primary-failover", 2, "it answered 503"),
+            ("ops", $"{uid}-post-primary-failover", 2, "it returned 503"),
             (
                 Text(dead, "endpoint"),
                 Text(dead, "eventId"),
@@ -132,7 +132,7 @@ public sealed class DeliveryTests
             )
         );
         Assert.Equal(
-            "It was given up: it answered 503.",
+            "The delivery failed permanently: it returned 503.",
             Text((await StepAsync(host, uid, "tell-ops"))!.Value, "error")
         );
         Assert.Equal(1, (await host.GetAsync("/api/v2/webhooks")).Raw[0].GetProperty("dead").GetInt32());
@@ -185,7 +185,7 @@ public sealed class DeliveryTests
         await FailOverAsync(host);
         await UntilAsync(async () => (await host.GetAsync("/api/v2/webhook-deliveries")).Raw.GetArrayLength() == 1);
         Assert.Equal(
-            "it answered 307, which is not followed",
+            "it returned 307, which is not followed",
             Text((await host.GetAsync("/api/v2/webhook-deliveries")).Raw[0], "problem")
         );
         Assert.Empty(other.All);
@@ -211,7 +211,7 @@ public sealed class DeliveryTests
         await quick.UntilAsync(1);
         await UntilAsync(async () => (await host.GetAsync("/api/v2/webhook-deliveries")).Raw.GetArrayLength() == 1);
         Assert.Equal(
-            "it did not answer within 2 s",
+            "it did not respond within 2 s",
             Text((await host.GetAsync("/api/v2/webhook-deliveries")).Raw[0], "problem")
         );
         Assert.Single(quick.All);
@@ -247,7 +247,7 @@ public sealed class DeliveryTests
         );
         await UntilAsync(async () => (await host.GetAsync("/api/v2/webhook-deliveries")).Raw.GetArrayLength() == 1);
         Assert.Equal(
-            "it is not configured any more",
+            "it is no longer configured",
             Text((await host.GetAsync("/api/v2/webhook-deliveries")).Raw[0], "problem")
         );
     }
@@ -292,7 +292,7 @@ public sealed class DeliveryTests
         {
             written.Append(Encoding.Latin1.GetString(await ReadAsync(file)));
         }
-        Assert.Contains("it answered 500", written.ToString(), StringComparison.Ordinal);
+        Assert.Contains("it returned 500", written.ToString(), StringComparison.Ordinal);
         foreach (
             var secret in new[] { "planted-routing", "planted-header", "secret-path", Hooks.Secret["whsec_".Length..] }
         )

@@ -128,10 +128,10 @@ public sealed class IncomingAlertTests
     [Theory]
     [InlineData("prometheus", "", "is not JSON")]
     [InlineData("prometheus", "{", "is not JSON")]
-    [InlineData("prometheus", "[]", "alerts is missing or is no array")]
-    [InlineData("prometheus", """{"version":"4","alerts":{}}""", "alerts is missing or is no array")]
+    [InlineData("prometheus", "[]", "alerts is missing or is not an array")]
+    [InlineData("prometheus", """{"version":"4","alerts":{}}""", "alerts is missing or is not an array")]
     [InlineData("prometheus", """{"version":"3","alerts":[]}""", "version is '3'; allowed: 4")]
-    [InlineData("prometheus", """{"version":"4","alerts":[7]}""", "alerts[0].labels is missing or is no object")]
+    [InlineData("prometheus", """{"version":"4","alerts":[7]}""", "alerts[0].labels is missing or is not an object")]
     [InlineData(
         "azure",
         """{"schemaId":"x","data":{"essentials":{}}}""",
@@ -140,12 +140,12 @@ public sealed class IncomingAlertTests
     [InlineData(
         "azure",
         """{"schemaId":"azureMonitorCommonAlertSchema","data":[]}""",
-        "data is missing or is no object"
+        "data is missing or is not an object"
     )]
     [InlineData(
         "azure",
         """{"schemaId":"azureMonitorCommonAlertSchema","data":{}}""",
-        "data.essentials is missing or is no object"
+        "data.essentials is missing or is not an object"
     )]
     public async Task What_is_no_message_is_refused_with_what_is_wrong(string path, string body, string problem)
     {

@@ -18,8 +18,8 @@ public class ControlOperationTests
         "3",
         "testhost:1 is the primary of the cluster: testhost:3 would be a second one"
     )]
-    [InlineData("start 3 role=master", "3", "'master' is no role; allowed: standby, cascade, primary")]
-    [InlineData("start 1 role=standby", "1", "may not be able to follow with the data that it has. With force=true")]
+    [InlineData("start 3 role=master", "3", "'master' is not a valid role; allowed: standby, cascade, primary")]
+    [InlineData("start 1 role=standby", "1", "may not be able to replicate with its current data. With force=true")]
     [InlineData("start 1 role=standby force=true", "1", "1 control-instance 1 (Start:Standby)")]
     [InlineData("stop 3", "", "1 control-instance 3 (Stop:Standby)")]
     [InlineData("stop 1", "", "testhost:1 is the primary")]
@@ -29,11 +29,11 @@ public class ControlOperationTests
     [InlineData("restart 1 force=true", "", "1 control-instance 1 (Restart:Primary)")]
     [InlineData("build 3", "3", "1 control-instance 3 (Build:Standby)")]
     [InlineData("build 4", "", "1 control-instance 4 (Build:Cascade)")]
-    [InlineData("build 1", "", "what it has would be lost")]
-    [InlineData("build 3", "1", "no primary that answers")]
+    [InlineData("build 1", "", "its data would be lost")]
+    [InlineData("build 3", "1", "no reachable primary")]
     [InlineData("build 3 role=primary", "", "as a standby or a cascade standby only")]
     [InlineData("switchover 4", "", "1 control-instance 4 (SwitchOver:Cascade)")]
-    [InlineData("switchover 3", "", "ask for a takeover")]
+    [InlineData("switchover 3", "", "request a switchover")]
     public void They_are_planned_or_refused(string operation, string dead, string expected) =>
         Assert.Contains(expected, Text(DatabaseEngine.OpenGauss, operation, dead), StringComparison.Ordinal);
 

@@ -18,14 +18,14 @@ public class InstanceOperationTests
             start-replica 1                    |                      | testhost:1 is not a replica: it has no source.
             start-replica 3                    | dead 3               | testhost:3 cannot be reached (timed out): bring it back first
             start-replica 3                    | maintenance 3        | testhost:3 is under maintenance
-            start-replica 3                    | channels 3           | replicates from several sources: these are shown and never touched
+            start-replica 3                    | channels 3           | replicates from several sources: this operation does not support multi-source replicas
             stop-replica 3                     |                      | 1 stop-replication 3
             stop-replica-nice 3                |                      | 1 stop-replication-nicely 3
             stop-replica-nice 3                | failed 3             | The applier of testhost:3 stopped with error 1062
             stop-replica-nice 3                | delayed 3            | testhost:3 is delayed by 3600 s
             restart-replica 3                  |                      | 1 stop-replication 3, 2 start-replication 3
             reset-replica 3                    |                      | 1 reset-replication 3
-            reset-replica 3                    | writable 3           | testhost:3 is writable and would be a second primary beside testhost:1
+            reset-replica 3                    | writable 3           | testhost:3 is writable and would be a second primary in addition to testhost:1
             reset-replica 1                    |                      | testhost:1 is not a replica
             detach-replica 3                   |                      | 1 detach 3
             detach-replica 3                   | dead 1               | 1 detach 3
@@ -42,23 +42,23 @@ public class InstanceOperationTests
             disable-gtid 3                     | coordinates 3        | testhost:3 uses binary log coordinates already
             delay-replication 3 seconds=60     |                      | 1 delay 3 (60), 2 start-replication 3
             delay-replication 3 seconds=0      | stopped 3            | 1 delay 3 (0)
-            delay-replication 3 seconds=-1     |                      | '-1' is no delay: give seconds from 0 to 2147483647
+            delay-replication 3 seconds=-1     |                      | '-1' is not a valid delay: give seconds from 0 to 2147483647
             delay-replication 3                |                      | delay-replication needs 'seconds'
             skip-query 3                       | failed 3             | 1 skip-transaction 3 (mysql-bin.000167:137086726), 2 start-replication 3
             skip-query 3                       | failed 3, off 3      | 1 skip-events 3 (mysql-bin.000167:137086726), 2 start-replication 3
-            skip-query 3                       |                      | The applier of testhost:3 runs: there is nothing to skip
+            skip-query 3                       |                      | The applier of testhost:3 is running: there is nothing to skip
             skip-query 3                       | stopped 3            | was stopped and has no error: there is nothing to skip. Start it with start-replica
             flush-binary-logs 3                |                      | 1 flush-binary-logs 3
             flush-binary-logs 3                | no-binlog 3          | testhost:3 writes no binary log
             purge-binary-logs 1 file=latest    | logs                 | 1 purge-binary-logs 1 (mysql-bin.000167)
             purge-binary-logs 1 file=mysql-bin.000150 | logs          | 1 purge-binary-logs 1 (mysql-bin.000150)
             purge-binary-logs 1 file=mysql-bin.000168 | logs          | testhost:1 has no binary log mysql-bin.000168 yet: the current one is mysql-bin.000167
-            purge-binary-logs 1 file=x'y       | logs                 | 'x'y' is no binary log
+            purge-binary-logs 1 file=x'y       | logs                 | 'x'y' is not a binary log
             purge-binary-logs 1                | logs                 | purge-binary-logs needs 'file': Name of the oldest one to keep, or latest.
-            purge-binary-logs 1 file=latest    | logs, behind 3       | Its replica testhost:3 is still at mysql-bin.000140:4 and needs what would be removed. With force=true it is done all the same.
+            purge-binary-logs 1 file=latest    | logs, behind 3       | Its replica testhost:3 is still at mysql-bin.000140:4 and needs the logs that would be purged. With force=true the operation runs anyway.
             purge-binary-logs 1 file=latest force=true | logs, behind 3 | 1 purge-binary-logs 1 (mysql-bin.000167)
             purge-binary-logs 1 file=mysql-bin.000140 | logs, behind 3 | 1 purge-binary-logs 1 (mysql-bin.000140)
-            purge-binary-logs 1 file=latest    | logs, dead 3         | its replica testhost:3 is unknown: it does not answer
+            purge-binary-logs 1 file=latest    | logs, dead 3         | its replica testhost:3 is unknown: it does not respond
             purge-binary-logs 1 file=latest    | logs, behind 3, detached 3 | Its replica testhost:3, which is detached, is still at
             enable-semi-sync-master 1          | priority 1           | 1 semi-sync-source 1 (on)
             enable-semi-sync-master 1          |                      | testhost:1 has no semi-synchronous replication
@@ -68,10 +68,10 @@ public class InstanceOperationTests
             set-read-only 1                    |                      | 1 set-read-only 1
             set-read-only 1                    | priority 1           | 1 set-read-only 1, 2 semi-sync-source 1 (off)
             set-writeable 1                    | read-only 1          | 1 set-writable 1
-            set-writeable 3                    |                      | testhost:1 is the primary of the cluster and takes writes: what is written on testhost:3 is on no other instance
+            set-writeable 3                    |                      | testhost:1 is the primary of the cluster and accepts writes: writes on testhost:3 reach no other instance
             set-writeable 3 force=true         |                      | 1 set-writable 3
-            set-writeable 1                    | writable 3           | testhost:3 takes writes: testhost:1 would be a second writable instance
-            set-writeable 3 force=true         | demoted 3            | testhost:3 lost its role in a recovery and is made read-only whenever it is seen writable
+            set-writeable 1                    | writable 3           | testhost:3 accepts writes: testhost:1 would be a second writable instance
+            set-writeable 3 force=true         | demoted 3            | testhost:3 was demoted in a recovery and is made read-only whenever it is seen writable
             fence-writes 1                     |                      | 1 set-read-only 1, 2 end-clients 1
             fence-writes 3                     | dead 3               | testhost:3 cannot be reached
             unfence-writes 1                   | read-only 1          | 1 admit-clients 1, 2 set-writable 1
@@ -79,7 +79,7 @@ public class InstanceOperationTests
             fence-all 1                        |                      | 1 set-read-only 1, 2 end-clients 1, 3 shut-out-clients 1, 4 end-clients 1
             unfence-all 3                      |                      | 1 admit-clients 3
             kill-query 1 process=17            |                      | 1 kill-query 1 (17)
-            kill-query 1 process=0             |                      | '0' is no connection
+            kill-query 1 process=0             |                      | '0' is not a connection ID
             kill-query 1                       |                      | kill-query needs 'process'
             start-replica 3 force=true         |                      | start-replica takes no 'force'.
             gtid-errant-inject-empty 3         | errant 3             | 1 inject-empty-transactions 1 (E)
@@ -93,9 +93,9 @@ public class InstanceOperationTests
             reclone 3                          | errant 4             | 1 clone 3<5
             reclone 3                          | no-clone 4 5 2       | 1 clone 3<1
             reclone 3                          | no-clone 1 2 3 4 5   | testhost:3 has no clone plugin
-            reclone 1                          |                      | testhost:1 is the primary: what it has would be lost
+            reclone 1                          |                      | testhost:1 is the primary: its data would be lost
             reclone 2                          |                      | testhost:5 replicate from testhost:2, and would lose their source: relocate them first
-            reclone 3                          | old 3                | needs the same
+            reclone 3                          | old 3                | requires the same version
             """
         );
 
@@ -116,7 +116,7 @@ public class InstanceOperationTests
             .NoApplier(3)
             .Replication([3], r => r with { ApplierErrorNumber = 1062, ApplierError = "Duplicate entry" });
         Assert.Contains(
-            "To leave 0-1-101 out, run there: STOP SLAVE; SET GLOBAL gtid_slave_pos = '0-1-101,3-1-7'; START SLAVE;",
+            "To skip 0-1-101, run there: STOP SLAVE; SET GLOBAL gtid_slave_pos = '0-1-101,3-1-7'; START SLAVE;",
             Text(Plan(fleet, "skip-query 3", new() { FailedTransaction = "0-1-101" })),
             StringComparison.Ordinal
         );

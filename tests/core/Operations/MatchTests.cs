@@ -23,7 +23,7 @@ public class MatchTests
             match 5 3                | format 5 | The binary log format of testhost:5 is MIXED and that of testhost:3 STATEMENT
             match-up 5               |          | 1 repoint-pseudo-gtid 5<1
             match-up 5               | dead 2   | 1 repoint-pseudo-gtid 5<1
-            match-up 2               |          | testhost:1 replicates from nobody
+            match-up 2               |          | testhost:1 has no source:
             match-up 1               |          | no known source
             rematch 5                |          | 1 repoint-pseudo-gtid 5<2
             rematch 1                |          | The source of testhost:1 is not known

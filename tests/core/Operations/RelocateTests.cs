@@ -19,11 +19,11 @@ public class RelocateTests
             relocate 3 9 |                  | testhost:9 is not a known instance of this cluster
             relocate 9 3 |                  | testhost:9 is not a known instance of this cluster
             relocate 3   |                  | relocate needs a second instance
-            fly 3 2      |                  | 'fly' is no operation; there are relocate,
+            fly 3 2      |                  | 'fly' is not an operation; allowed: relocate,
             relocate 3 2 | dead 2           | testhost:2 cannot be reached (timed out): bring it back first
             relocate 3 2 | dead 3           | testhost:3 cannot be reached (timed out): bring it back first
             relocate 3 2 | detached 3       | testhost:3 is detached from its source: reattach it first
-            relocate 3 2 | channels 3       | replicates from several sources: these are shown and never touched
+            relocate 3 2 | channels 3       | replicates from several sources: this operation does not support multi-source replicas
             relocate 3 2 | maintenance 3    | testhost:3 is under maintenance
             relocate 3 2 | secondary 3      | testhost:3 is a secondary of the group g
             relocate 3 2 | group 3 2        | a group's primary cannot replicate from its own group
@@ -76,7 +76,7 @@ public class RelocateTests
         var plan = OperationText.Plan(TestFleet.Oracle().NoApplier(3).Errant("3:1", 3), "relocate 3 2");
         Assert.Equal(
             [
-                "testhost:3 is not replicating now; it is started.",
+                "testhost:3 is not replicating now; replication will be started.",
                 "testhost:3 has transactions that its source never had: 00000000-0000-0000-0000-000000000003:1.",
             ],
             plan.Warnings

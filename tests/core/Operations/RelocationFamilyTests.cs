@@ -23,30 +23,30 @@ public class RelocationFamilyTests
             regroup-replicas-gtid 2   |                    | 1 repoint-gtid 6<5
             regroup-replicas-gtid 2   | dead 2; ahead 6    | 1 repoint-gtid 5<6
             regroup-replicas 5        |                    | testhost:5 has no replicas
-            regroup-replicas 2        | no-binlog 56       | None of the replicas of testhost:2 can lead the others
+            regroup-replicas 2        | no-binlog 56       | None of the replicas of testhost:2 can be the source of the others
             move-up 5                 |                    | 1 repoint-gtid 5<1
-            move-up 2                 |                    | testhost:1 replicates from nobody: there is nothing above it
+            move-up 2                 |                    | testhost:1 has no source: there is nothing above it
             move-up-replicas 2        |                    | 1 repoint-gtid 5<1, 1 repoint-gtid 6<1
             move-below 3 4            |                    | 1 repoint-gtid 3<4
-            move-below 5 3            |                    | testhost:5 and testhost:3 are no siblings
+            move-below 5 3            |                    | testhost:5 and testhost:3 are not siblings
             move-below-gtid 5 3       |                    | 1 repoint-gtid 5<3
             move-replicas-gtid 2 3    |                    | 1 repoint-gtid 5<3, 1 repoint-gtid 6<3
             repoint-replicas 2        |                    | 1 repoint 5<2, 1 repoint 6<2
             repoint-replicas 2        | dead 2             | 1 repoint 5<2, 1 repoint 6<2
             repoint-replicas 2        | dead 56            | None of the replicas of testhost:2 can be pointed at it. testhost:5 cannot be reached
             take-siblings 3           |                    | 1 repoint-gtid 2<3, 1 repoint-gtid 4<3
-            take-siblings 1           |                    | testhost:1 replicates from nobody that is known
+            take-siblings 1           |                    | testhost:1 has no known source
             take-master 5             |                    | 1 repoint-gtid 5<1, 2 repoint-gtid 2<5
-            take-master 3             |                    | The role of a primary is handed over by a planned takeover
+            take-master 3             |                    | To replace a primary, use a switchover
             take-master 5             | no-binlog 5        | testhost:2 cannot replicate from testhost:5: testhost:5 has no binary log
             make-co-master 3          |                    | 1 make-co-primary 1<3
             make-co-master 3          | writable 3         | testhost:3 accepts writes: make it read-only first
             make-co-master 3          | stopped 3          | testhost:3 is not replicating: start replication on it first
             make-co-master 3          | circle 3           | instance testhost:3 is already co master of testhost:1
             make-co-master 3          | circle 4           | 1 make-co-primary 1<3
-            make-co-master 3          | circle 4; writable 4 | testhost:1 is a co-primary of testhost:4, which is well and writable
+            make-co-master 3          | circle 4; writable 4 | testhost:1 is a co-primary of testhost:4, which is healthy and writable
             make-co-master 5          |                    | testhost:2 replicates from testhost:1: only a primary can be made a co-primary
-            make-co-master 3          | no-credentials     | no account to replicate with
+            make-co-master 3          | no-credentials     | no replication account
             move-equivalent 3 4       |                    | does not replicate by position
             """
         );
@@ -70,12 +70,12 @@ public class RelocationFamilyTests
             repoint 3 4               |                    | 1 repoint 3<4
             relocate 5 3              |                    | Relocating testhost:5 below testhost:3 turns to be too complex; please do it manually. Not where it is
             move-below-gtid 3 4       |                    | testhost:3 does not use GTID
-            move-below 3 4            | lag 3              | testhost:3 lags by 21 s, and at most 20 s are reasonable
+            move-below 3 4            | lag 3              | testhost:3 lags by 21 s, and the limit is 20 s
             move-below 3 4            | lag-unknown 3      | The lag of testhost:3 is not known
             move-below 3 4            | stopped 4          | testhost:4 is not replicating
             move-below 3 4            | stopped 34         | 1 stop-replication 4
             move-up 5                 | stopped 2          | testhost:2 is not replicating
-            move-equivalent 3 4       |                    | No position of testhost:4 is known to be the same place
+            move-equivalent 3 4       |                    | No position of testhost:4 is known to be equivalent
             move-equivalent 3 4       | known              | 1 stop-replication 3<4, 2 repoint-equivalent 3<4, 3 start-replication 3
             relocate 3 4              | known              | 1 stop-replication 3<4, 2 repoint-equivalent 3<4, 3 start-replication 3
             move-equivalent 3 4       | known; behind 3    | testhost:3 is still applying
@@ -83,7 +83,7 @@ public class RelocationFamilyTests
             regroup-replicas-bls 1    | routers 34; far 4  | 1 repoint 3<4
             regroup-replicas-bls 1    | routers 234; dead 12; far 4 | 1 repoint 3<4
             regroup-replicas-bls 1    |                    | None of the replicas of testhost:1 is a binary log server
-            regroup-replicas-bls 1    | routers 3; dead 3  | None of the binary log servers below testhost:1 can lead the others
+            regroup-replicas-bls 1    | routers 3; dead 3  | None of the binary log servers below testhost:1 can be the source of the others
             """
         );
 

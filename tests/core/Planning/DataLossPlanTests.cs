@@ -25,7 +25,7 @@ public class DataLossPlanTests
         Assert.True(plan.IsExecutable);
         Assert.False(plan.Loss.IsKnown);
         Assert.Equal(TestFleet.Expand("1:1-100"), plan.Steps.Single(s => s.Kind == PlanStepKind.CatchUp).GtidSet);
-        Assert.Contains("first fetches what it lacks from testhost:3", PlanText.Verdict(plan, 4).Reason);
+        Assert.Contains("first fetches its missing transactions from testhost:3", PlanText.Verdict(plan, 4).Reason);
     }
 
     [Fact]

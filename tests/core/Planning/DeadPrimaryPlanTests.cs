@@ -135,8 +135,8 @@ public class DeadPrimaryPlanTests
             { "rule", 4, "promotion rule is prefer, not neutral" },
             { "must", 4, "promotion rule is must, not prefer" },
             { "prefer-not", 3, "promotion rule is neutral, not prefer_not" },
-            { "data-center", 4, "old primary's data centre and environment" },
-            { "environment", 4, "old primary's data centre and environment" },
+            { "data-center", 4, "old primary's data center and environment" },
+            { "environment", 4, "old primary's data center and environment" },
             { "region", 4, "old primary's region" },
             { "downtime", 3, "not downtimed" },
             { "filters", 3, "no replication filters" },
@@ -249,8 +249,8 @@ public class DeadPrimaryPlanTests
         var plan = Plan(TestFleet.Oracle().Dead(1), requested: 3);
         Assert.True(plan.IsExecutable);
         Assert.Equal("3", PlanText.Candidate(plan));
-        Assert.StartsWith("It was asked for", PlanText.Verdict(plan, 3).Reason, StringComparison.Ordinal);
-        Assert.Contains("testhost:3 was asked for", PlanText.Verdict(plan, 2).Reason);
+        Assert.StartsWith("It was requested", PlanText.Verdict(plan, 3).Reason, StringComparison.Ordinal);
+        Assert.Contains("testhost:3 was requested", PlanText.Verdict(plan, 2).Reason);
     }
 
     [Fact]

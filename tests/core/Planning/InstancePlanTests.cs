@@ -101,7 +101,7 @@ public class InstancePlanTests
                 .Action
         );
         Assert.Contains(
-            "no agent says that it is down (timed out)",
+            "no agent reports that it is down (timed out)",
             RecoveryPlanner.PlanDeadStandby(unreachable.Topology, PhysicalFleet.Key(3)).Blockers.Single().Reason,
             StringComparison.Ordinal
         );

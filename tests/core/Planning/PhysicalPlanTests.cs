@@ -75,11 +75,7 @@ public class PhysicalPlanTests
         }
 
         Assert.Equal(BlockerCode.ManagedElsewhere, Assert.Single(Plan(fleet).Blockers).Code);
-        Assert.Contains(
-            "CM decides over the roles of this cluster",
-            Plan(fleet).Blockers[0].Reason,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("CM manages this cluster, as", Plan(fleet).Blockers[0].Reason, StringComparison.Ordinal);
     }
 
     static RecoveryPlan Plan(TestFleet fleet) =>

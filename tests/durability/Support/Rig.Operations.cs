@@ -48,7 +48,7 @@ public sealed partial class Rig
         await KillAtAsync(death);
         var operation = await OperateAsync(kind, on, target, arguments);
         await UntilAsync($"the manager was killed {death} of {kind}", () => Task.FromResult(Deaths == deaths + 1));
-        if (!operation.Errors.Any(e => e.Contains("did not answer within", StringComparison.Ordinal)))
+        if (!operation.Errors.Any(e => e.Contains("did not respond within", StringComparison.Ordinal)))
         {
             await AssertWholeAsync(operation, $"{kind}, killed {death}");
             return operation;

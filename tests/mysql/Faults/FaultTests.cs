@@ -190,11 +190,11 @@ public sealed class FaultTests
         using var engine = NewEngine(_options);
         var bound = TimeSpan.FromMilliseconds(1500);
         Assert.Equal(
-            $"{server.Key} did not answer within 1500 ms",
+            $"{server.Key} did not respond within 1500 ms",
             (await engine.ProbeAsync(server.Key, bound, Token)).Failure!.Message
         );
         Assert.Equal(
-            $"{server.Key} did not answer within 1500 ms",
+            $"{server.Key} did not respond within 1500 ms",
             (await engine.PingAsync(server.Key, bound, Token)).Failure!.Message
         );
     }

@@ -201,7 +201,7 @@ public sealed class AgentClientTests : IDisposable
             _client.DescribeAsync(agent.Address, members: false, TimeSpan.FromSeconds(2), Token)
         );
         Assert.Equal(
-            (ProbeFailureKind.Timeout, $"The agent at {agent.Address} did not answer within 2000 ms"),
+            (ProbeFailureKind.Timeout, $"The agent at {agent.Address} did not respond within 2000 ms"),
             (late.Failure.Kind, late.Message)
         );
         var unknown = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>

@@ -165,9 +165,7 @@ public sealed class FailoverTests
         );
         var outcome = await fleet.HandOverAsync(1);
         Assert.Null(outcome.Successor);
-        Assert.Contains(outcome.Errors, e =>
-            e.Contains("(CM) decides over the roles of this cluster", StringComparison.Ordinal)
-        );
+        Assert.Contains(outcome.Errors, e => e.Contains("(CM) manages this cluster, as", StringComparison.Ordinal));
         fleet.Topology.Primary.Kill();
         await fleet.WaitForAsync("it is dead, and left to the manager", async () =>
             (await fleet.Store.Clusters.ListAsync(Cancelled))[0]
@@ -175,7 +173,7 @@ public sealed class FailoverTests
                     f.Code == AnalysisCode.DeadPrimary
                     && f.Action == FindingAction.Detect
                     && f.Description.EndsWith(
-                        "(CM) decides over this cluster's roles: it is observed only.",
+                        "(CM) manages this cluster, so Ham4Db only observes it.",
                         StringComparison.Ordinal
                     )
                 )

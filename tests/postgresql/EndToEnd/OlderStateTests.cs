@@ -92,7 +92,7 @@ public sealed class OlderStateTests
                 TimeSpan.FromMinutes(1)
             );
             Assert.Matches(
-                "it has 1 transactions beyond .* 1 of them since it was started again",
+                "it has 1 transactions beyond .* 1 of them since it restarted",
                 (await fleet.StateAsync()).Demoted[0].Problem
             );
             using var http = new HttpClient { BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}") };

@@ -96,7 +96,7 @@ public sealed class OperationTests
         )
         {
             var (_, answer) = await AskAsync($"{alien}/{At(2)}");
-            Assert.Contains("PostgreSQL server, which has no such thing", answer, StringComparison.Ordinal);
+            Assert.Contains("PostgreSQL server, which does not support", answer, StringComparison.Ordinal);
         }
     }
 

@@ -94,7 +94,7 @@ public sealed class RejoinTests
             Patience
         );
         var demoted = (await fleet.StateAsync()).Demoted.Single();
-        Assert.Matches(@"it has \d+ transactions beyond .* since it was started again", demoted.Problem);
+        Assert.Matches(@"it has \d+ transactions beyond .* since it restarted", demoted.Problem);
         Assert.StartsWith("1:", demoted.ErrantGtidSet, StringComparison.Ordinal);
         Assert.False(fleet.Topology.Primary.IsRunning);
 

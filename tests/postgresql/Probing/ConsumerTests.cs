@@ -49,7 +49,7 @@ public sealed class ConsumerTests
         await EngineLab.EventuallyAsync("one that is no standby acknowledges", async () =>
             (await lab.ProbeAsync(0)).Risks.Any(risk =>
                 risk.Setting == "synchronous_standby_names"
-                && risk.Risk.Contains("is no standby", StringComparison.Ordinal)
+                && risk.Risk.Contains("is not a standby", StringComparison.Ordinal)
             )
         );
         var seen = await lab.ProbeAsync(0);

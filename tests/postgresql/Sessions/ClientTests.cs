@@ -39,7 +39,7 @@ public sealed class ClientTests
         Assert.Equal(3, clients.Ended);
         var left = Assert.Single(clients.Left);
         Assert.Contains($"{PostgreSqlAccounts.ManagerUser} from 127.0.0.1", left, StringComparison.Ordinal);
-        Assert.Contains("only a superuser may end", left, StringComparison.Ordinal);
+        Assert.Contains("only a superuser may terminate", left, StringComparison.Ordinal);
         foreach (var client in new[] { idle, begun, insistent })
         {
             await Assert.ThrowsAnyAsync<NpgsqlException>(() =>

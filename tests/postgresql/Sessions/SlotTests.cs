@@ -132,7 +132,7 @@ public sealed class SlotTests
             );
         }
         var risk = Assert.Single((await lab.ProbeAsync(0)).Risks, risk => risk.Setting == "max_slot_wal_keep_size");
-        Assert.Matches(@"Nobody uses the slot 'gone', which keeps \d+ MB", risk.Risk);
+        Assert.Matches(@"No client uses the slot 'gone', which keeps \d+ MB", risk.Risk);
     }
 
     private static async Task MoveAsync(EngineLab lab, int standby, int source)

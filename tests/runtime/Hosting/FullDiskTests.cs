@@ -20,7 +20,7 @@ public sealed class FullDiskTests
         disk.Fill();
 
         var started = host.StartAsync(nameof(Echo), Large, "one");
-        await host.IsToldAsync("Nothing can be written in the data folder");
+        await host.IsToldAsync("Nothing can be written in the data directory");
         Assert.False(started.IsCompleted);
         Assert.Null(await host.Client.GetInstanceAsync("one", getInputsAndOutputs: false, Cancelled));
 
@@ -38,7 +38,7 @@ public sealed class FullDiskTests
         await host.CustomStatusAsync("promised", "waits");
         disk.Fill();
         var refused = host.StartAsync(nameof(Echo), Large, "refused");
-        await host.IsToldAsync("Nothing can be written in the data folder");
+        await host.IsToldAsync("Nothing can be written in the data directory");
 
         await host.StopAsync();
 

@@ -16,7 +16,7 @@ public sealed class StartupTests
         var first = await EmbeddedHost.StartAsync(_ => { });
         var refused = await StartFailureAsync(builder => builder.DataFolder = first.Folder);
         Assert.Contains(
-            $"The data folder '{first.Folder}' is in use by another process",
+            $"The data directory '{first.Folder}' is in use by another process",
             refused.Message,
             StringComparison.Ordinal
         );
@@ -31,7 +31,7 @@ public sealed class StartupTests
     public async Task A_data_folder_that_cannot_be_written_is_refused_in_a_plain_sentence(string folder, string reason)
     {
         var refused = await StartFailureAsync(builder => builder.DataFolder = folder);
-        Assert.Contains($"The data folder '{folder}' {reason}", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"The data directory '{folder}' {reason}", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

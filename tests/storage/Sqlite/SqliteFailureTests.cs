@@ -19,7 +19,7 @@ public sealed class SqliteFailureTests : IDisposable
         var error = Assert.Throws<StoreUnavailableException>(() =>
             new SqliteTableStore(folder.File("file/below/store.db"))
         );
-        Assert.Contains("folder", error.Message, StringComparison.Ordinal);
+        Assert.Contains("The directory of the store file", error.Message, StringComparison.Ordinal);
         Assert.Contains(folder.File("file/below/store.db"), error.Message, StringComparison.Ordinal);
     }
 

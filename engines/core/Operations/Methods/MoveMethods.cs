@@ -9,7 +9,7 @@ static class MoveMethods
     public static readonly PointedMove InPlace = new(
         "where it is",
         StepAction.RepointInPlace,
-        (replica, source) => $"Point {replica} at {source} with the position that it has.",
+        (replica, source) => $"Point {replica} at {source} without changing its position.",
         WhyNotInPlace
     );
 
@@ -31,7 +31,7 @@ static class MoveMethods
         "by Pseudo-GTID",
         StepAction.RepointByPseudoGtid,
         (replica, source) =>
-            $"Stop {replica}, find in the binary log of {source} the place of its last event, and point it there.",
+            $"Stop {replica}, find its last event in the binary log of {source}, and repoint it to that position.",
         WhyNotByPseudoGtid
     );
 
@@ -66,7 +66,7 @@ static class MoveMethods
         var (own, other) = (replica.Snapshot, target.Snapshot);
         if (!context.Policy.IsPseudoGtidConfigured)
         {
-            yield return "Pseudo-GTID is not configured: set AutoPseudoGTID, or PseudoGTIDPattern to what the entries look like.";
+            yield return "Pseudo-GTID is not configured: set AutoPseudoGTID, or PseudoGTIDPattern to a pattern that matches the entries.";
         }
         if (own.Replication is { UsesGtid: true })
         {

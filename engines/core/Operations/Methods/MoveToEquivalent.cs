@@ -5,7 +5,7 @@ namespace Ham4Db.Core.Operations.Methods;
 /// <summary>It is known from an earlier move which position of the target is the same place as the replica's position in the log of its source.</summary>
 sealed class MoveToEquivalent : IMoveMethod
 {
-    public string Name => "by a position that is known to be the same";
+    public string Name => "by a known equivalent position";
 
     public IEnumerable<string> WhyNot(OperationContext context, ClusterMember replica, ClusterMember target)
     {
@@ -22,7 +22,7 @@ sealed class MoveToEquivalent : IMoveMethod
         }
         else if (Find(context, replica, source, target) is null)
         {
-            yield return $"No position of {target.Key} is known to be the same place as {status.Executed} of {source.Key}.";
+            yield return $"No position of {target.Key} is known to be equivalent to {status.Executed} of {source.Key}.";
         }
     }
 
@@ -45,7 +45,7 @@ sealed class MoveToEquivalent : IMoveMethod
                     stage + 1,
                     StepAction.RepointToEquivalent,
                     replica.Key,
-                    $"Point {replica.Key} at {target.Key} at {position}, the same place as {executed} of {source.Key}."
+                    $"Point {replica.Key} at {target.Key} at {position}, which is equivalent to {executed} of {source.Key}."
                 )
                 {
                     Branch = replica.Key,

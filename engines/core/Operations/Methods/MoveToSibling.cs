@@ -8,7 +8,7 @@ namespace Ham4Db.Core.Operations.Methods;
 /// </summary>
 sealed class MoveToSibling : IMoveMethod
 {
-    public string Name => "beside its sibling by position";
+    public string Name => "next to its sibling by position";
 
     public IEnumerable<string> WhyNot(OperationContext context, ClusterMember replica, ClusterMember target)
     {
@@ -25,7 +25,7 @@ sealed class MoveToSibling : IMoveMethod
         }
         if (context.Topology.IsCoPrimary(target.Key) && !target.Snapshot.IsReadOnly)
         {
-            yield return $"{target.Key} is a writable co-primary: what it writes itself has no place in a common position.";
+            yield return $"{target.Key} is a writable co-primary: its own writes have no position in the common source's binary log.";
         }
         if (IsAtTheSamePlace(replica, target))
         {
@@ -57,7 +57,7 @@ sealed class MoveToSibling : IMoveMethod
                 stage + 1,
                 StepAction.ApplyToSiblings,
                 key,
-                $"Let {key} apply up to where the most advanced of {string.Join(", ", keys)} is."
+                $"Let {key} apply up to the position of the most advanced of {string.Join(", ", keys)}."
             )
             {
                 From = target.Snapshot.Replication!.Source,
@@ -69,7 +69,7 @@ sealed class MoveToSibling : IMoveMethod
                 stage + 2,
                 StepAction.ApplyToSiblings,
                 r.Key,
-                $"Let {r.Key} apply up to where {key} is."
+                $"Let {r.Key} apply up to the position of {key}."
             )
             {
                 Branch = r.Key,

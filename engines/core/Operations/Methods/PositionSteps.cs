@@ -8,7 +8,7 @@ static class PositionSteps
     /// <summary>A replica that positions itself by GTID keeps that: why it is not moved by position, or null.</summary>
     public static string? WhyNotByPosition(ClusterMember replica) =>
         replica.Snapshot.Replication is { UsesGtid: true }
-            ? $"{replica.Key} uses GTID, which a move by position would end."
+            ? $"{replica.Key} uses GTID, which a move by position would disable."
             : null;
 
     /// <summary>Stops a replica, so that its position is final.</summary>
@@ -92,7 +92,7 @@ static class PositionSteps
             stage,
             StepAction.RepointToSibling,
             replica.Key,
-            $"Point {replica.Key} at {sibling.Key}, at the position at which {sibling.Key} stands itself."
+            $"Point {replica.Key} at {sibling.Key}, at the current binary log position of {sibling.Key}."
         )
         {
             Branch = replica.Key,

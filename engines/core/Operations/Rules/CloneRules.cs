@@ -20,11 +20,11 @@ static class CloneRules
         draft.Refuse(WhyNoClone(context, context.Instance));
         if (topology.Primary is not { } primary)
         {
-            draft.Refuse($"The cluster of {key} has no primary that it could follow afterwards.");
+            draft.Refuse($"The cluster of {key} has no primary to replicate from afterward.");
         }
         else if (primary.Key == key)
         {
-            draft.Refuse($"{key} is the primary: what it has would be lost.");
+            draft.Refuse($"{key} is the primary: its data would be lost.");
         }
         if (topology.ReplicasOf(key) is { Count: > 0 } replicas)
         {
@@ -50,15 +50,15 @@ static class CloneRules
 
         draft.Chosen = donor.Key;
         draft.Warn(
-            $"Everything on {key} is replaced by what {donor.Key} has: its data, its accounts, its binary logs. What only {key} has is lost."
+            $"Everything on {key} is replaced by a copy of {donor.Key}: data, accounts and binary logs. Data that exists only on {key} is lost."
         );
         draft.Warn(
-            $"{key} restarts at the end. Where no service manager starts it again, start it within five minutes; {donor.Key} is slower while it is copied."
+            $"{key} restarts at the end. If no service manager restarts it, start it within five minutes; {donor.Key} is slower while it is copied."
         );
         draft.Warn(ManualRebuild.WarnOfLoss(context.Instance.Snapshot));
         if (donor.Key == topology.Primary!.Key)
         {
-            draft.Warn($"No replica can be copied from, so that {donor.Key}, the primary, is.");
+            draft.Warn($"No replica can be the donor, so the primary {donor.Key} is cloned.");
         }
         draft.Add(
             new OperationStep(
@@ -97,7 +97,7 @@ static class CloneRules
         }
         if (donor.IsDemoted || !string.IsNullOrEmpty(donor.ErrantGtidSet))
         {
-            return $"{donor.Key} has transactions of its own.";
+            return $"{donor.Key} has errant transactions.";
         }
         if (donor.Key != context.Topology.Primary!.Key && other.Replication is not { IsRunning: true, DelaySeconds: 0 })
         {
@@ -109,7 +109,7 @@ static class CloneRules
         }
         if (!SameSeries(own.Version, other.Version))
         {
-            return $"{donor.Key} has version {other.Version} and {own.Key} {own.Version}: a copy needs the same.";
+            return $"{donor.Key} has version {other.Version} and {own.Key} {own.Version}: cloning requires the same version.";
         }
         return WhyNoClone(context, donor);
     }

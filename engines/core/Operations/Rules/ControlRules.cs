@@ -37,7 +37,7 @@ static class ControlRules
         if (role == StartRole.Primary && member.Snapshot.Replication is not null)
         {
             draft.Refuse(
-                $"{key} was a standby when it was last seen: it becomes a primary by a failover or a takeover, not by a start."
+                $"{key} was a standby when it was last seen: it becomes a primary by a failover or a switchover, not by a start."
             );
         }
         if (role != StartRole.Primary && member.Snapshot.Replication is null)
@@ -45,7 +45,7 @@ static class ControlRules
             InstanceRules.RefuseUnlessForced(
                 context,
                 draft,
-                $"{key} was a primary when it was last seen: as a standby it may not be able to follow with the data that it has."
+                $"{key} was a primary when it was last seen: as a standby it may not be able to replicate with its current data."
             );
         }
         Then(context, draft, InstanceCommand.Start, role, $"Start {key} as {Name(role)}.");
@@ -60,7 +60,7 @@ static class ControlRules
         RefusePrimaryUnlessForced(context, draft);
         WarnOfReplicas(context, draft);
         draft.Warn(
-            $"Begin a downtime of {context.Instance.Key} first, if it is to stay down: recoveries start what is down, or replace it."
+            $"Begin a downtime of {context.Instance.Key} first, if it is to stay down: recoveries restart or replace instances that are down."
         );
         Then(context, draft, InstanceCommand.Stop, StartRole.Standby, $"Shut {context.Instance.Key} down cleanly.");
     }
@@ -96,19 +96,19 @@ static class ControlRules
         }
         if (topology.Primary is not { IsLastCheckValid: true } primary)
         {
-            draft.Refuse($"The cluster of {key} has no primary that answers, which it could be built from.");
+            draft.Refuse($"The cluster of {key} has no reachable primary to rebuild it from.");
         }
         else if (primary.Key == key || context.Instance.Snapshot.Replication is null)
         {
             draft.Refuse(
-                $"{key} is a primary, or was one when it was last seen: what it has would be lost. A former primary rejoins (POST /api/v2/instances/{key}/rejoin)."
+                $"{key} is a primary, or was one when it was last seen: its data would be lost. A former primary rejoins (POST /api/v2/instances/{key}/rejoin)."
             );
         }
         if (draft.IsRefused)
         {
             return;
         }
-        draft.Warn($"Everything that {key} alone has is lost.");
+        draft.Warn($"Data that exists only on {key} is lost.");
         draft.Warn(
             $"The build continues even if the agent cannot save the WAL. To be sure of a copy, run this on {key} beforehand: {ManualRebuild.SaveLogs(context.Instance.Snapshot)}"
         );
@@ -118,7 +118,7 @@ static class ControlRules
             draft,
             InstanceCommand.Build,
             role,
-            $"Build {key} anew from {topology.Primary!.Key}, and start it as {Name(role)}.",
+            $"Rebuild {key} from {topology.Primary!.Key}, and start it as {Name(role)}.",
             topology.Primary.Key
         );
     }
@@ -132,7 +132,7 @@ static class ControlRules
         var (key, snapshot) = (context.Instance.Key, context.Instance.Snapshot);
         if (snapshot.Condition is not { IsCascade: true })
         {
-            draft.Refuse($"{key} is no cascade standby: to hand the primary's role over to it, ask for a takeover.");
+            draft.Refuse($"{key} is not a cascade standby: to make it the primary, request a switchover.");
         }
         else if (snapshot.Replication is not { IsRunning: true })
         {
@@ -162,7 +162,7 @@ static class ControlRules
         };
         if (role is null)
         {
-            draft.Refuse($"'{text}' is no {RoleName}; allowed: standby, cascade, primary.");
+            draft.Refuse($"'{text}' is not a valid {RoleName}; allowed: standby, cascade, primary.");
         }
         return role ?? StartRole.Standby;
     }
@@ -188,9 +188,7 @@ static class ControlRules
         var key = context.Instance.Key;
         if (context.Instance.IsDemoted)
         {
-            draft.Refuse(
-                $"{key} lost its role in a recovery: it comes back by its rejoin (POST /api/v2/instances/{key}/rejoin)."
-            );
+            draft.Refuse($"{key} was demoted in a recovery: rejoin it instead (POST /api/v2/instances/{key}/rejoin).");
         }
     }
 
@@ -201,7 +199,7 @@ static class ControlRules
             InstanceRules.RefuseUnlessForced(
                 context,
                 draft,
-                $"{context.Instance.Key} is the primary: the cluster takes no writes meanwhile, and a failover may replace it. To move the role, ask for a takeover."
+                $"{context.Instance.Key} is the primary: the cluster accepts no writes meanwhile, and a failover may replace it. To move the role, request a switchover."
             );
         }
     }
@@ -211,7 +209,7 @@ static class ControlRules
         if (context.Topology.ReplicasOf(context.Instance.Key) is { Count: > 0 } replicas)
         {
             draft.Warn(
-                $"{string.Join(", ", replicas.Select(r => r.Key))} receive from {context.Instance.Key}, and get nothing meanwhile."
+                $"{string.Join(", ", replicas.Select(r => r.Key))} receive from {context.Instance.Key}, and will receive no WAL meanwhile."
             );
         }
     }

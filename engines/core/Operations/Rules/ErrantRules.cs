@@ -35,16 +35,16 @@ static class ErrantRules
         else if (errant.Count > MostInjected)
         {
             draft.Refuse(
-                $"{key} has {errant.Count} errant transactions, and at most {MostInjected} empty ones are written: copy its data anew instead (reclone)."
+                $"{key} has {errant.Count} errant transactions, and at most {MostInjected} empty transactions can be injected: rebuild it instead (reclone)."
             );
         }
         draft.Warn(
-            $"What these transactions changed stays on {key} and is on no other instance: look at them before, and repair the data or copy it anew."
+            $"The changes of these transactions remain on {key} and exist on no other instance: inspect them first, then repair the data or rebuild the instance."
         );
         if (context.Instance.IsDemoted)
         {
             draft.Warn(
-                $"{key} lost its role in a recovery: it rejoins by itself as soon as {primary.Key} has the empty transactions."
+                $"{key} was demoted in a recovery: it rejoins automatically as soon as {primary.Key} has the empty transactions."
             );
         }
         draft.Add(
@@ -78,7 +78,7 @@ static class ErrantRules
         if (status is null && !context.Instance.IsDemoted)
         {
             draft.Refuse(
-                $"gtid-errant-reset-master will not operate on {key}: it replicates from nobody, and its history is that of the cluster."
+                $"gtid-errant-reset-master will not operate on {key}: it has no source, and its history is that of the cluster."
             );
         }
         if (status is { IsDetached: true })
@@ -86,13 +86,13 @@ static class ErrantRules
             draft.Warn($"{key} is detached from its source, and stays so.");
         }
         draft.Warn(
-            $"What the transactions {errant} changed stays on {key} and is on no other instance; the server forgets that it ever executed them."
+            $"The changes of the transactions {errant} remain on {key} and exist on no other instance; only their GTIDs are removed."
         );
         draft.Warn($"All binary logs of {key} are removed.");
         draft.Warn(ManualRebuild.WarnOfLoss(context.Instance.Snapshot));
         if (context.Instance.IsDemoted)
         {
-            draft.Warn($"{key} lost its role in a recovery: it rejoins by itself afterwards.");
+            draft.Warn($"{key} was demoted in a recovery: it rejoins automatically afterward.");
         }
         if (status is not null)
         {
@@ -101,7 +101,7 @@ static class ErrantRules
         draft.Then(
             context,
             StepAction.ForgetTransactions,
-            $"Remove the binary logs of {key} and let it forget {errant}.",
+            $"Remove the binary logs of {key} and drop {errant} from its GTID history.",
             $"{errant}"
         );
         if (status is { IsRunning: true })
@@ -129,7 +129,7 @@ static class ErrantRules
         else if (ErrantTransactions.Of(context.Topology, member) is not { } text)
         {
             draft.Refuse(
-                $"{context.Request.Kind} will not operate on {member.Key}: whether it has errant transactions is not known, because its source is not seen."
+                $"{context.Request.Kind} will not operate on {member.Key}: whether it has errant transactions is not known, because its source is not monitored."
             );
         }
         else if (text.Length == 0)
@@ -161,6 +161,6 @@ static class ErrantRules
         {
             return null;
         }
-        return $"{primary.Key} has written transactions of its own in the same GTID domain as {passed} (it is at {executed}), and MariaDB's positions only go forward: an empty transaction cannot be put in between. Let {key} forget them instead (gtid-errant-reset-master), or copy its data anew.";
+        return $"{primary.Key} has written errant transactions in the same GTID domain as {passed} (it is at {executed}), and MariaDB's positions only go forward: an empty transaction cannot be inserted. Remove their GTIDs from {key} instead (gtid-errant-reset-master), or rebuild it.";
     }
 }

@@ -25,7 +25,7 @@ static class FenceRules
         if (context.Topology.Primary is { } primary && primary.Key != key)
         {
             draft.Refuse(
-                $"{key} is not the primary of its cluster: {primary.Key} is, and only the primary takes writes. unfence-all lets clients read on {key} again; a takeover makes it the primary."
+                $"{key} is not the primary of its cluster: {primary.Key} is, and only the primary accepts writes. unfence-all lets clients read on {key} again; a switchover makes it the primary."
             );
         }
         if (draft.IsRefused)
@@ -51,7 +51,7 @@ static class FenceRules
         if (!CanShutOut(snapshot))
         {
             draft.Warn(
-                $"{Product(snapshot)} cannot keep clients from logging in. {key} is made read-only and the connections that are open now are ended; clients can connect again and read. To keep them away altogether, close its port to them in the network."
+                $"{Product(snapshot)} cannot keep clients from logging in. {key} is made read-only and its open connections are killed; clients can connect again and read. To lock them out completely, block its port in the firewall."
             );
             return;
         }
@@ -59,7 +59,7 @@ static class FenceRules
         if (context.Topology.ReplicasOf(key) is { Count: > 0 } replicas)
         {
             draft.Warn(
-                $"{string.Join(", ", replicas.Select(r => r.Key))} cannot connect to {key} anew and get nothing new from it, unless the account that they use has CONNECTION_ADMIN."
+                $"{string.Join(", ", replicas.Select(r => r.Key))} cannot reconnect to {key} or replicate from it, unless their replication account has CONNECTION_ADMIN."
             );
         }
         draft.Warn($"Accounts with CONNECTION_ADMIN or SUPER can still log in to {key}, as Ham4Db does.");
@@ -76,7 +76,7 @@ static class FenceRules
         if (!CanShutOut(context.Instance.Snapshot))
         {
             draft.Refuse(
-                $"{Product(context.Instance.Snapshot)} cannot keep clients from logging in, so that there is nothing to undo; fence-all made {context.Instance.Key} read-only, which unfence-writes undoes on the primary."
+                $"{Product(context.Instance.Snapshot)} cannot keep clients from logging in, so there is nothing to undo; fence-all made {context.Instance.Key} read-only, which unfence-writes undoes on the primary."
             );
         }
         AddAdmit(context, draft);
@@ -94,7 +94,7 @@ static class FenceRules
         draft.Then(
             context,
             StepAction.EndClients,
-            $"End the connections of ordinary clients of {context.Instance.Key}."
+            $"Kill the connections of ordinary clients of {context.Instance.Key}."
         );
 
     static void AddAdmit(OperationContext context, OperationDraft draft) =>

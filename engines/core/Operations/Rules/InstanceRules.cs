@@ -10,12 +10,12 @@ static class InstanceRules
 
     static readonly OperationArgument Role = new(
         ControlRules.RoleName,
-        "standby, cascade or primary. Default: what it was when it was last seen.",
+        "standby, cascade or primary. Default: its last known role.",
         IsRequired: false
     );
     static readonly OperationArgument Force = new(
         ForceName,
-        "true to go on although it is unsafe; the dry run says why it is.",
+        "true to proceed even if the operation is unsafe; the dry run reports the risks.",
         IsRequired: false
     );
 
@@ -149,7 +149,7 @@ static class InstanceRules
         }
         else
         {
-            draft.Refuse($"{sentence} With {ForceName}=true it is done all the same.");
+            draft.Refuse($"{sentence} With {ForceName}=true the operation runs anyway.");
         }
     }
 

@@ -15,7 +15,7 @@ static partial class LogRules
         {
             return;
         }
-        draft.Then(context, StepAction.FlushLogs, $"Begin a new binary log on {context.Instance.Key}.");
+        draft.Then(context, StepAction.FlushLogs, $"Rotate the binary log on {context.Instance.Key}.");
     }
 
     public static void Purge(OperationContext context, OperationDraft draft)
@@ -33,7 +33,7 @@ static partial class LogRules
         if (!FileName().IsMatch(file))
         {
             draft.Refuse(
-                $"'{file}' is no binary log: give the name of the oldest one to keep as argument {File}, such as {current.File}, or {Latest}."
+                $"'{file}' is not a binary log: give the name of the oldest one to keep as argument {File}, such as {current.File}, or {Latest}."
             );
         }
         else if (new BinlogCoordinates(file, 0).FileNumber > current.FileNumber)
@@ -48,9 +48,7 @@ static partial class LogRules
         {
             InstanceRules.RefuseUnlessForced(context, draft, reason);
         }
-        draft.Warn(
-            "A replica that is behind, a copy that is restored later and a rejoining instance cannot get what is removed."
-        );
+        draft.Warn("Lagging replicas, restored backups and rejoining instances cannot fetch the purged transactions.");
         draft.Then(context, StepAction.PurgeLogs, $"Remove the binary logs of {key} before {file}.", file);
     }
 
@@ -68,7 +66,7 @@ static partial class LogRules
             var status = replica.Snapshot.Replication!;
             if (!replica.IsLastCheckValid)
             {
-                yield return $"The position of its replica {replica.Key} is unknown: it does not answer.";
+                yield return $"The position of its replica {replica.Key} is unknown: it does not respond.";
             }
             else if (status.Executed.IsEmpty)
             {
@@ -76,7 +74,7 @@ static partial class LogRules
             }
             else if (status.Executed.FileNumber < first.FileNumber)
             {
-                yield return $"Its replica {replica.Key}{(status.IsDetached ? ", which is detached," : "")} is still at {status.Executed} and needs what would be removed.";
+                yield return $"Its replica {replica.Key}{(status.IsDetached ? ", which is detached," : "")} is still at {status.Executed} and needs the logs that would be purged.";
             }
         }
     }

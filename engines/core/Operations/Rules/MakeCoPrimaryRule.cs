@@ -46,7 +46,7 @@ sealed class MakeCoPrimaryRule : IOperationRule
         )
         {
             draft.Refuse(
-                $"{primary.Key} has no account to replicate with and nobody's can be read: set MySQLReplicationUser and MySQLReplicationPassword, or ReplicationCredentialsQuery."
+                $"{primary.Key} has no replication account, and none can be read from another instance: set MySQLReplicationUser and MySQLReplicationPassword, or ReplicationCredentialsQuery."
             );
         }
         if (!string.IsNullOrEmpty(replica.ErrantGtidSet))
@@ -82,7 +82,7 @@ sealed class MakeCoPrimaryRule : IOperationRule
             return $"{primary.Key} replicates from {partner.Key}: only a primary can be made a co-primary.";
         }
         return partner is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }
-            ? $"{primary.Key} is a co-primary of {partner.Key}, which is well and writable: make that one read-only first."
+            ? $"{primary.Key} is a co-primary of {partner.Key}, which is healthy and writable: make that one read-only first."
             : null;
     }
 }

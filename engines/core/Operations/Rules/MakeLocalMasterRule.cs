@@ -6,7 +6,8 @@ namespace Ham4Db.Core.Operations.Rules;
 sealed class MakeLocalMasterRule : IOperationRule
 {
     public string Kind => "make-local-master";
-    public string Summary => "Let a replica of an intermediate, which may be dead, take its place by Pseudo-GTID.";
+    public string Summary =>
+        "Let a replica of an intermediate primary, which may be dead, take its place by Pseudo-GTID.";
     public bool NeedsTarget => false;
 
     public void Plan(OperationContext context, OperationDraft draft)
@@ -14,9 +15,7 @@ sealed class MakeLocalMasterRule : IOperationRule
         var (instance, source) = (context.Instance, context.Topology.SourceOf(context.Instance.Key));
         if (source is null || context.Topology.SourceOf(source.Key) is not { } above)
         {
-            draft.Refuse(
-                $"{instance.Key} is not a replica of an intermediate: there is no place between two tiers that it could take."
-            );
+            draft.Refuse($"{instance.Key} is not a replica of an intermediate primary, so it cannot replace one.");
             return;
         }
 

@@ -15,7 +15,7 @@ sealed class MatchUpReplicasRule : IOperationRule
     {
         if (context.Topology.SourceOf(context.Instance.Key) is not { } above)
         {
-            draft.Refuse($"{context.Instance.Key} replicates from nobody: there is no tier above it.");
+            draft.Refuse($"{context.Instance.Key} has no source: there is no tier above it.");
             return;
         }
 

@@ -19,7 +19,7 @@ sealed class MatchUpRule : IOperationRule
         else if (context.Topology.SourceOf(source.Key) is not { } above)
         {
             draft.Refuse(
-                $"{source.Key} replicates from nobody: {context.Instance.Key} is in the first tier and cannot be moved up."
+                $"{source.Key} has no source: {context.Instance.Key} is in the first tier and cannot be moved up."
             );
         }
         else

@@ -18,7 +18,7 @@ sealed class MoveBelowRule : IOperationRule
         )
         {
             draft.Refuse(
-                $"{instance.Key} and {sibling.Key} are no siblings: they do not replicate from the same source. relocate finds a way where there is one."
+                $"{instance.Key} and {sibling.Key} are not siblings: they do not replicate from the same source. Use relocate instead."
             );
         }
         Moves.One(context, draft, instance, sibling, MoveMethods.ByWhatItUses(instance, MoveMethods.Sibling));

@@ -40,7 +40,7 @@ sealed class MoveUpRule : IOperationRule
             return above;
         }
         draft.Refuse(
-            $"{source.Key} replicates from nobody: there is nothing above it. A replica of the primary can take its role over, or be moved below a sibling."
+            $"{source.Key} has no source: there is nothing above it. A replica of the primary can be promoted by a switchover, or be moved below a sibling."
         );
         return null;
     }

@@ -28,7 +28,7 @@ static class PositionRules
         if (context.Topology.SourceOf(key) is not { } source)
         {
             draft.Refuse(
-                $"The source of {key} is not known, so that nobody can say whether it records GTIDs: discover it first."
+                $"The source of {key} is unknown, so Ham4Db cannot check whether it records GTIDs: discover it first."
             );
         }
         else
@@ -65,7 +65,7 @@ static class PositionRules
         if (context.Instance.Snapshot.GtidMode.Equals("ON", StringComparison.OrdinalIgnoreCase))
         {
             draft.Warn(
-                $"Transactions keep their GTIDs (gtid_mode is ON); only the position of {key} is told by coordinates, which a failover cannot work with."
+                $"Transactions keep their GTIDs (gtid_mode is ON); only the position of {key} is tracked by coordinates, which a failover cannot use."
             );
         }
         draft.Then(context, StepAction.DisableGtid, $"Switch {key} to binary log coordinates ({status.Executed}).");
@@ -80,7 +80,9 @@ static class PositionRules
         var text = context.Request.Arguments.GetValueOrDefault(Seconds, "");
         if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds))
         {
-            draft.Refuse($"'{text}' is no delay: give seconds from 0 to {int.MaxValue} as argument {Seconds}.");
+            draft.Refuse(
+                $"'{text}' is not a valid delay: give seconds from 0 to {int.MaxValue} as argument {Seconds}."
+            );
         }
         if (InstanceRules.Replica(context, draft) is not { } status)
         {
@@ -89,11 +91,11 @@ static class PositionRules
         var key = context.Instance.Key;
         if (context.Topology.ReplicasOf(key) is { Count: > 0 } replicas)
         {
-            draft.Warn($"{string.Join(", ", replicas.Select(r => r.Key))} get everything as late as {key}.");
+            draft.Warn($"{string.Join(", ", replicas.Select(r => r.Key))} will be delayed as much as {key}.");
         }
         if (seconds > 0)
         {
-            draft.Warn($"{key} cannot take the primary's place at once while it is delayed.");
+            draft.Warn($"{key} cannot be promoted immediately while it is delayed.");
         }
         draft.Then(
             context,
@@ -107,7 +109,7 @@ static class PositionRules
         }
         else
         {
-            draft.Warn($"Replication of {key} does not run now, and is not started.");
+            draft.Warn($"Replication on {key} is stopped and will not be started.");
         }
     }
 

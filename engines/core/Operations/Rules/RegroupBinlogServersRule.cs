@@ -30,7 +30,7 @@ sealed class RegroupBinlogServersRule : IOperationRule
         )
         {
             draft.Refuse(
-                $"None of the binary log servers below {context.Instance.Key} can lead the others. {string.Join(' ', servers.SelectMany(Preconditions.WhyNotMove))}"
+                $"None of the binary log servers below {context.Instance.Key} can be the source of the others. {string.Join(' ', servers.SelectMany(Preconditions.WhyNotMove))}"
             );
             return;
         }
@@ -38,7 +38,7 @@ sealed class RegroupBinlogServersRule : IOperationRule
         draft.Chosen = best.Key;
         foreach (var replica in replicas.Except(servers))
         {
-            draft.LeaveOut(replica.Key, $"{replica.Key} is no binary log server: regroup-replicas moves it.");
+            draft.LeaveOut(replica.Key, $"{replica.Key} is not a binary log server: regroup-replicas moves it.");
         }
         var stage = draft.NextStage;
         foreach (var server in servers.Where(s => s.Key != best.Key).OrderBy(s => s.Key))

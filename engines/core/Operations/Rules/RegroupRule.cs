@@ -23,7 +23,7 @@ sealed class RegroupRule(string kind, string summary, IReadOnlyList<IMoveMethod>
             draft.Refuse(
                 replicas.Count == 0
                     ? $"{context.Instance.Key} has no replicas."
-                    : $"None of the replicas of {context.Instance.Key} can lead the others. {string.Join(' ', reasons.Select(r => r.Value))}"
+                    : $"None of the replicas of {context.Instance.Key} can be the source of the others. {string.Join(' ', reasons.Select(r => r.Value))}"
             );
             return;
         }

@@ -17,9 +17,7 @@ sealed class RematchRule : IOperationRule
         }
         else
         {
-            draft.Refuse(
-                $"The source of {context.Instance.Key} is not known: use match and name the instance that it is to be below."
-            );
+            draft.Refuse($"The source of {context.Instance.Key} is not known: use match and specify the new source.");
         }
     }
 }

@@ -14,12 +14,12 @@ static class ReplicaRules
         var (key, semiSync) = (context.Instance.Key, context.Instance.Snapshot.SemiSync);
         if (status.IsDetached)
         {
-            draft.Refuse($"{key} is detached from its source: reattach it, and it starts.");
+            draft.Refuse($"{key} is detached from its source: reattach it to start replication.");
         }
         if (status.ApplierErrorNumber != 0)
         {
             draft.Warn(
-                $"The applier of {key} stopped with error {status.ApplierErrorNumber}, and will again unless the cause is gone: {status.ApplierError}"
+                $"The applier of {key} stopped with error {status.ApplierErrorNumber}, and will stop again unless the cause is fixed: {status.ApplierError}"
             );
         }
         if (semiSync is { IsAvailable: true, Priority: > 0 })
@@ -56,13 +56,13 @@ static class ReplicaRules
         if (status.ApplierErrorNumber != 0)
         {
             draft.Refuse(
-                $"The applier of {key} stopped with error {status.ApplierErrorNumber}, so that it cannot apply everything that was received: {status.ApplierError} Stop it with stop-replica."
+                $"The applier of {key} stopped with error {status.ApplierErrorNumber}, so it cannot apply everything that was received: {status.ApplierError} Stop it with stop-replica."
             );
         }
         else if (status.DelaySeconds > 0)
         {
             draft.Refuse(
-                $"{key} is delayed by {status.DelaySeconds} s: to apply everything that was received would take that long. Stop it with stop-replica, or take the delay away first."
+                $"{key} is delayed by {status.DelaySeconds} s: applying everything that was received would take that long. Stop it with stop-replica, or remove the delay first."
             );
         }
         draft.Then(
@@ -80,7 +80,7 @@ static class ReplicaRules
         }
         if (status.IsDetached)
         {
-            draft.Refuse($"{context.Instance.Key} is detached from its source: reattach it, and it starts.");
+            draft.Refuse($"{context.Instance.Key} is detached from its source: reattach it to start replication.");
         }
         draft.Then(context, StepAction.Stop, $"Stop replication on {context.Instance.Key}.");
         AddStart(context, draft, isCleanUp: true);
@@ -100,11 +100,11 @@ static class ReplicaRules
         )
         {
             draft.Refuse(
-                $"{key} is writable and would be a second primary beside {primary.Key}: make it read-only first (set-read-only)."
+                $"{key} is writable and would be a second primary in addition to {primary.Key}: make it read-only first (set-read-only)."
             );
         }
         draft.Warn(
-            $"{key} forgets its source {status.Source}, its position and the account that it replicates with; it is a server of its own afterwards."
+            $"{key} forgets its source {status.Source}, its position and its replication account; it becomes a standalone server."
         );
         if (context.Topology.ReplicasOf(key) is { Count: > 0 } replicas)
         {
@@ -129,19 +129,19 @@ static class ReplicaRules
         if (context.Topology.ReplicasOf(key) is { Count: > 0 } replicas)
         {
             draft.Warn(
-                $"{string.Join(", ", replicas.Select(r => r.Key))} keep following {key}, and get nothing new through it."
+                $"{string.Join(", ", replicas.Select(r => r.Key))} keep following {key}, and receive no new transactions through it."
             );
         }
         if (status.Read != status.Executed && context.Topology.SourceOf(key) is not { IsLastCheckValid: true })
         {
             draft.Warn(
-                $"{key} has received more than it has applied, and its source does not answer: what was received is fetched again after the reattachment, if it is still there."
+                $"{key} has received more than it has applied, and its source does not respond: the unapplied transactions are fetched again after reattaching, if the source still has them."
             );
         }
         draft.Then(
             context,
             StepAction.Detach,
-            $"Stop replication on {key} and give its source the name {InstanceKey.DetachedPrefix}{status.Source.Host}."
+            $"Stop replication on {key} and rename its source to {InstanceKey.DetachedPrefix}{status.Source.Host}."
         );
     }
 
@@ -165,7 +165,7 @@ static class ReplicaRules
         }
         else if (!member.IsLastCheckValid)
         {
-            draft.Warn($"{source}, which {key} goes back to, does not answer: {key} waits for it.");
+            draft.Warn($"{source}, which {key} goes back to, does not respond: {key} waits for it.");
         }
         else if (member.IsDemoted)
         {
@@ -176,7 +176,7 @@ static class ReplicaRules
         draft.Then(
             context,
             StepAction.Reattach,
-            $"Give the source of {key} its name {source.Host} back and start replication."
+            $"Restore the source name of {key} to {source.Host} and start replication."
         );
     }
 

@@ -27,5 +27,5 @@ static class ReplicasOf
     public static string Nobody(OperationContext context, ClusterMember source) =>
         context.Request.Pattern.Length == 0
             ? $"{source.Key} has no replica that could be moved."
-            : $"{source.Key} has no replica that could be moved and that '{context.Request.Pattern}' chooses.";
+            : $"{source.Key} has no replica that could be moved and that matches '{context.Request.Pattern}'.";
 }

@@ -21,7 +21,7 @@ sealed class RepointRule : IOperationRule
             {
                 draft.Refuse(reason);
             }
-            draft.Refuse($"The source of {replica.Key} is not known: name the instance that it is to be pointed at.");
+            draft.Refuse($"The source of {replica.Key} is not known: specify the new source.");
             return;
         }
 

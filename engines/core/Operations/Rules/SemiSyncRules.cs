@@ -12,7 +12,7 @@ static class SemiSyncRules
         var (key, semiSync) = (context.Instance.Key, context.Instance.Snapshot.SemiSync);
         if (!context.Topology.IsPrimary(key) && !context.Topology.IsCoPrimary(key))
         {
-            draft.Warn($"{key} is a replica: it waits for replicas of its own with everything that it applies.");
+            draft.Warn($"{key} is a replica: every transaction that it applies will wait for its own replicas.");
         }
         if (
             semiSync.ConnectedReplicas == 0
@@ -20,7 +20,7 @@ static class SemiSyncRules
         )
         {
             draft.Warn(
-                $"No replica of {key} acknowledges: each commit waits {semiSync.TimeoutMilliseconds} ms, until one does or waiting is given up."
+                $"No replica of {key} acknowledges: each commit waits {semiSync.TimeoutMilliseconds} ms, until one does or the source falls back to asynchronous replication."
             );
         }
         AddSource(context, draft, StepAction.On);
@@ -34,7 +34,7 @@ static class SemiSyncRules
         }
         if (context.Topology.IsPrimary(context.Instance.Key))
         {
-            draft.Warn($"From then on a failover can lose what {context.Instance.Key} has acknowledged.");
+            draft.Warn($"From then on a failover can lose transactions that {context.Instance.Key} has acknowledged.");
         }
         AddSource(context, draft, StepAction.Off);
     }
@@ -61,7 +61,7 @@ static class SemiSyncRules
         )
         {
             draft.Warn(
-                $"Commits on {source.Key} wait for {semiSync.WaitForReplicaCount} and have {semiSync.ConnectedReplicas}: without {context.Instance.Key} each waits {semiSync.TimeoutMilliseconds} ms, until another acknowledges or waiting is given up."
+                $"Commits on {source.Key} wait for {semiSync.WaitForReplicaCount} and have {semiSync.ConnectedReplicas}: without {context.Instance.Key} each waits {semiSync.TimeoutMilliseconds} ms, until another acknowledges or the source falls back to asynchronous replication."
             );
         }
         AddReplica(context, draft, StepAction.Off);
@@ -79,7 +79,7 @@ static class SemiSyncRules
         draft.Then(
             context,
             StepAction.SemiSyncReplica,
-            $"Switch the replica side of semi-synchronous replication {value} on {context.Instance.Key}, and connect to its source anew.",
+            $"Switch the replica side of semi-synchronous replication {value} on {context.Instance.Key}, and reconnect to its source.",
             value
         );
 

@@ -15,7 +15,7 @@ static class SkipRules
         var (key, snapshot) = (context.Instance.Key, context.Instance.Snapshot);
         if (status.Applier != ReplicationThreadState.Stopped)
         {
-            draft.Refuse($"The applier of {key} runs: there is nothing to skip.");
+            draft.Refuse($"The applier of {key} is running: there is nothing to skip.");
             return;
         }
 
@@ -67,7 +67,7 @@ static class SkipRules
         )
         {
             var position = ((MariaDbGtidSet)executed).WithoutDomainsOf((MariaDbGtidSet)failed).Union(failed);
-            return $"{snapshot.Key} {Refusal}. To leave {failed} out, run there: STOP SLAVE; SET GLOBAL gtid_slave_pos = '{position}'; START SLAVE;";
+            return $"{snapshot.Key} {Refusal}. To skip {failed}, run there: STOP SLAVE; SET GLOBAL gtid_slave_pos = '{position}'; START SLAVE;";
         }
 
         return $"{snapshot.Key} {Refusal}. To leave one out, set gtid_slave_pos there to the GTID of the failed one (in SHOW RELAYLOG EVENTS IN '{status.RelayLog.File}' FROM {status.RelayLog.Position}) and start it.";

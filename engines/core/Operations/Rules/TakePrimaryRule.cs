@@ -30,9 +30,7 @@ sealed class TakePrimaryRule : IOperationRule
         }
         else if (context.Topology.SourceOf(source.Key) is not { } above)
         {
-            draft.Refuse(
-                $"{source.Key} replicates from nobody that is known. The role of a primary is handed over by a planned takeover."
-            );
+            draft.Refuse($"{source.Key} has no known source. To replace a primary, use a switchover.");
         }
         else
         {

@@ -18,7 +18,7 @@ sealed class TakeSiblingsRule : IOperationRule
         }
         else
         {
-            draft.Refuse($"{context.Instance.Key} replicates from nobody that is known: it has no siblings.");
+            draft.Refuse($"{context.Instance.Key} has no known source: it has no siblings.");
         }
     }
 }

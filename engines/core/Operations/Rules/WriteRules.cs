@@ -26,13 +26,13 @@ static class WriteRules
         if (context.Instance.IsDemoted)
         {
             draft.Refuse(
-                $"{key} lost its role in a recovery and is made read-only whenever it is seen writable. Let it rejoin, or make it the primary again by a takeover."
+                $"{key} was demoted in a recovery and is made read-only whenever it is seen writable. Let it rejoin, or make it the primary again by a switchover."
             );
         }
         if (context.Instance.Snapshot.Replication is { UsesWal: true })
         {
             draft.Refuse(
-                $"{key} is a standby: only a promotion makes it writable, and that would be a second primary. To move the role, ask for a takeover; where the primary is lost, for a failover."
+                $"{key} is a standby: only a promotion makes it writable, and that would be a second primary. To move the role, request a switchover; if the primary has failed, a failover."
             );
         }
         else if (context.Topology.Primary is { } primary && primary.Key != key)
@@ -40,7 +40,7 @@ static class WriteRules
             InstanceRules.RefuseUnlessForced(
                 context,
                 draft,
-                $"{primary.Key} is the primary of the cluster{(primary.Snapshot.IsReadOnly ? "" : " and takes writes")}: what is written on {key} is on no other instance and makes it errant. To move the role, ask for a takeover."
+                $"{primary.Key} is the primary of the cluster{(primary.Snapshot.IsReadOnly ? "" : " and accepts writes")}: writes on {key} reach no other instance and become errant transactions. To move the role, request a switchover."
             );
         }
         else
@@ -58,7 +58,7 @@ static class WriteRules
                 InstanceRules.RefuseUnlessForced(
                     context,
                     draft,
-                    $"{other.Key} takes writes: {key} would be a second writable instance. Make {other.Key} read-only first."
+                    $"{other.Key} accepts writes: {key} would be a second writable instance. Make {other.Key} read-only first."
                 );
             }
         }
@@ -71,7 +71,9 @@ static class WriteRules
         var text = context.Request.Arguments.GetValueOrDefault(Process, "");
         if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var process) || process == 0)
         {
-            draft.Refuse($"'{text}' is no connection: give its number in the process list as argument {Process}.");
+            draft.Refuse(
+                $"'{text}' is not a connection ID: give its number in the process list as argument {Process}."
+            );
         }
         if (!InstanceRules.Answers(context, draft))
         {
@@ -91,7 +93,7 @@ static class WriteRules
         if (context.Topology.Primary?.Key == key)
         {
             draft.Warn(
-                $"{key} is the primary: the cluster takes no writes until it is made writable again or another one takes over."
+                $"{key} is the primary: the cluster accepts no writes until it is made writable again or a replica is promoted."
             );
         }
         draft.Then(context, StepAction.ReadOnly, $"Make {key} read-only.");

@@ -67,7 +67,7 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
             {
                 return new(
                     key,
-                    $"{member.Key} replicates from {key} now, which cannot be reached: somebody else, such as another manager, may have promoted that one."
+                    $"{member.Key} replicates from {key} now, which cannot be reached: an operator or another manager may have promoted that server."
                 );
             }
         }
@@ -76,5 +76,5 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
     }
 
     static ForeignPromotion Of(InstanceKey key) =>
-        new(key, $"{key} was a replica and is a primary now: somebody else, such as another manager, has promoted it.");
+        new(key, $"{key} was a replica and is a primary now: an operator or another manager has promoted it.");
 }

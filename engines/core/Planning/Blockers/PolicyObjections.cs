@@ -24,7 +24,7 @@ static class PolicyObjections
         {
             yield return new(
                 BlockerCode.CrossDataCenter,
-                $"{own.Key} is in data centre '{own.DataCenter}' and {old.Key} in '{old.DataCenter}': PreventCrossDataCenterMasterFailover forbids that."
+                $"{own.Key} is in data center '{own.DataCenter}' and {old.Key} in '{old.DataCenter}': PreventCrossDataCenterMasterFailover forbids that."
             );
         }
         if (policy.PreventCrossRegion && own.Region != old.Region)
@@ -48,7 +48,7 @@ static class PolicyObjections
         {
             yield return new(
                 BlockerCode.OtherCoPrimary,
-                $"{candidate.Key} is not the other co-primary of {context.Old.Key}, and CoMasterRecoveryMustPromoteOtherCoMaster allows nobody else."
+                $"{candidate.Key} is not the other co-primary of {context.Old.Key}, and CoMasterRecoveryMustPromoteOtherCoMaster allows no other candidate."
             );
         }
     }
@@ -93,7 +93,7 @@ static class PolicyObjections
         {
             yield return new(
                 BlockerCode.NoGtid,
-                $"{string.Join(", ", unplaced)} could not follow {candidate.Key}: they have not received the same part of the log of {context.Old.Key}, and neither GTID nor Pseudo-GTID tells where they go on. Switch replication to GTID, or set AutoPseudoGTID; DataLossPolicy none leaves them behind."
+                $"{string.Join(", ", unplaced)} could not follow {candidate.Key}: they have not received the same part of the log of {context.Old.Key}, and neither GTID nor Pseudo-GTID identifies their position. Switch replication to GTID, or set AutoPseudoGTID; DataLossPolicy none leaves them behind."
             );
         }
     }
@@ -157,7 +157,7 @@ static class PolicyObjections
         {
             yield return new(
                 BlockerCode.DataLoss,
-                $"{old.Key} has never answered here, so its last commits are unknown, and the policy allows no loss. Force the failover to accept that."
+                $"{old.Key} has never responded to Ham4Db, so its last commits are unknown, and the policy allows no loss. Force the failover to accept that."
             );
         }
         else if (LossEstimate.WhyUncertain(context) is { } why)
@@ -215,7 +215,7 @@ static class PolicyObjections
         {
             yield return new(
                 BlockerCode.ReplicationCredentials,
-                $"{context.Old.Key} could not replicate afterwards: nobody's replication credentials can be read. Set MySQLReplicationUser and MySQLReplicationPassword, or ReplicationCredentialsQuery."
+                $"{context.Old.Key} could not replicate afterward: no instance's replication credentials can be read. Set MySQLReplicationUser and MySQLReplicationPassword, or ReplicationCredentialsQuery."
             );
         }
 

@@ -40,7 +40,7 @@ static class CandidateEligibility
         {
             return (
                 ExclusionCause.LogOverwritten,
-                $"It has written the log of {context.Old.Key}, which came back with an older state, over its own: it would not survive its promotion."
+                $"It has overwritten its WAL with that of {context.Old.Key}, which restarted with stale data: it would fail if promoted."
             );
         }
         if (replication.IsSourceFixed)
@@ -61,7 +61,7 @@ static class CandidateEligibility
         }
         if (member.IsDemoted)
         {
-            return (ExclusionCause.Demoted, "It lost its role in an earlier failover and has not rejoined.");
+            return (ExclusionCause.Demoted, "It was demoted in an earlier failover and has not rejoined.");
         }
         if (member.PromotionRule == PromotionRule.MustNot)
         {

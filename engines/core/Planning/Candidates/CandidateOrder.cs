@@ -21,7 +21,7 @@ static class CandidateOrder
         (_, worse) =>
             worse.MissingFromReachable is null
                 ? "it has read further in the old primary's binary log"
-                : $"it loses less of what is known ({worse.MissingFromReachable.Amount(worse.Residue)} would be missing here)"
+                : $"it loses fewer known transactions ({worse.MissingFromReachable.Amount(worse.Residue)} would be missing here)"
     );
 
     static readonly IReadOnlyList<CandidateCriterion> Preferences =
@@ -49,7 +49,10 @@ static class CandidateOrder
             (_, worse) =>
                 $"it has fewer transactions that its source never had (this one has {worse.Transactions.Errant})"
         ),
-        new(c => c.IsFarBehind ? 1 : 0, (_, _) => "it can take writes at once, while this one has much left to apply"),
+        new(
+            c => c.IsFarBehind ? 1 : 0,
+            (_, _) => "it can accept writes immediately, while this one has a large apply backlog"
+        ),
         new(
             c => (long)c.Member.PromotionRule,
             (better, worse) =>
@@ -66,10 +69,10 @@ static class CandidateOrder
                     : $"it is more up to date (this one is behind by {worse.Route.Reached.Amount(worse.Behind)})"
         ),
         new(c => c.Backlog, (_, _) => "it has less left to apply"),
-        new(c => VersionRank(c), (_, _) => "its version is lower, so that more instances can follow it"),
+        new(c => VersionRank(c), (_, _) => "its version is lower, so more instances can follow it"),
         new(
             c => ReplicationCompatibility.FormatSize(c.Member.Snapshot),
-            (_, _) => "its binary log format is simpler, so that more instances can follow it"
+            (_, _) => "its binary log format is simpler, so more instances can follow it"
         ),
     ];
 
@@ -116,7 +119,7 @@ static class CandidateOrder
     public static string Place(int distance) =>
         distance switch
         {
-            0 => "data centre and environment",
+            0 => "data center and environment",
             1 => "data centre",
             _ => "region",
         };

@@ -83,7 +83,7 @@ static class LossEstimate
         }
 
         return LogPositions.Received(context, member) is { } received
-            ? $"Nobody is known to have more of the binary log of {context.Old.Key} than {candidate.Key}, which has it up to {received}."
+            ? $"No replica is known to have more of the binary log of {context.Old.Key} than {candidate.Key}, which has it up to {received}."
             : $"{candidate.Key} does not replicate directly from {context.Old.Key}: without GTIDs its position is unknown.";
     }
 
@@ -127,13 +127,13 @@ static class LossEstimate
         if (old.IsUnseen)
         {
             return (
-                $"{old.Key} has never answered here: commits that reached no replica are lost, and their number cannot be known.",
+                $"{old.Key} has never responded to Ham4Db: commits that reached no replica are lost, and their number cannot be known.",
                 false
             );
         }
         if (durability == DurabilityClass.Synchronous && old.Snapshot.GroupName.Length > 0)
         {
-            return ($"{old.Key} was a member of a group that keeps what it acknowledged.", true);
+            return ($"{old.Key} was a member of a group that keeps its acknowledged transactions.", true);
         }
         if (durability == DurabilityClass.Asynchronous)
         {
@@ -173,7 +173,7 @@ static class LossEstimate
         if (old.Snapshot.SemiSync.TimeoutMilliseconds is > 0 and < ShortestSafeTimeout and var timeout)
         {
             return (
-                $"{old.Key} stops waiting for replicas after {timeout} ms: if it lives on cut off from them, what it acknowledges then is lost.",
+                $"{old.Key} stops waiting for replicas after {timeout} ms: if it keeps running in a network partition, the transactions that it acknowledges there are lost.",
                 false
             );
         }

@@ -114,7 +114,7 @@ public static class PromotionGate
     public static PlanBlocker NoWitness(InstanceKey source) =>
         new(
             BlockerCode.NoQuorum,
-            $"{source} does not answer us, but none of its replicas says that it cannot reach it: their receivers are stopped. "
+            $"{source} does not respond to this manager, but none of its replicas reports that it cannot reach it: their receivers are stopped. "
                 + "Start replication on one of them, or force a failover."
         );
 
@@ -140,7 +140,7 @@ public static class PromotionGate
             ? null
             : new(
                 BlockerCode.SeveralPrimaries,
-                $"{writer.Key} is writable and its replication is stopped, so somebody may have promoted it. "
+                $"{writer.Key} is writable and its replication is stopped, so an operator may have promoted it. "
                     + "Finish that promotion, or make it read-only."
             );
     }

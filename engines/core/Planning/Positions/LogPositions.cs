@@ -43,8 +43,8 @@ static class LogPositions
         return (
             null,
             Received(context, replica) is { } own && Received(context, candidate) is { } theirs
-                ? $"it has received the binary log of {context.Old.Key} up to {own}, {candidate.Key} up to {theirs}, and neither GTID nor Pseudo-GTID tells where it goes on in the log of {candidate.Key}"
-                : $"its position and that of {candidate.Key} count in different logs, and neither GTID nor Pseudo-GTID tells where it goes on in the log of {candidate.Key}"
+                ? $"it has received the binary log of {context.Old.Key} up to {own}, {candidate.Key} up to {theirs}, and neither GTID nor Pseudo-GTID identifies its position in the log of {candidate.Key}"
+                : $"its position and that of {candidate.Key} refer to different logs, and neither GTID nor Pseudo-GTID identifies its position in the log of {candidate.Key}"
         );
     }
 

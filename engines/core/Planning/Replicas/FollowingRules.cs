@@ -10,7 +10,7 @@ static class FollowingRules
     {
         if (!replica.IsLastCheckValid)
         {
-            return $"It cannot be reached, so that it stays without a source until it is back.";
+            return $"It cannot be reached, so it stays without a source until it is back.";
         }
         var reason = WhyNotReachable(context, replica, candidate);
         return reason is null ? null : $"It cannot follow {candidate.Key}: {reason}.";

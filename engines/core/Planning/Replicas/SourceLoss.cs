@@ -40,11 +40,11 @@ sealed class SourceLoss
     public string? WhyNotMoved(ClusterMember orphan) =>
         orphan switch
         {
-            { IsLastCheckValid: false } => "It cannot be reached, so that it stays without a source until it is back.",
+            { IsLastCheckValid: false } => "It cannot be reached, so it stays without a source until it is back.",
             { InMaintenance: true } => "It is under maintenance.",
 
             { Snapshot: { Replication.UsesGtid: false, UsesPseudoGtid: false } } =>
-                "It does not use GTID, and there are no Pseudo-GTID entries: move it by hand, set AutoPseudoGTID, or switch its replication to GTID.",
+                "It does not use GTID, and there are no Pseudo-GTID entries: move it manually, set AutoPseudoGTID, or switch its replication to GTID.",
             _ => null,
         };
 
@@ -66,7 +66,7 @@ sealed class SourceLoss
         }
         if (member.IsDemoted)
         {
-            return "It lost its role in an earlier failover and has not rejoined.";
+            return "It was demoted in an earlier failover and has not rejoined.";
         }
         if (snapshot is { IsMultiSource: true, IsReplica: true })
         {
@@ -108,7 +108,7 @@ sealed class SourceLoss
         {
             return member.Snapshot.IsBinlogServer
                 ? "It is a binary log server."
-                : $"It is no binary log server, as {Failed.Key} was.";
+                : $"It is not a binary log server, as {Failed.Key} was.";
         }
         return member.Snapshot.Replication?.HasFilters == (Failed.Snapshot.Replication?.HasFilters == true)
             ? null
@@ -141,7 +141,7 @@ sealed class SourceLoss
         {
             return source.Snapshot.UsesPseudoGtid
                 ? null
-                : Sentence($"neither GTID nor Pseudo-GTID tells where it goes on in the log of {source.Key}");
+                : Sentence($"neither GTID nor Pseudo-GTID identifies its position in the log of {source.Key}");
         }
         var (own, theirs) = (TransactionsOf(orphan), TransactionsOf(source));
         if (

@@ -134,6 +134,6 @@ sealed record SourcePlacement(
         sources.Count == 0
             ? requested is { } key
                 ? $"{key} cannot be its source."
-                : $"Nobody can take over from {loss.Failed.Key}: see the reason for each instance."
+                : $"No instance can replace {loss.Failed.Key}: see the reason for each instance."
             : string.Join(' ', sources.Select(s => loss.WhyNotFollow(orphan, s)));
 }

@@ -31,7 +31,10 @@ internal sealed class AccessControl(Authenticators authenticators, ClusterLimits
         }
         else if (options.UseMutualTLS && context.Connection.ClientCertificate is null)
         {
-            await AccessAnswer.ForbiddenAsync(context, "this needs a client certificate, and none was shown.");
+            await AccessAnswer.ForbiddenAsync(
+                context,
+                "this request requires a client certificate, and none was presented."
+            );
         }
         else if (outcome.RetryAfter is { } pause)
         {
@@ -43,7 +46,7 @@ internal sealed class AccessControl(Authenticators authenticators, ClusterLimits
         }
         else if (need is null)
         {
-            await AccessAnswer.ForbiddenAsync(context, "no role is stated for this, so that nobody may do it.");
+            await AccessAnswer.ForbiddenAsync(context, "no role is defined for this request, so it is always denied.");
         }
         else if (await ExplainAsync(caller, need.Role, context) is { } reason)
         {

@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Api.Access;
 internal sealed record Authentication(CallerIdentity? Identity, string Problem = "", TimeSpan? RetryAfter = null)
 {
     /// <summary>The request needs none.</summary>
-    public static Authentication NotAsked { get; } = Refused("nobody was asked.");
+    public static Authentication NotAsked { get; } = Refused("authentication was not attempted.");
 
     public static Authentication Refused(string problem) => new(null, problem);
 }

@@ -62,7 +62,7 @@ internal sealed class BasicAuthenticator : IAuthenticator
         var key = $"{context.Connection.RemoteIpAddress} {named?.Name}";
         if (_guesses.AreSpent(key))
         {
-            return new(null, "too many wrong passwords came from there; wait a moment.", PasswordGuesses.Pause);
+            return new(null, "too many failed logins from this address; wait a moment.", PasswordGuesses.Pause);
         }
         if (proven is not null)
         {

@@ -36,7 +36,7 @@ internal sealed class OidcAuthenticator(Ham4DbOptions options, RoleMap roles, Oi
         }
         if (!_handler.CanReadToken(token))
         {
-            return Authentication.Refused("the bearer token is no JSON web token.");
+            return Authentication.Refused("the bearer token is not a JSON web token.");
         }
         var known = await keys.GetAsync(missed: null, context.RequestAborted);
         var result = await ValidateAsync(token, known);
@@ -73,7 +73,7 @@ internal sealed class OidcAuthenticator(Ham4DbOptions options, RoleMap roles, Oi
         string[] Values(string type) => [.. claims.FindAll(type).Select(claim => claim.Value)];
         if (Values("sub") is not [var subject] || !CallerIdentity.IsName(subject))
         {
-            return Authentication.Refused("the token does not say whose it is: it has no claim sub.");
+            return Authentication.Refused("the token does not identify a user: it has no sub claim.");
         }
         var name = Values(options.OidcNameClaim) is [var given] && CallerIdentity.IsName(given) ? given : subject;
         var appRoles = Values(options.OidcRolesClaim);
@@ -98,7 +98,7 @@ internal sealed class OidcAuthenticator(Ham4DbOptions options, RoleMap roles, Oi
             SecurityTokenNotYetValidException => "the token is not valid yet.",
             SecurityTokenInvalidAudienceException => "the token is meant for another audience.",
             SecurityTokenInvalidIssuerException => "the token comes from another issuer.",
-            SecurityTokenInvalidSignatureException => "the token's signature does not fit to the provider's keys.",
+            SecurityTokenInvalidSignatureException => "the token's signature does not match the provider's keys.",
             SecurityTokenNoExpirationException => "the token never expires, which is not accepted.",
             _ => "the token is not valid.",
         };

@@ -43,7 +43,7 @@ internal sealed class OidcKeys(Ham4DbOptions options, TimeProvider time, ILogger
         await reading.WaitAsync(cancellationToken);
         return _known
             ?? throw new OidcUnavailableException(
-                $"The OpenID provider {options.OidcAuthority} cannot be asked for its keys, so that no token can be judged; the log tells more."
+                $"The signing keys of the OpenID provider {options.OidcAuthority} cannot be fetched, so tokens cannot be validated; see the log."
             );
     }
 

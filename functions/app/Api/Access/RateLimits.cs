@@ -45,7 +45,7 @@ internal static class RateLimits
                 AccessAnswer.TooManyAsync(
                     rejected.HttpContext,
                     rejected.Lease.TryGetMetadata(MetadataName.RetryAfter, out var pause) ? pause : Second,
-                    $"one caller may make {options.HTTPMaxReadsPerSecond} requests a second that read and {options.HTTPMaxChangesPerSecond} that change something, and {Burst} times as many at once."
+                    $"each caller is limited to {options.HTTPMaxReadsPerSecond} read and {options.HTTPMaxChangesPerSecond} write requests per second, with bursts of {Burst} times as many."
                 )
             );
     }

@@ -47,7 +47,7 @@ internal sealed record RoleGrant(AccessRole Role, IReadOnlyList<string> Clusters
             }
             else if (role == AccessRole.Agent && words.Length > 1)
             {
-                error = "the role agent is of no cluster: nothing may follow it";
+                error = "the role agent cannot be limited to clusters";
             }
             else if (words is not [_] && (words is not [_, Limit, _, ..]))
             {

@@ -28,7 +28,7 @@ internal sealed class HealthEndpoints(FleetStore store, TimeProvider time)
         endpoints
             .MapMethods("/health/ready", ["GET", "HEAD"], ReadyAsync)
             .WithName("IsReady")
-            .WithSummary("The store can be read, and every cluster is watched.");
+            .WithSummary("The store can be read, and every cluster is monitored.");
     }
 
     private async Task<ContentHttpResult> ReadyAsync(CancellationToken cancellationToken)

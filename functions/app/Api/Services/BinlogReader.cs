@@ -70,7 +70,7 @@ internal sealed class BinlogReader(EngineRegistry engines)
         var note =
             found.Count >= MostTransactions ? $"Only the first {MostTransactions} are shown."
             : left <= 0 ? $"Reading ended after {MostEvents} events; there may be more."
-            : found.Count == 0 ? $"The binary logs of {key} hold none of them any more."
+            : found.Count == 0 ? $"The binary logs of {key} no longer contain these transactions."
             : "";
         return new FoundTransactions(files, [.. found.Take(MostTransactions)], note);
 

@@ -254,7 +254,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
             )
         )
         {
-            throw Changed($"What is set for cluster {cluster.Record.Name}");
+            throw Changed($"The configuration of cluster {cluster.Record.Name}");
         }
         if (settings.AreRecoveriesDisabled != before.AreRecoveriesDisabled)
         {
@@ -269,7 +269,7 @@ internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions opt
     private static OperationException Changed(string what) =>
         new(
             OperationError.Precondition,
-            $"{what} was changed by somebody else at the same time. Read it again and decide anew."
+            $"{what} was changed by another user at the same time. Read it again before you retry."
         );
 
     private Task<T?> CallEntityAsync<T>(

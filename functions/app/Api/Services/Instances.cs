@@ -77,7 +77,7 @@ internal sealed class Instances(
             key,
             cancellation: cancellationToken
         );
-        await audit.WriteAsync("async-discover", "", key, caller, $"Discovery of {key} was asked for.");
+        await audit.WriteAsync("async-discover", "", key, caller, $"Discovery of {key} was requested.");
     }
 
     /// <summary>

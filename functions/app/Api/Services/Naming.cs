@@ -61,7 +61,7 @@ internal sealed class Naming(
             id,
             instance: null,
             caller,
-            alias.Length > 0 ? $"The cluster is called {alias}." : "The alias that was set by hand was taken back."
+            alias.Length > 0 ? $"The cluster is called {alias}." : "The manual alias was removed."
         );
     }
 
@@ -77,13 +77,13 @@ internal sealed class Naming(
         if (alias.Length > MaxAlias || alias.Any(char.IsControl))
         {
             throw OperationException.Invalid(
-                $"The alias is not right; allowed: a text of at most {MaxAlias} characters without control characters, or an empty one to end the one that was set."
+                $"The alias is invalid; allowed: a text of at most {MaxAlias} characters without control characters, or an empty one to remove the alias."
             );
         }
         if (!PrimaryEndpoint.MayEnd(alias))
         {
             throw OperationException.Invalid(
-                $"'{alias}' cannot be an alias: it ends a key by which the cluster's primary is found, and this one would lie below another cluster's key or lead out of the folder; allowed: one that does not end in /hostname, /port, /ipv4, /ipv6 or /epoch, and has no part \".\" or \"..\"."
+                $"'{alias}' cannot be an alias: it is part of the cluster's service discovery key, which would fall under another cluster's key or outside the prefix; allowed: one that does not end in /hostname, /port, /ipv4, /ipv6 or /epoch, and has no part \".\" or \"..\"."
             );
         }
         if (!caller.IsLimited || alias.Length == 0)
@@ -106,7 +106,7 @@ internal sealed class Naming(
         if (other is not null)
         {
             throw OperationException.Refused(
-                $"'{alias}' means cluster {other} already. Only who has the role operator on every cluster may give it to another one too."
+                $"'{alias}' already identifies cluster {other}. Only a user with the role operator on every cluster may assign it to a second cluster."
             );
         }
     }
@@ -132,7 +132,7 @@ internal sealed class Naming(
             "register-hostname-unresolve",
             instance,
             caller,
-            $"Replicas are to find {instance.Key} as {host}."
+            $"Replicas will connect to {instance.Key} as {host}."
         );
     }
 
@@ -149,7 +149,7 @@ internal sealed class Naming(
                 "deregister-hostname-unresolve",
                 instance,
                 caller,
-                $"Replicas are to find {instance.Key} under its own name."
+                $"Replicas will connect to {instance.Key} under its own name."
             );
         }
     }
@@ -178,7 +178,7 @@ internal sealed class Naming(
             "",
             instance: null,
             caller,
-            "The names of hosts were forgotten."
+            "The host name cache was cleared."
         );
     }
 

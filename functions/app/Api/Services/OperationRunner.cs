@@ -78,11 +78,11 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, RequestLimi
     public Task ResumeAsync(AcceptedOperation accepted, Caller caller, CancellationToken cancellationToken) =>
         StartAsync(
             accepted,
-            $"{accepted.Kind} of {accepted.Instance} was asked for.",
+            $"{accepted.Kind} of {accepted.Instance} was requested.",
             caller,
             () =>
                 Task.FromResult(
-                    $"{accepted.Kind} was not begun. Another operation of the cluster runs; one at a time per cluster."
+                    $"{accepted.Kind} was not started. Another operation is running on the cluster; one at a time per cluster."
                 ),
             cancellationToken
         );
@@ -114,7 +114,7 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, RequestLimi
             return new OperationRun(
                 accepted,
                 OperationState.Failed,
-                [own.FailureDetails?.ErrorMessage ?? $"It ended as {own.RuntimeStatus}."]
+                [own.FailureDetails?.ErrorMessage ?? $"The operation ended as {own.RuntimeStatus}."]
             );
         }
         return own is null && time.GetUtcNow() - accepted.AcceptedAt > StartTime

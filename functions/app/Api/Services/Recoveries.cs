@@ -32,13 +32,13 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
         if (finding is null or { Code: AnalysisCode.NoProblem })
         {
             throw OperationException.Refused(
-                $"Recovery not attempted: {failed} is well ({nameof(AnalysisCode.NoProblem)})."
+                $"Recovery not attempted: {failed} is healthy ({nameof(AnalysisCode.NoProblem)})."
             );
         }
         if (AutoRecoveryPolicy.KindFor(finding.Action) is not { } kind)
         {
             throw OperationException.Refused(
-                $"Recovery not attempted: {failed} is found {FailureAnalysis.LegacyName(finding.Code)} ({finding.Description}), for which no recovery is known."
+                $"Recovery not attempted: {failed} has the finding {FailureAnalysis.LegacyName(finding.Code)} ({finding.Description}), for which no recovery exists."
             );
         }
 
@@ -124,14 +124,14 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
     )
     {
         var request = wanted.Recovery! with { Uid = uid };
-        var target = request.Designated is { } designated ? $" in favour of {designated}" : "";
+        var target = request.Designated is { } designated ? $" in favor of {designated}" : "";
         return runs.StartAsync(
             wanted with
             {
                 Uid = uid,
                 Recovery = request,
             },
-            $"{wanted.Kind} of {request.Primary}{target} was asked for.",
+            $"{wanted.Kind} of {request.Primary}{target} was requested.",
             caller,
             () => DescribeRunningAsync(request, cancellationToken),
             cancellationToken
@@ -202,6 +202,6 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
         var since = state.ActiveRecovery is { } active
             ? $", recovery {active.Uid} of {active.Failed} since {active.StartedAt:u}"
             : "";
-        return $"Recovery not attempted: a recovery of cluster {request.ClusterName} runs already{since}. Only one may run at a time.";
+        return $"Recovery not attempted: a recovery of cluster {request.ClusterName} is already running{since}. Only one may run at a time.";
     }
 }

@@ -36,7 +36,7 @@ internal static class RecoveryPreview
         if (!isPrimary && view.Topology.ReplicasOf(failed).Count == 0)
         {
             throw OperationException.Refused(
-                $"{failed} is not a primary of cluster {view.Record.Name}, and nobody replicates from it: losing it changes nothing for others."
+                $"{failed} is not a primary of cluster {view.Record.Name}, and has no replicas: its failure affects no other instance."
             );
         }
         var members = view.Topology.Members.Values.Select(m => m == member ? m with { IsLastCheckValid = false } : m);

@@ -113,7 +113,7 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
         if (term.Value is null)
         {
             throw OperationException.Invalid(
-                $"Untag: either indicate an instance or a tag value; {term.Name} alone would be taken off every instance."
+                $"Untag: either indicate an instance or a tag value; {term.Name} alone would be removed from every instance."
             );
         }
         return await RemoveAsync(
@@ -138,7 +138,7 @@ internal sealed class Tags(FleetStore store, FleetLookup lookup, Audit audit)
         foreach (var tag in meant)
         {
             await store.Tags.RemoveAsync(tag, cancellationToken);
-            await audit.WriteAsync("untag", "", tag.Key, caller, $"The tag {tag.Display} was taken off {tag.Key}.");
+            await audit.WriteAsync("untag", "", tag.Key, caller, $"The tag {tag.Display} was removed from {tag.Key}.");
         }
 
         return [.. meant.Select(tag => tag.Key)];

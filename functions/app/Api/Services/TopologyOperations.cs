@@ -36,12 +36,12 @@ internal sealed class TopologyOperations(
         if (OperationRules.Find(kind) is not { } rule)
         {
             throw OperationException.Invalid(
-                $"'{kind}' is no operation; there are {string.Join(", ", OperationRules.All.Select(r => r.Kind))}."
+                $"'{kind}' is not an operation; allowed: {string.Join(", ", OperationRules.All.Select(r => r.Kind))}."
             );
         }
         if (!Patterns.TryParse(pattern, out _, out var error))
         {
-            throw OperationException.Invalid($"'{pattern}' is not a regular expression that can be used: {error}.");
+            throw OperationException.Invalid($"'{pattern}' is not a valid regular expression: {error}.");
         }
         var cluster = await lookup.FindClusterAsync(instance, cancellationToken);
         return new OperationRequest
@@ -110,7 +110,7 @@ internal sealed class TopologyOperations(
         {
             throw new OperationException(
                 OperationError.Conflict,
-                $"{request.Kind} was not begun. {string.Join(' ', run?.Errors ?? [])}"
+                $"{request.Kind} was not started. {string.Join(' ', run?.Errors ?? [])}"
             );
         }
         if (record.Status == OperationStatus.Refused)
@@ -136,14 +136,14 @@ internal sealed class TopologyOperations(
     {
         var target = request.Target is { } key ? $" with {key}" : "";
         var pattern = request.Pattern.Length > 0 ? $", only {request.Pattern}" : "";
-        return $"{request.Kind} of {request.Instance}{target}{pattern} was asked for.";
+        return $"{request.Kind} of {request.Instance}{target}{pattern} was requested.";
     }
 
     private async Task<string> DescribeRunningAsync(OperationRequest request, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(request.ClusterId, cancellationToken);
         var running = OperationGate.Refuse(state)
-            ?? "Another operation of the cluster runs; one at a time per cluster.";
-        return $"{request.Kind} was not begun. {running}";
+            ?? "Another operation is running on the cluster; one at a time per cluster.";
+        return $"{request.Kind} was not started. {running}";
     }
 }

@@ -31,7 +31,7 @@ internal sealed class WebhookService(
         var dead = await store
             .Deliveries.ListDeadAsync(cancellationToken)
             .FirstOrDefaultAsync(delivery => delivery.Id == id, cancellationToken)
-            ?? throw OperationException.NotFound($"There is no delivery {id} that was given up.");
+            ?? throw OperationException.NotFound($"There is no failed delivery {id}.");
         return await ReplayAsync([dead], caller, cancellationToken);
     }
 

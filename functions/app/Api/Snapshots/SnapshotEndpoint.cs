@@ -19,7 +19,7 @@ internal sealed class SnapshotEndpoint(FleetReader reader, FleetLookup lookup, H
             .MapGet("/snapshot", GetAsync)
             .Named(
                 "TakeSnapshot",
-                "What analysis and planning know, of all clusters or of one, to be looked at without a service. Holds no credentials."
+                "The input of analysis and planning, for one cluster or all, for offline use. Contains no credentials."
             )
             .FilteredByCluster();
     }

@@ -54,7 +54,7 @@ internal static class SnapshotText
             || !json.TryGetProperty("version", out var version)
         )
         {
-            throw new SnapshotException("is no snapshot; 'ham4db snapshot > file' writes one.");
+            throw new SnapshotException("is not a snapshot; 'ham4db snapshot > file' writes one.");
         }
         if (
             version.ValueKind != JsonValueKind.Number

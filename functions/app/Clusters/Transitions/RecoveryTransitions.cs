@@ -248,14 +248,14 @@ internal static class RecoveryTransitions
         }
         if (work.Manager != request.TakesOverFrom)
         {
-            return Refuse(state, $"Manager {work.Manager} goes on with recovery {request.Uid}.");
+            return Refuse(state, $"Manager {work.Manager} resumes recovery {request.Uid}.");
         }
         // What is known of it without the store may be long out of date.
         if (work.Handovers == ManagerWork.MostHandovers || manager.IsDetached)
         {
             return Refuse(
                 RecoveryGate.EndLeft(state, active, now),
-                $"Recovery {request.Uid} was left by its manager and is given up; the next one begins anew."
+                $"Recovery {request.Uid} was abandoned by its manager and is closed; the next recovery starts from the beginning."
             );
         }
         return state with

@@ -18,7 +18,7 @@ internal sealed partial record ClientCredentials(string User, string Password)
         {
             if (line.StartsWith("!include", StringComparison.Ordinal))
             {
-                warnings.Add((index + 1, "Included files are not read: user and password must stand in this one."));
+                warnings.Add((index + 1, "Included files are not read: user and password must be in this file."));
             }
             if (line.StartsWith('['))
             {

@@ -65,7 +65,7 @@ internal static class ConfigurationFile
                     report.Fail(
                         place,
                         key,
-                        $"{key} is not encoded as UTF-8, so that some of its letters are not known. Save the file as UTF-8."
+                        $"{key} is not encoded as UTF-8, so some characters cannot be read. Save the file as UTF-8."
                     );
                 }
             }

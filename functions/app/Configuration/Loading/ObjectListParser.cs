@@ -52,7 +52,7 @@ internal static class ObjectListParser<T>
     }
 
     private static string Explain(string key, string place) =>
-        $"{key} is not right{place} (its value is not shown); allowed: a list of objects with the fields {Fields}.";
+        $"{key} is invalid{place} (its value is not shown); allowed: a list of objects with the fields {Fields}.";
 
     private static JsonNode? Expand(JsonNode? node, Func<string, string> expand) =>
         node switch

@@ -239,7 +239,7 @@ internal sealed class OptionParser(VariableExpansion variables)
     }
 
     private static string Show(OptionKey key, JsonElement given) =>
-        key.Rule.Secret ? "not right (its value is not shown)"
+        key.Rule.Secret ? "invalid (its value is not shown)"
         : given.ValueKind == JsonValueKind.String ? $"\"{given.GetString()}\""
         : given.GetRawText();
 
@@ -254,11 +254,11 @@ internal sealed class OptionParser(VariableExpansion variables)
                     : $"a whole number from {key.Rule.Min} to {key.Rule.Max}",
                 var type when type == typeof(DataLossPolicy) => string.Join(", ", Enum.GetNames<DataLossPolicy>())
                     .ToLowerInvariant(),
-                var type when type == typeof(IReadOnlyList<string>) => "a list of texts such as [\"one\", \"two\"]",
+                var type when type == typeof(IReadOnlyList<string>) => "a list of strings such as [\"one\", \"two\"]",
                 var type when type == typeof(IReadOnlyList<TopologyCredentials>) =>
                     "a list such as [{\"Pattern\": \"^db-\", \"User\": \"u\", \"Password\": \"p\"}], with \"File\" in place of user and password or not",
                 var type when type == typeof(IReadOnlyDictionary<string, string>) =>
-                    "a map of texts such as {\"one\": \"two\"}",
+                    "a map of strings such as {\"one\": \"two\"}",
                 _ => key.Rule.Allowed.Length == 0 ? "a text" : string.Join(", ", key.Rule.Allowed),
             }
         );

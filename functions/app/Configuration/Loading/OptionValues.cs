@@ -25,7 +25,7 @@ internal sealed class OptionValues
                 report.Warn(
                     entry.Place,
                     key.Name,
-                    $"{key.Name} is given twice; this one counts, not the one at {before.Entry.Place}."
+                    $"{key.Name} is given twice; this one takes effect, not the one at {before.Entry.Place}."
                 );
             }
             else if (!before.Value.Equals(value))

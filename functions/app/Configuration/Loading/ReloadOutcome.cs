@@ -24,7 +24,7 @@ public sealed record ReloadOutcome(
         }
         if (AtNextStart.Count > 0)
         {
-            sentences.Add($"From the next start on: {string.Join(", ", AtNextStart)}.");
+            sentences.Add($"Effective after a restart: {string.Join(", ", AtNextStart)}.");
         }
         sentences.AddRange(Warnings.Select(warning => warning.ToString()));
         return string.Join(' ', sentences);

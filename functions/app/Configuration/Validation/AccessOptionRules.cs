@@ -53,21 +53,21 @@ internal sealed class AccessOptionRules(
         {
             Fail(
                 nameof(options.AccessTokens),
-                "AccessTokens are given, and AuthenticationMethod is none, so that nobody is asked for one; allowed: AuthenticationMethod token, or another."
+                "AccessTokens are given, and AuthenticationMethod is none, so no token is checked; allowed: AuthenticationMethod token, or another."
             );
         }
         if (options.AccessRoles.Count > 0)
         {
             Fail(
                 nameof(options.AccessRoles),
-                "AccessRoles are given, and AuthenticationMethod is none, so that everybody may do everything; allowed: another method."
+                "AccessRoles are given, and AuthenticationMethod is none, so every client has full access; allowed: another method."
             );
         }
         if (options.HTTPAuthPassword.Length > 0)
         {
             Warn(
                 nameof(options.HTTPAuthPassword),
-                "HTTPAuthPassword is set, and AuthenticationMethod is none: everybody may do everything."
+                "HTTPAuthPassword is set, and AuthenticationMethod is none: every client has full access."
             );
         }
         if (
@@ -78,11 +78,11 @@ internal sealed class AccessOptionRules(
         {
             Warn(
                 nameof(options.ListenAddress),
-                $"ListenAddress is \"{options.ListenAddress}\", and AuthenticationMethod is none: whoever reaches it may do everything, such as choose another primary or switch all failovers off. Set AuthenticationMethod, or listen on 127.0.0.1."
+                $"ListenAddress is \"{options.ListenAddress}\", and AuthenticationMethod is none: any client that can connect has full access, and can change the primary or disable all failovers. Set AuthenticationMethod, or listen on 127.0.0.1."
                     + (
                         options.HTTPHostNames.Count > 0
                             ? ""
-                            : " From a browser that is possible by its addresses and its own names; another, such as that of a proxy, belongs into HTTPHostNames."
+                            : " Browsers have this access through the service's addresses and its own host names; add any other name, such as a proxy's, to HTTPHostNames."
                     )
             );
         }
@@ -90,7 +90,7 @@ internal sealed class AccessOptionRules(
         {
             Warn(
                 nameof(options.AuthenticationMethod),
-                "AuthenticationMethod is none: whoever reaches the app may do everything."
+                "AuthenticationMethod is none: any client that can connect to the app has full access."
             );
         }
     }
@@ -184,7 +184,7 @@ internal sealed class AccessOptionRules(
         {
             Fail(
                 nameof(options.HTTPAgentUser),
-                "HTTPAgentUser is the name of another user too; allowed: a name of its own."
+                "HTTPAgentUser is the name of another user too; allowed: a unique name."
             );
         }
         if (options.AuthenticationMethod is not (AuthenticationMethods.Basic or AuthenticationMethods.Multi))
@@ -202,7 +202,7 @@ internal sealed class AccessOptionRules(
         {
             Fail(
                 nameof(options.AuthenticationMethod),
-                "AuthenticationMethod is proxy, and on Azure Functions every request comes from the host on the same machine, so that a proxy's header and a caller's look the same; allowed: oidc, token, basic, multi."
+                "AuthenticationMethod is proxy, and on Azure Functions every request comes from the host on the same machine, so a proxy's header and a caller's look the same; allowed: oidc, token, basic, multi."
             );
         }
         foreach (
@@ -233,7 +233,7 @@ internal sealed class AccessOptionRules(
         );
         if (powerful is not null && new RoleMap(options.AccessRoles).NamesPeople)
         {
-            Fail(powerful, $"{powerful} and AccessRoles both say who may change something; allowed: one of them.");
+            Fail(powerful, $"{powerful} and AccessRoles both grant write access; allowed: one of them.");
         }
     }
 
@@ -256,7 +256,7 @@ internal sealed class AccessOptionRules(
         {
             Fail(
                 nameof(options.OidcAudiences),
-                "OidcAudiences is empty or has an empty item; allowed: the audiences that a token may name, or tokens for every other app would do."
+                "OidcAudiences is empty or has an empty item; allowed: the audiences that a token may name, or tokens for every other app would be accepted."
             );
         }
     }
@@ -311,7 +311,7 @@ internal sealed class AccessOptionRules(
             {
                 Fail(
                     nameof(options.AccessTokens),
-                    $"AccessTokens gives {name} a token that is not right (it is not shown); allowed: sha256: and 64 hexadecimal digits, or at least {MinTokenLength} characters, the first of which is no @."
+                    $"AccessTokens gives {name} a token that is invalid (it is not shown); allowed: sha256: and 64 hexadecimal digits, or at least {MinTokenLength} characters, the first of which is not @."
                 );
             }
             if (!options.AccessRoles.ContainsKey(RoleMap.Token + name))

@@ -75,7 +75,7 @@ internal sealed class BackendRules(
         }
         catch (FormatException exception)
         {
-            report.Fail(values.PlaceOf(Host), Host, $"The keys of the backend are not right: {exception.Message}");
+            report.Fail(values.PlaceOf(Host), Host, $"The keys of the backend are invalid: {exception.Message}");
         }
 
         return connection;
@@ -105,7 +105,7 @@ internal sealed class BackendRules(
             default:
                 Warn(
                     options,
-                    $"BackendDB is \"{options.BackendDB}\", which is nothing that tables can be kept in: they are in {options.DataFolder}. There are mysql and sqlite, and what Storage names."
+                    $"BackendDB is \"{options.BackendDB}\", which is not a supported backend: the tables are in {options.DataFolder}. Use mysql or sqlite, or set Storage."
                 );
                 return false;
         }

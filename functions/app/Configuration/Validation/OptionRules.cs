@@ -71,7 +71,7 @@ internal sealed class OptionRules(
         }
         Warn(
             nameof(options.AuthenticationMethod),
-            "AuthenticationMethod is multi, and HTTPReadOnlyPassword is empty: there is no user who may only read, as with the method basic."
+            "AuthenticationMethod is multi, and HTTPReadOnlyPassword is empty: there is no read-only user, as with the method basic."
         );
         return options with { AuthenticationMethod = AuthenticationMethods.Basic };
     }
@@ -294,13 +294,13 @@ internal sealed class OptionRules(
             {
                 Fail(
                     Key,
-                    "Storage is not right (its value is not shown); allowed: sqlite, an address such as mysql://user:password@host:3306/ham4db or postgresql://user:password@host:5432/ham4db, UseDevelopmentStorage=true, a connection string of Azure Table storage, or an https address of a table service."
+                    "Storage is invalid (its value is not shown); allowed: sqlite, an address such as mysql://user:password@host:3306/ham4db or postgresql://user:password@host:5432/ham4db, UseDevelopmentStorage=true, a connection string of Azure Table storage, or an https address of a table service."
                 );
             }
         }
         catch (FormatException exception)
         {
-            Fail(Key, $"Storage is not right (its value is not shown): {exception.Message}");
+            Fail(Key, $"Storage is invalid (its value is not shown): {exception.Message}");
         }
     }
 
@@ -340,7 +340,7 @@ internal sealed class OptionRules(
         {
             Fail(
                 nameof(options.MySQLTopologyUseMutualTLS),
-                "MySQLTopologyUseMutualTLS is true, and MySQLTopologySSLCertFile is empty; allowed: false, or a certificate to show."
+                "MySQLTopologyUseMutualTLS is true, and MySQLTopologySSLCertFile is empty; allowed: false, or a client certificate."
             );
         }
         if (options is { MySQLReplicationUser: "", MySQLReplicationPassword.Length: > 0 })
@@ -369,7 +369,7 @@ internal sealed class OptionRules(
         {
             Warn(
                 nameof(options.RecoveryPeriodBlockMinutes),
-                $"RecoveryPeriodBlockMinutes counts: {options.RecoveryPeriodBlockMinutes * 60L} s. orchestrator ignores it unless RecoveryPeriodBlockSeconds is 0; set that key to say which is meant."
+                $"RecoveryPeriodBlockMinutes takes effect: {options.RecoveryPeriodBlockMinutes * 60L} s. orchestrator ignores it unless RecoveryPeriodBlockSeconds is 0; set that key to say which is meant."
             );
         }
         var minutesCount =

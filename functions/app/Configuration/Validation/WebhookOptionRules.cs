@@ -24,9 +24,7 @@ internal sealed partial class WebhookOptionRules(string workingFolder, OptionVal
             var twice in endpoints.GroupBy(e => e.Name, StringComparer.OrdinalIgnoreCase).Where(g => g.Count() > 1)
         )
         {
-            Fail(
-                $"{Key} has {twice.Count()} items with the Name \"{twice.Key}\"; allowed: a name of its own for each."
-            );
+            Fail($"{Key} has {twice.Count()} items with the Name \"{twice.Key}\"; allowed: a unique name for each.");
         }
         return endpoints.Count == 0 ? endpoints : [.. endpoints.Select(Complete)];
     }
@@ -60,14 +58,12 @@ internal sealed partial class WebhookOptionRules(string workingFolder, OptionVal
         if (endpoint.Secrets.Any(secret => WebhookSignature.KeyOf(secret) is null))
         {
             Fail(
-                $"{Key}: {endpoint.Name} has a secret that is not right (it is not shown); allowed: whsec_ and 24 to 64 bytes in base64."
+                $"{Key}: {endpoint.Name} has a secret that is invalid (it is not shown); allowed: whsec_ and 24 to 64 bytes in base64."
             );
         }
         if (endpoint is { Format: "cloudevents", Secrets.Count: 0 })
         {
-            Warn(
-                $"{Key}: {endpoint.Name} has no Secrets, so that its receiver cannot tell our requests from anybody's."
-            );
+            Warn($"{Key}: {endpoint.Name} has no Secrets, so its receiver cannot authenticate requests.");
         }
         return endpoint;
     }
@@ -107,7 +103,7 @@ internal sealed partial class WebhookOptionRules(string workingFolder, OptionVal
         )
         {
             Fail(
-                $"{Key}: {endpoint.Name} has a Url that is not right (it is not shown); allowed: an http or https address without a user name."
+                $"{Key}: {endpoint.Name} has a Url that is invalid (it is not shown); allowed: an http or https address without a user name."
             );
             return;
         }
@@ -124,7 +120,7 @@ internal sealed partial class WebhookOptionRules(string workingFolder, OptionVal
         }
         if (url is { Scheme: "http", IsLoopback: false })
         {
-            Warn($"{Key}: {endpoint.Name} is called over http: whoever is on the way can read it.");
+            Warn($"{Key}: {endpoint.Name} is called over http: requests are not encrypted.");
         }
     }
 
@@ -157,7 +153,7 @@ internal sealed partial class WebhookOptionRules(string workingFolder, OptionVal
         if (endpoint.Format != "cloudevents" && endpoint.Events.Any(HookPoint.Asks))
         {
             Fail(
-                $"{Key}: {endpoint.Name} has the Format {endpoint.Format} and an event that waits for an answer; allowed: cloudevents for such events."
+                $"{Key}: {endpoint.Name} has the Format {endpoint.Format} and an event that waits for a response; allowed: cloudevents for such events."
             );
         }
     }

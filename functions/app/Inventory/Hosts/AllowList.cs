@@ -94,7 +94,7 @@ public sealed class AllowList
         var shown = name == address.ToString() ? name : $"{name} ({address})";
         if (ForbiddenAddresses.KindOf(address) is { } kind)
         {
-            return $"{shown} is {kind}, which is never connected to.";
+            return $"{shown} is {kind}, which Ham4Db never connects to.";
         }
         var plain = ForbiddenAddresses.Unwrap(address);
         return AllowsName(name, port) || _items.Any(item => item.AllowsPort(port) && item.AllowsAddress(plain))

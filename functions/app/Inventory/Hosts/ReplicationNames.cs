@@ -43,9 +43,10 @@ public sealed class ReplicationNames(FleetStore store, EngineRegistry engines, H
         return outcome.Snapshot switch
         {
             null =>
-                $"{address} is to be the name of {source.Key} for its replicas, and cannot be checked: {outcome.Failure!.Message}",
+                $"{address} is registered as the name of {source.Key} for its replicas, and cannot be checked: {outcome.Failure!.Message}",
             { } found when SameServer.Is(found, source) => null,
-            _ => $"{address} is to be the name of {source.Key} for its replicas, and leads to another server.",
+            _ =>
+                $"{address} is registered as the name of {source.Key} for its replicas, but resolves to another server.",
         };
     }
 }

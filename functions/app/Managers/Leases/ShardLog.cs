@@ -26,7 +26,7 @@ internal static partial class ShardLog
     [LoggerMessage(
         1064,
         LogLevel.Warning,
-        "The lease of shard {Shard} could not be renewed; it is probed as long as nobody else has it"
+        "The lease of shard {Shard} could not be renewed; it is probed until another process acquires it"
     )]
     public static partial void NotRenewed(ILogger logger, Exception exception, int shard);
 

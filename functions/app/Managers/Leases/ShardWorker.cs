@@ -110,7 +110,7 @@ internal sealed class ShardWorker(
         {
             await ReleaseAsync();
         }
-        ShardLog.Ended(logger, shard.Index, _isLost ? "another one has it" : "it stops");
+        ShardLog.Ended(logger, shard.Index, _isLost ? "another process holds its lease" : "it stops");
         _ended.SetResult();
     }
 

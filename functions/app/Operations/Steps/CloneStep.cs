@@ -139,7 +139,7 @@ internal sealed class CloneStep(
                 {
                     return session;
                 }
-                last = "It has not started again.";
+                last = "The server has not restarted.";
             }
             catch (InstanceUnreachableException exception)
             {
@@ -154,7 +154,7 @@ internal sealed class CloneStep(
         }
 
         throw new InstanceOperationException(
-            $"{run.Step.Target} has not come back within {LongestRestart.TotalMinutes:F0} minutes ({last.TrimEnd('.')}): start it, see whether it has the data of {run.Step.Source}, and ask again"
+            $"{run.Step.Target} has not come back within {LongestRestart.TotalMinutes:F0} minutes ({last.TrimEnd('.')}): start it, see whether it has the data of {run.Step.Source}, and retry"
         );
     }
 

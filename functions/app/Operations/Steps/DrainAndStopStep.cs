@@ -24,7 +24,7 @@ internal sealed class DrainAndStopStep : IOperationStep
         if (await WhyNotAppliedAsync(run, cancellationToken) is { } reason)
         {
             await GoOnAsync(session, cancellationToken);
-            throw new InstanceOperationException($"{reason}. It goes on as before; stop-replica stops it where it is");
+            throw new InstanceOperationException($"{reason}. Replication continues; stop-replica stops it where it is");
         }
 
         await session.StopReplicationAsync(cancellationToken);
@@ -36,7 +36,7 @@ internal sealed class DrainAndStopStep : IOperationStep
         {
             return await run.Session.WaitForRelayLogAppliedAsync(Patience, cancellationToken)
                 ? null
-                : $"{run.Step.Target} did not apply what it had received within {Patience.TotalSeconds:F0} s";
+                : $"{run.Step.Target} did not apply its received transactions within {Patience.TotalSeconds:F0} s";
         }
         catch (InstanceOperationException exception)
         {

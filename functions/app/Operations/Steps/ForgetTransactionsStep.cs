@@ -72,7 +72,7 @@ internal sealed class ForgetTransactionsStep(FleetStore store, LostTransactions 
             catch (InstanceUnreachableException exception)
             {
                 throw new InstanceOperationException(
-                    $"{run.Step.Target} may have forgotten all its transactions, and cannot be told what it has: set {(IsMariaDb(history) ? "gtid_slave_pos" : "gtid_purged")} there to '{history}' before it replicates again. {exception.Message}",
+                    $"{run.Step.Target} may have lost its GTID history, which could not be restored: set {(IsMariaDb(history) ? "gtid_slave_pos" : "gtid_purged")} there to '{history}' before it replicates again. {exception.Message}",
                     exception
                 );
             }
@@ -114,7 +114,7 @@ internal sealed class ForgetTransactionsStep(FleetStore store, LostTransactions 
         return common.Length > 0
             ? common
             : throw new InstanceOperationException(
-                $"The last transaction that {run.Step.Target} shares with its cluster is not known. Nothing was changed: copy its data anew"
+                $"The last transaction that {run.Step.Target} shares with its cluster is not known. Nothing was changed: rebuild it"
             );
     }
 }

@@ -77,7 +77,7 @@ internal static class InstanceSteps
         if (primary.IsReadOnly || primary.IsReplica)
         {
             throw new InstanceOperationException(
-                $"{run.Step.Target} is not the writable primary any more: no empty transactions were written"
+                $"{run.Step.Target} is no longer the writable primary: no empty transactions were written"
             );
         }
         await run.Session.Binlog.InjectEmptyTransactionsAsync(

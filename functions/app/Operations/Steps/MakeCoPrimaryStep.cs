@@ -23,7 +23,7 @@ internal sealed class MakeCoPrimaryStep(TopologyReader reader, ReplicationCreden
         var replica = await run.ProbeAsync(key, cancellationToken);
         if (!replica.IsReadOnly)
         {
-            throw new InstanceOperationException($"{key} accepts writes by now: {primary.Key} was left as it is.");
+            throw new InstanceOperationException($"{key} has become writable: {primary.Key} was left unchanged.");
         }
         await session.StopReplicationAsync(cancellationToken);
         try
@@ -67,7 +67,7 @@ internal sealed class MakeCoPrimaryStep(TopologyReader reader, ReplicationCreden
         if (account is null && !primary.IsReplica)
         {
             throw new InstanceOperationException(
-                $"{primary.Key} has no account to replicate with and nobody's can be read; it was left as it is."
+                $"{primary.Key} has no replication account, and none can be read from another instance; it was left unchanged."
             );
         }
         return new RepointOptions(
@@ -89,7 +89,7 @@ internal sealed class MakeCoPrimaryStep(TopologyReader reader, ReplicationCreden
         if (!await waiting.WaitForGtidSetAsync(goal, CatchUpTimeout, cancellationToken))
         {
             throw new InstanceOperationException(
-                $"{key} did not get what {run.Step.Target} has within {CatchUpTimeout.TotalSeconds:F0} s."
+                $"{key} did not catch up with {run.Step.Target} within {CatchUpTimeout.TotalSeconds:F0} s."
             );
         }
     }

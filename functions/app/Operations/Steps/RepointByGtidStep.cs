@@ -63,7 +63,7 @@ internal sealed class RepointByGtidStep : IOperationStep
         if (!await waiting.WaitForGtidSetAsync(replica.ExecutedGtidSet, SourceTimeout, cancellationToken))
         {
             throw new InstanceOperationException(
-                $"{source} did not get what {replica.Key} has ({replica.ExecutedGtidSet}) within {SourceTimeout.TotalSeconds:F0} s"
+                $"{source} did not catch up with {replica.Key} ({replica.ExecutedGtidSet}) within {SourceTimeout.TotalSeconds:F0} s"
             );
         }
     }

@@ -43,7 +43,7 @@ internal sealed class RepointByPseudoGtidStep(PseudoGtidMatching matching) : IOp
         }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {
-            return $" It still has the source that it had, but: {exception.Message}";
+            return $" It still has its previous source, but: {exception.Message}";
         }
     }
 }

@@ -20,7 +20,7 @@ internal sealed class RepointToSiblingStep(PositionMoves moves) : IOperationStep
         if (own != other)
         {
             throw new InstanceOperationException(
-                $"{target.Key} stands at {own} of their common source and {sibling.Key} at {other}: {target.Key} was left where it is."
+                $"{target.Key} is at {own} of their common source and {sibling.Key} at {other}: {target.Key} was left where it is."
             );
         }
         await moves.RepointAsync(run, own, sibling.BinlogPosition, cancellationToken);

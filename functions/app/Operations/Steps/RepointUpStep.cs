@@ -20,7 +20,7 @@ internal sealed class RepointUpStep(PositionMoves moves) : IOperationStep
         if (executed != source.BinlogPosition)
         {
             throw new InstanceOperationException(
-                $"{target.Key} stands at {executed} of {source.Key}, which has logged up to {source.BinlogPosition} meanwhile: somebody writes on it. {target.Key} was left where it is."
+                $"{target.Key} is at {executed} of {source.Key}, which has logged up to {source.BinlogPosition} meanwhile: a client is writing to it. {target.Key} was left where it is."
             );
         }
 

@@ -20,7 +20,7 @@ internal sealed class SkipTransactionStep : IOperationStep
         if (await run.Session.Binlog.FindFailedTransactionAsync(cancellationToken) is not { } failed)
         {
             throw new InstanceOperationException(
-                $"Which transaction the applier of {run.Step.Target} stopped at can be seen neither in its error nor in its relay log. Nothing was changed"
+                $"The transaction at which the applier of {run.Step.Target} stopped cannot be identified from its error or its relay log. Nothing was changed"
             );
         }
         if (

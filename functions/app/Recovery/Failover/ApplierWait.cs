@@ -127,7 +127,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
             if (time.GetElapsedTime(movedAt) >= standstill && standstill < limit)
             {
                 throw new InstanceOperationException(
-                    $"{problem}: it has stood at {now.Executed} for {standstill.TotalSeconds:F0} s; it was not promoted."
+                    $"{problem}: it has been stalled at {now.Executed} for {standstill.TotalSeconds:F0} s; it was not promoted."
                 );
             }
             var waited = time.GetElapsedTime(started);

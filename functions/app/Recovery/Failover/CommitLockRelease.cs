@@ -22,7 +22,7 @@ public sealed class CommitLockRelease(AccessChecks access, FencedSessionFactory 
             await using var locked = await sessions.OpenAsync(ticket, primary, cancellationToken);
             await locked.ChangeAsync(
                 "end-clients",
-                $"End the clients of {primary}: one of them holds a lock that blocks every commit.",
+                $"Kill the client connections on {primary}: one of them holds a lock that blocks every commit.",
                 session => session.KillClientConnectionsAsync(cancellationToken),
                 cancellationToken
             );

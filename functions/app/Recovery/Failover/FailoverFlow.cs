@@ -25,7 +25,7 @@ internal sealed class FailoverFlow(RecoveryRun run, RecoveryStepInput input, Rec
         var step = _input with { Plan = soFar.Plan };
         if (soFar.IsBeingUndone)
         {
-            _outcome = _outcome.With("It was given up, and its manager was lost while it was undone.");
+            _outcome = _outcome.With("The failover was aborted, and its manager stopped while undoing it.");
             return await UndoAsync(step);
         }
 

@@ -35,7 +35,7 @@ public sealed class OldPrimaryFence(
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
             return StepResult.NotDone(
-                $"{key} answers and cannot be fenced: {exception.Message} Promoting another instance would make two writable primaries."
+                $"{key} responds but cannot be fenced: {exception.Message} Promoting another instance would make two writable primaries."
             );
         }
     }
@@ -53,7 +53,7 @@ public sealed class OldPrimaryFence(
     )
     {
         var message = isDown
-            ? $"{step.Target} refuses connections and is taken to be down. It is made read-only when it returns."
+            ? $"{step.Target} refuses connections and is assumed to be down. It is made read-only when it returns."
             : step.Description;
         return RequestAsync(ticket, step.Target, message, isDown, FailoverTimeouts.DeadPrimary, cancellationToken);
     }

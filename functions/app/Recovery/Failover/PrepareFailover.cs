@@ -227,10 +227,10 @@ public sealed class PrepareFailover(
             var how = seen.Ping switch
             {
                 { Failure: { } failure } => $" ({failure.Message})",
-                { IsWritable: false } => ", but it is read-only: make it writable, or let another take over",
+                { IsWritable: false } => ", but it is read-only: make it writable, or switch over to a replica",
                 _ => "",
             };
-            return StepResult.NotDone($"{failed} answers again{how}; nothing was changed.");
+            return StepResult.NotDone($"{failed} responds again{how}; nothing was changed.");
         }
 
         var connected = seen
@@ -308,7 +308,7 @@ public sealed class PrepareFailover(
 
         return input.Request.ReplacesLiving
             ? await FenceLivingAsync(input, cancellationToken)
-            : StepResult.NotDone($"{failed} answers again; nobody was promoted.");
+            : StepResult.NotDone($"{failed} responds again; no replica was promoted.");
     }
 
     private Task<StepResult> FenceLivingAsync(RecoveryStepInput input, CancellationToken cancellationToken)
@@ -317,7 +317,7 @@ public sealed class PrepareFailover(
         return fence.FenceLivingAsync(
             input.Ticket,
             key,
-            $"Make {key} read-only and end its client connections.",
+            $"Make {key} read-only and kill its client connections.",
             cancellationToken
         );
     }

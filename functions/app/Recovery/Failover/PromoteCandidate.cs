@@ -192,7 +192,7 @@ public sealed class PromoteCandidate(
         else if (!wasBegun)
         {
             throw new RecoverySupersededException(
-                $"{candidate.Key} has no source any more: another operator made it forget it. Nothing was promoted."
+                $"{candidate.Key} no longer has a source: another operator reset its replication. Nothing was promoted."
             );
         }
     }
@@ -270,7 +270,7 @@ public sealed class PromoteCandidate(
         if (answer is { IsAlive: true, IsWritable: null } && !input.Request.ReplacesLiving)
         {
             throw new RecoverySupersededException(
-                $"{old} answers again and may accept writes ({answer.Failure?.Message}); nobody was promoted."
+                $"{old} responds again and may accept writes ({answer.Failure?.Message}); no replica was promoted."
             );
         }
 
@@ -281,7 +281,7 @@ public sealed class PromoteCandidate(
 
         if (!input.Request.ReplacesLiving && state != ReturnedState.Outdated)
         {
-            throw new RecoverySupersededException($"{old} answers again and accepts writes; nobody was promoted.");
+            throw new RecoverySupersededException($"{old} responds again and accepts writes; no replica was promoted.");
         }
 
         await using var returned = await sessions.OpenAsync(input.Ticket, old, cancellationToken);
@@ -295,5 +295,5 @@ public sealed class PromoteCandidate(
     }
 
     private static RecoverySupersededException KeepsRole(InstanceKey old) =>
-        new($"{old} answers again and has every transaction, so it keeps its role; nobody was promoted.");
+        new($"{old} responds again and has every transaction, so it keeps its role; no replica was promoted.");
 }

@@ -38,5 +38,5 @@ public sealed class ReplayCheck(RecoveryTimeline timeline, Ham4DbOptions options
     }
 
     private static string Describe(RecoveryPlan plan) =>
-        $"{plan.OldPrimary} returned with an older state, and its archived WAL may have replaced what {plan.Candidate} had received: acknowledged transactions may be lost.";
+        $"{plan.OldPrimary} returned with stale data, and its archived WAL may have replaced what {plan.Candidate} had received: acknowledged transactions may be lost.";
 }

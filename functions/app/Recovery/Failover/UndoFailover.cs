@@ -44,7 +44,7 @@ public sealed class UndoFailover(
         {
             return new UndoResult(
                 MayHaveSuccessor: true,
-                [$"{exception.Message} What this recovery had begun was left as it is."]
+                [$"{exception.Message} The changes that this recovery made were not undone."]
             );
         }
 
@@ -86,7 +86,7 @@ public sealed class UndoFailover(
             problems.AddRange(
                 fenced.Contains(old)
                     ? await MakeWritableAsync(input, held, whyNot, cancellationToken)
-                    : [$"{old} is read-only, and not by this recovery."]
+                    : [$"{old} is read-only, but this recovery did not cause that."]
             );
         }
 
@@ -117,7 +117,7 @@ public sealed class UndoFailover(
         }
         problems.AddRange(
             stranded.Select(key =>
-                $"{key} was about to be promoted and has no source any more: point it at the primary."
+                $"{key} was about to be promoted and no longer has a source: point it at the primary."
             )
         );
         return new UndoResult(mayHaveSuccessor, problems);
@@ -193,7 +193,7 @@ public sealed class UndoFailover(
         {
             await old.ChangeAsync(
                 "unfence-old-primary",
-                $"Nobody was promoted and {key} lives: make it writable again.",
+                $"No replica was promoted and {key} is up: make it writable again.",
                 async session =>
                 {
                     // A restart may have switched it off.

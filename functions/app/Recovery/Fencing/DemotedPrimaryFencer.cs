@@ -163,7 +163,7 @@ public sealed class DemotedPrimaryFencer(
             return;
         }
 
-        var order = new SetBackOrder(demoted.RecoveryUid, epoch, $"{key} took its role");
+        var order = new SetBackOrder(demoted.RecoveryUid, epoch, $"{key} replaced it");
         await agent.StopAsync(known.Key, order, cancellationToken);
         await AuditAsync(
             known.Key,

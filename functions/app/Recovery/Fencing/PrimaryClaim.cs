@@ -71,7 +71,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
         if (!IsQuorum(held, held + others))
         {
             throw new InstanceOperationException(
-                $"The locks '{PrimaryLock.Name}' of this recovery are gone: it stood still for too long, and another manager may have changed the primary since."
+                $"The locks '{PrimaryLock.Name}' of this recovery were lost: it stalled for too long, and another manager may have changed the primary since."
             );
         }
     }

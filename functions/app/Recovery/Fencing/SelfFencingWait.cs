@@ -79,7 +79,7 @@ public sealed class SelfFencingWait(
             );
             if (hasReturned)
             {
-                return StepResult.NotDone($"{key} answers again; nobody was promoted.");
+                return StepResult.NotDone($"{key} responds again; no replica was promoted.");
             }
             if (isTrusted && testimony.FencesWithout(key, await FindStoppedAsync(input, cancellationToken)))
             {

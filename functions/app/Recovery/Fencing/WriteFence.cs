@@ -46,7 +46,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
                 ticket,
                 ClientsLeft,
                 key,
-                $"End the clients of {key} that may write though it is read-only.",
+                $"Kill the client connections on {key} that can write although it is read-only.",
                 Describe(key, left)
             );
         }
@@ -131,7 +131,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
                 "start-events",
                 primary.Key,
                 $"Let scheduled events run on {primary.Key}.",
-                $"They do not run: {problem}."
+                $"The events do not run: {problem}."
             );
         }
     }
@@ -157,7 +157,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
 
     /// <summary>Those who may go on writing, as a sentence.</summary>
     public static string Describe(InstanceKey key, IReadOnlyList<string> left) =>
-        $"{key} is read-only, but these may go on writing there: {string.Join("; ", left)}.";
+        $"{key} is read-only, but these can still write there: {string.Join("; ", left)}.";
 
     private static async Task<string> BlockCommitsAsync(IInstanceSession session, CancellationToken cancellationToken)
     {

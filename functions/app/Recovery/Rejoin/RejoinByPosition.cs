@@ -63,7 +63,7 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
             return (
                 null,
                 false,
-                $"it cannot be told what, because neither GTID nor Pseudo-GTID tells where it goes on: {exception.Message.TrimEnd('.')}",
+                $"the transactions are unknown, because neither GTID nor Pseudo-GTID identifies its position: {exception.Message.TrimEnd('.')}",
                 ""
             );
         }

@@ -47,7 +47,7 @@ public sealed class RejoinByRebuild(
         var order = new SetBackOrder(
             isApproved ? demotion.ApprovalUid : ticket.Uid,
             ticket.Epoch,
-            $"{successor.Key} took its role in recovery {ticket.Uid}"
+            $"{successor.Key} replaced it in recovery {ticket.Uid}"
         )
         {
             IsApproved = isApproved,
@@ -63,7 +63,7 @@ public sealed class RejoinByRebuild(
             if (isDown && !isBegun && !isApproved && !state.RejoinsWhileDown)
             {
                 throw new InstanceOperationException(
-                    "It does not answer. When it is started again it is stopped and set back."
+                    "The server does not respond. When it restarts, it will be stopped and rewound."
                 );
             }
             if (successor.IsReplica || successor.IsSuperReadOnly)
@@ -78,7 +78,7 @@ public sealed class RejoinByRebuild(
                         $"{key} is a standby but cannot follow {successor.Key}; its server log says why. Rebuild it with 'ham4db rejoin --discard'."
                     )
                     : throw new InstanceOperationException(
-                        "It is a standby already, and has not been seen as one yet."
+                        "The server is already a standby, but no probe has confirmed that yet."
                     );
             }
 
@@ -86,7 +86,7 @@ public sealed class RejoinByRebuild(
             if (state.Failures >= MostFailures)
             {
                 return Decision(
-                    $"{key} could not be set back, {state.Failures} times: its agent's log says why. Ask for it again when that is mended."
+                    $"{key} could not be rewound in {state.Failures} attempts: its agent's log says why. Fix the cause, then request the rejoin again."
                 );
             }
             if (state is { IsUnderWay: false, IsStandby: false })
@@ -98,7 +98,7 @@ public sealed class RejoinByRebuild(
                         ticket,
                         Stop,
                         key,
-                        $"Stop {key}, and keep it from being a primary.",
+                        $"Stop {key}, and prevent it from starting as a primary.",
                         () => setBack.StopAsync(key, order, cancellationToken),
                         cancellationToken
                     );
@@ -110,7 +110,7 @@ public sealed class RejoinByRebuild(
                     if (!IsSafe(own, demotion))
                     {
                         return Decision(
-                            $"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never got them. Inspect them, or discard them with 'ham4db rejoin --discard'."
+                            $"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never received them. Inspect them, or discard them with 'ham4db rejoin --discard'."
                         ) with
                         {
                             WroteAlone = !own.AreBeforeRestart && !ClusterTopology.CommitsWait(old),
@@ -131,7 +131,7 @@ public sealed class RejoinByRebuild(
                 ticket,
                 "rejoin-old-primary",
                 key,
-                $"Set {key} back as a standby of {successor.Key}.",
+                $"Rewind {key} to be a standby of {successor.Key}.",
                 async () =>
                 {
                     foreach (
@@ -177,7 +177,7 @@ public sealed class RejoinByRebuild(
         if (state.Epoch != ticket.Epoch)
         {
             throw new InstanceOperationException(
-                $"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery decides."
+                $"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery takes precedence."
             );
         }
     }

@@ -116,7 +116,7 @@ public sealed class RejoinOldPrimary(
                 var rows = $"rows of tables that the replication filters of {filtered} leave out";
                 return new RejoinReport(
                     key,
-                    $"{key} may have {rows}, and {primary} lacks them. It stays read-only and does not replicate: compare them, then ask for its rejoin.",
+                    $"{key} may have {rows}, and {primary} lacks them. It stays read-only and does not replicate: compare them, then request its rejoin.",
                     ""
                 )
                 {
@@ -158,7 +158,7 @@ public sealed class RejoinOldPrimary(
             {
                 return new RejoinReport(
                     key,
-                    $"{key} came back with an older state and took writes: {again} are others there than on {primary}. It stays read-only and does not replicate: copy it anew (reclone), and it rejoins.",
+                    $"{key} came back with stale data and accepted writes: {again} are different transactions there than on {primary}. It stays read-only and does not replicate: rebuild it (reclone), and it rejoins.",
                     again
                 )
                 {
@@ -173,7 +173,7 @@ public sealed class RejoinOldPrimary(
             if (setBack is not null && !mine.IsReplica)
             {
                 var copy = startedBehind
-                    ? $" It came back with an older state than {theirs.Key} took over: stop it and copy it anew from there with pg_basebackup. pg_rewind would leave it broken."
+                    ? $" It came back with older data than {theirs.Key} had at its promotion: stop it and rebuild it from there with pg_basebackup. pg_rewind would leave it broken."
                     : "";
                 return new RejoinReport(
                     key,
@@ -190,7 +190,7 @@ public sealed class RejoinOldPrimary(
             {
                 return new RejoinReport(
                     key,
-                    $"{key} has transactions that {primary} never had: {errant}. It stays read-only and does not replicate until they are dealt with.",
+                    $"{key} has transactions that {primary} never had: {errant}. It stays read-only and does not replicate until they are resolved.",
                     errant
                 )
                 {
@@ -384,7 +384,7 @@ public sealed class RejoinOldPrimary(
         var known = await reader.ReadAsync(ticket.ClusterId, cancellationToken);
         if (!known.Members.TryGetValue(key, out var member))
         {
-            throw new InstanceOperationException($"{key} is not known any more.");
+            throw new InstanceOperationException($"{key} is no longer known.");
         }
         var theirs = await ProbeAsync(primary, cancellationToken);
         return await bySetBack.RunAsync(
@@ -427,12 +427,12 @@ public sealed class RejoinOldPrimary(
         var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
         if (state.IsRebuilding(key))
         {
-            throw new InstanceOperationException("It is being rebuilt.");
+            throw new InstanceOperationException("The server is being rebuilt.");
         }
         return state.Epoch == ticket.Epoch
             ? state
             : throw new InstanceOperationException(
-                $"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery decides about {key}."
+                $"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery is responsible for {key}."
             );
     }
 
@@ -487,7 +487,7 @@ public sealed class RejoinOldPrimary(
         {
             return new RejoinReport(
                 old.Key,
-                $"{old.Key} may have what {theirs.Key} never had: {own}. It stays read-only and does not replicate until that is dealt with.",
+                $"{old.Key} may have transactions that {theirs.Key} never had: {own}. It stays read-only and does not replicate until they are resolved.",
                 ErrantGtidSet: null
             )
             {

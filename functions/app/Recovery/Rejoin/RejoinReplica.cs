@@ -64,7 +64,7 @@ public sealed class RejoinReplica(
             var mine = await replica.ProbeAsync(cancellationToken);
             if (mine.Replication is not { IsDetached: false } status)
             {
-                return $"{key} has no source any more: another operator made it forget it.";
+                return $"{key} no longer has a source: another operator reset its replication.";
             }
             var topology = await reader.ReadAsync(ticket.ClusterId, cancellationToken);
             var source = await reader.SourceOfAsync(ticket.ClusterId, mine, cancellationToken);
@@ -78,13 +78,13 @@ public sealed class RejoinReplica(
             }
             if (status.ApplierErrorNumber != 0 || status.ApplierError.Length > 0)
             {
-                return $"{key} still belongs to {source}, and does not follow {primary}, because its applier has stopped with error {status.ApplierErrorNumber}: what it received and has not applied would be lost.";
+                return $"{key} still belongs to {source}, and does not follow {primary}, because its applier has stopped with error {status.ApplierErrorNumber}: its unapplied relay log would be lost.";
             }
 
             var theirs = (await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken)).Snapshot;
             if (theirs is null)
             {
-                return $"{primary} does not answer.";
+                return $"{primary} does not respond.";
             }
             if (StaleRejoin.Explain(mine, theirs) is { Length: > 0 } stale)
             {
@@ -104,13 +104,13 @@ public sealed class RejoinReplica(
             }
             if (state.Epoch != ticket.Epoch)
             {
-                return $"A newer recovery decides about {key}.";
+                return $"A newer recovery is responsible for {key}.";
             }
             await timeline.StepAsync(
                 ticket,
                 "rejoin-replica",
                 key,
-                $"{key} was away when the role went to {primary}: point it there.",
+                $"{key} was unreachable when {primary} was promoted: point it there.",
                 () => MoveAsync(ticket, replica, status, primary, cancellationToken),
                 cancellationToken
             );
@@ -186,7 +186,7 @@ public sealed class RejoinReplica(
         if (!isStopped && !await replica.WaitForRelayLogAppliedAsync(ApplyTimeout, cancellationToken))
         {
             throw new InstanceOperationException(
-                $"it did not apply what it had received within {ApplyTimeout.TotalMinutes:F0} min"
+                $"it did not apply its received transactions within {ApplyTimeout.TotalMinutes:F0} min"
             );
         }
     }

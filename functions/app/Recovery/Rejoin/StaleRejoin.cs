@@ -10,10 +10,10 @@ internal static class StaleRejoin
         theirs switch
         {
             { IsReadOnly: true, Replication: { IsRunning: true } status } =>
-                $"{theirs.Key} is no primary any more: it replicates from {status.Source}.",
+                $"{theirs.Key} is no longer a primary: it replicates from {status.Source}.",
             // If it is no rightful primary it is fenced, and rejoins then.
             { IsReadOnly: true } when mine is { IsReadOnly: false, IsReplica: false } =>
-                $"it takes writes and {theirs.Key} does not: somebody else may have promoted it.",
+                $"it accepts writes and {theirs.Key} does not: another operator may have promoted it.",
             _ => "",
         };
 }

@@ -35,7 +35,7 @@ public sealed class InstanceRepair(
         if ((await engines.For(stays).PingAsync(stays, Evidence.Patient, cancellationToken)).IsWritable != true)
         {
             throw new InstanceOperationException(
-                $"{stays} does not say any more that it accepts writes, so {step.Target} was not stopped."
+                $"{stays} no longer reports that it accepts writes, so {step.Target} was not stopped."
             );
         }
         await timeline.StepAsync(
@@ -106,7 +106,7 @@ public sealed class InstanceRepair(
                 if (attempt == MostStarts)
                 {
                     throw new InstanceOperationException(
-                        $"{step.Target} was started {MostStarts} times and does not run: {exception.Message} It is not started again by itself for a while."
+                        $"{step.Target} was started {MostStarts} times and does not run: {exception.Message} Automatic restarts are suspended for a while."
                     );
                 }
                 await Task.Delay(Pause, time, cancellationToken);

@@ -54,7 +54,7 @@ public sealed class PrepareRepair(TopologyReader reader, GateCheck gate, Ham4DbO
         return
             request.Code != AnalysisCode.AllIntermediatePrimaryReplicasFailingToConnectOrDead
             && topology.Members.GetValueOrDefault(failed) is { IsLastCheckValid: true }
-            ? $"{failed} answers again; nothing was changed."
+            ? $"{failed} responds again; nothing was changed."
             : "";
     }
 }

@@ -48,7 +48,8 @@ public sealed class AcknowledgerRescue(EngineRegistry engines, RecoveryTimeline 
             return;
         }
 
-        var message = $"End the clients of {step.Target}: they may keep it from acknowledging the commits of {source}.";
+        var message =
+            $"Kill the client connections on {step.Target}: they may keep it from acknowledging the commits of {source}.";
         try
         {
             await timeline.StepAsync(ticket, Step, step.Target, message, EndClientsAsync, cancellationToken);
@@ -70,7 +71,7 @@ public sealed class AcknowledgerRescue(EngineRegistry engines, RecoveryTimeline 
             if (clients.Left.Count > 0)
             {
                 throw new InstanceOperationException(
-                    $"These clients could not be ended: {string.Join("; ", clients.Left)}."
+                    $"These clients could not be disconnected: {string.Join("; ", clients.Left)}."
                 );
             }
         }

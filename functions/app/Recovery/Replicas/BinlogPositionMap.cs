@@ -76,7 +76,7 @@ public sealed class BinlogPositionMap(FleetStore store, RecoveryTimeline timelin
         if ((await replica.ProbeAsync(cancellationToken)).Replication is not { } status)
         {
             throw new InstanceOperationException(
-                $"{replica.Key} has no source any more: another operator made it forget it."
+                $"{replica.Key} no longer has a source: another operator reset its replication."
             );
         }
         if (status.Source != source)

@@ -114,6 +114,7 @@ public sealed class LostReplicaDetacher(TopologyReader reader, FencedSessionFact
             cancellationToken
         );
         return $"{replica.Key} was left behind and not detached from {source}: it has received transactions that it has not applied, and its relay log may be the only place that still has them. "
-            + "Its receiver is stopped. Start its applier alone, look at what it has then, and only after that point it elsewhere.";
+            + "Its receiver is stopped. "
+            + "Start only its applier and inspect its data before you repoint it.";
     }
 }

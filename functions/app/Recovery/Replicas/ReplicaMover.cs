@@ -66,7 +66,7 @@ public sealed class ReplicaMover(
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
                 return new MoveResult(
-                    $"{step.Target} does not follow {step.Source} yet: its applier did not stop within {Patience.TotalSeconds:F0} s, for a lock or for what it has to apply. It is pointed there as soon as it can be.",
+                    $"{step.Target} does not follow {step.Source} yet: its applier did not stop within {Patience.TotalSeconds:F0} s, because of a lock or an apply backlog. It will be repointed as soon as possible.",
                     IsLost: false
                 );
             }

@@ -25,7 +25,7 @@ public sealed class ReplicationRestarter(FencedSessionFactory guard)
             await using var replica = await guard.OpenAsync(ticket, key, cancellationToken);
             await replica.ChangeAsync(
                 "restart-replication",
-                $"Start replication on {key} again, since the recovery does not go on.",
+                $"Start replication on {key} again, because the recovery was aborted.",
                 session => session.StartReplicationAsync(cancellationToken),
                 cancellationToken
             );

@@ -36,7 +36,7 @@ public sealed class PrepareTakeover(
             return new PreparedRecovery(
                 plan,
                 serverId,
-                $"The takeover was asked for while {input.Request.Primary} was the primary; now {plan.OldPrimary} is. Nothing was changed."
+                $"The switchover was requested while {input.Request.Primary} was the primary; now {plan.OldPrimary} is. Nothing was changed."
             );
         }
 

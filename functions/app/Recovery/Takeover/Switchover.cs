@@ -30,6 +30,6 @@ internal sealed record Switchover(
         new(
             input.Ticket.Uid,
             input.Ticket.Epoch,
-            $"{input.Plan!.Candidate} takes its role in switchover {input.Ticket.Uid}"
+            $"{input.Plan!.Candidate} replaces it in switchover {input.Ticket.Uid}"
         );
 }

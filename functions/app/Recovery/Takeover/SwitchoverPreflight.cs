@@ -100,7 +100,7 @@ public sealed class SwitchoverPreflight(
         catch (InstanceUnreachableException)
         {
             var slow =
-                $"The agent of {key} did not answer in time. Try again, or stop the agent to switch over without it.";
+                $"The agent of {key} did not respond in time. Try again, or stop the agent to switch over without it.";
             return (false, false, new(CheckTopic.Connection, CheckStatus.Fail, slow, "", key));
         }
     }

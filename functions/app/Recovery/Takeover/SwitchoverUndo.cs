@@ -132,7 +132,7 @@ public sealed class SwitchoverUndo(
             ticket,
             Step,
             key,
-            $"The takeover failed: make {key} writable again.",
+            $"The switchover failed: make {key} writable again.",
             ChangeAsync,
             CancellationToken.None
         );
@@ -222,7 +222,7 @@ public sealed class SwitchoverUndo(
                         s with
                         {
                             Source = old,
-                            Description = $"The takeover failed: point {s.Target} at {old} again.",
+                            Description = $"The switchover failed: point {s.Target} at {old} again.",
                         }
                     ),
             ],

@@ -96,7 +96,7 @@ public sealed class WriteStop(
     private Task FenceAsync(Switchover switchover, FencedSession old, CancellationToken deadline) =>
         old.ChangeAsync(
             RecoveryTimeline.Demote,
-            $"Stop writes on {old.Key}: read-only, client connections ended.",
+            $"Stop writes on {old.Key}: read-only, client connections killed.",
             async session =>
             {
                 await session.StopWritesAsync(switchover.Budget, deadline);

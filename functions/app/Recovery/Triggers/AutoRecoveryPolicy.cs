@@ -71,7 +71,7 @@ public static class AutoRecoveryPolicy
         }
         if (finding.IsGuessed)
         {
-            return $"{finding.Instance} has never answered here, so that it may belong to somebody else: recover it by hand, or add it to {nameof(options.DiscoverySeeds)}.";
+            return $"{finding.Instance} has never responded to Ham4Db, so it may be managed elsewhere: recover it manually, or add it to {nameof(options.DiscoverySeeds)}.";
         }
         if (HostFilters.Matches(options.RecoveryIgnoreHostnameFilters, finding.Instance.Host, finding.Instance.Port))
         {

@@ -71,7 +71,7 @@ public static class RecoveryGate
         {
             return Block(
                 HoldCause.Busy,
-                $"Recovery {active.Uid} of {active.Failed} runs since {active.StartedAt:u}; one at a time per cluster.",
+                $"Recovery {active.Uid} of {active.Failed} has been running since {active.StartedAt:u}; one at a time per cluster.",
                 active.Uid
             );
         }
@@ -84,7 +84,7 @@ public static class RecoveryGate
         {
             return Block(
                 HoldCause.Busy,
-                $"{OperationGate.Describe(operation)}; a planned takeover waits until it has ended.",
+                $"{OperationGate.Describe(operation)}; a switchover waits until it has ended.",
                 operation.Uid
             );
         }
@@ -96,12 +96,12 @@ public static class RecoveryGate
         {
             return Block(
                 HoldCause.DisabledGlobally,
-                $"Automatic recoveries are switched off globally by {global.By} since {global.At:u}."
+                $"Automatic recoveries are disabled globally by {global.By} since {global.At:u}."
             );
         }
         if (state.AreRecoveriesDisabled)
         {
-            return Block(HoldCause.DisabledForCluster, "Automatic recoveries are switched off for this cluster.");
+            return Block(HoldCause.DisabledForCluster, "Automatic recoveries are disabled for this cluster.");
         }
         if (state.Downtimes.TryGetValue(FleetTables.RowKey(request.Primary), out var downtime) && downtime.EndsAt > now)
         {

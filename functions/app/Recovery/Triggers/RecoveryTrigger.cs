@@ -166,7 +166,7 @@ public sealed class RecoveryTrigger(
 
         if (request is { Kind: RecoveryKind.DeadPrimary, ReplacesLiving: false, Outage: null })
         {
-            return new PlanBlocker(BlockerCode.WithinTolerance, $"{request.Primary} still answers pings.");
+            return new PlanBlocker(BlockerCode.WithinTolerance, $"{request.Primary} still responds to pings.");
         }
 
         return gate.Refuse(request, topology);

@@ -179,6 +179,6 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
             answer.Append(Encoding.ASCII.GetString(buffer, 0, read));
         }
 
-        throw new RouterException("its answer is too long");
+        throw new RouterException("its response is too long");
     }
 }

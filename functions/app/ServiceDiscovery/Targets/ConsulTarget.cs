@@ -37,9 +37,7 @@ internal sealed class ConsulTarget(HttpJson http, Uri address, string token, str
                     .Where(item => item.ValueKind == JsonValueKind.String)
                     .Select(item => item.GetString()!),
             ]
-            : throw new PublishException(
-                $"{address.Authority} answered {(int)status} when it was asked for its datacentres"
-            );
+            : throw new PublishException($"{address.Authority} returned {(int)status} when listing its data centers");
     }
 
     public async Task<PublishedEpoch> ReadFenceAsync(string fenceKey, CancellationToken cancellationToken)
@@ -143,7 +141,7 @@ internal sealed class ConsulTarget(HttpJson http, Uri address, string token, str
 
     private PublishException Answered(HttpStatusCode status, JsonElement answer) =>
         status == HttpStatusCode.Forbidden
-            ? new($"{Name} answered 403: ConsulAclToken may not do this") { ConcernsOneKey = true }
+            ? new($"{Name} returned 403: ConsulAclToken may not do this") { ConcernsOneKey = true }
             : new($"{Name} answered {(int)status}{HttpJson.Reason(answer, token)}")
             {
                 ConcernsOneKey = (int)status is 301 or 400 or 413,

@@ -159,7 +159,7 @@ internal sealed class EtcdTarget(HttpJson http, IReadOnlyList<Uri> addresses, st
             if (user.Length == 0 || attempt == 2)
             {
                 throw new PublishException(
-                    $"etcd {address.Authority} answered {(int)status}{HttpJson.Reason(json, _token)}"
+                    $"etcd {address.Authority} returned {(int)status}{HttpJson.Reason(json, _token)}"
                 )
                 {
                     ConcernsOneKey = status == HttpStatusCode.Forbidden,

@@ -71,7 +71,7 @@ internal sealed class HttpJson(Func<ClientTls>? tls = null) : IDisposable
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new PublishException($"{url.Authority} did not answer within {Limit.TotalSeconds:F0} s", exception);
+            throw new PublishException($"{url.Authority} did not respond within {Limit.TotalSeconds:F0} s", exception);
         }
     }
 

@@ -19,7 +19,7 @@ internal static class HookText
                 HookPoint.DetectionEnded =>
                     $"{cluster}: {hook.Subject} is healthy again ({fields.FailureType} has ended)",
                 HookPoint.PostPrimaryFailover => $"{cluster}: {successor} is the new primary; {hook.Subject} was lost",
-                HookPoint.PostGracefulTakeover => $"{cluster}: planned takeover from {hook.Subject} to {successor}",
+                HookPoint.PostGracefulTakeover => $"{cluster}: switchover from {hook.Subject} to {successor}",
                 HookPoint.PostIntermediateFailover =>
                     $"{cluster}: replicas of {hook.Subject} replicate from {successor} now",
                 HookPoint.PostFailover => $"{cluster}: {hook.Subject} was repaired",

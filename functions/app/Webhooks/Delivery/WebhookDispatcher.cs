@@ -177,7 +177,7 @@ public sealed class WebhookDispatcher(
         var endpoint = options.Webhooks.FirstOrDefault(e => e.Name == delivery.Endpoint);
         if (endpoint is null)
         {
-            await GiveUpAsync(delivery, idle with { Problem = "it is not configured any more" }, cancellationToken);
+            await GiveUpAsync(delivery, idle with { Problem = "it is no longer configured" }, cancellationToken);
             return true;
         }
 
@@ -300,7 +300,12 @@ public sealed class WebhookDispatcher(
         {
             return;
         }
-        await queue.RecordAsync(delivery, now, $"It was given up: {delivery.Problem}.", cancellationToken);
+        await queue.RecordAsync(
+            delivery,
+            now,
+            $"The delivery failed permanently: {delivery.Problem}.",
+            cancellationToken
+        );
         metrics.GaveUp(delivery.Endpoint);
         WebhookLog.GivenUp(logger, delivery.Event.Id, delivery.Endpoint, delivery.Attempts, delivery.Problem);
     }

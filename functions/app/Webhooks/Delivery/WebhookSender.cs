@@ -45,7 +45,7 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
             var (text, isPartial) = await AnswerBody.ReadAsync(response.Content, limit.Token);
             var problem = response.IsSuccessStatusCode
                 ? ""
-                : $"it answered {(int)response.StatusCode}{(IsRedirect(response) ? ", which is not followed" : "")}";
+                : $"it returned {(int)response.StatusCode}{(IsRedirect(response) ? ", which is not followed" : "")}";
             return new WebhookAnswer((int)response.StatusCode, problem, text)
             {
                 RetryAfter = RetryAfter(response),
@@ -54,7 +54,7 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new WebhookAnswer(null, $"it did not answer within {endpoint.TimeoutSeconds} s", "");
+            return new WebhookAnswer(null, $"it did not respond within {endpoint.TimeoutSeconds} s", "");
         }
         catch (CryptographicException exception)
         {
@@ -165,7 +165,7 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
             throw new HttpRequestException(
                 addresses.Length == 0
                     ? $"{target.Host} has no address"
-                    : $"{target.Host} leads to {ForbiddenAddresses.KindOf(addresses[0])}, which is not called unless AllowLinkLocal says so"
+                    : $"{target.Host} resolves to {ForbiddenAddresses.KindOf(addresses[0])}, which is not called unless AllowLinkLocal is true"
             );
         }
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -188,13 +188,12 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         exception switch
         {
             { InnerException: HttpRequestException refused } => refused.Message,
-            { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } =>
-                "the headers of its answer are too long",
+            { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => "its response headers are too long",
             { HttpRequestError: HttpRequestError.ProxyTunnelError } =>
-                $"its proxy answered {(int?)exception.StatusCode}",
+                $"its proxy returned {(int?)exception.StatusCode}",
             { InnerException: SocketException socket } => $"it cannot be reached: {socket.Message}",
             { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-                $"its certificate or TLS is not right: {exception.InnerException?.Message}",
+                $"its certificate or TLS setup is invalid: {exception.InnerException?.Message}",
             { HttpRequestError: HttpRequestError.NameResolutionError } => "its name cannot be resolved",
             _ => $"it cannot be called: {exception.HttpRequestError}",
         };

@@ -2,7 +2,7 @@
 export const guidance = {
   'state.manual': 'Manual failover',
   'action.maintenanceEnds': 'Maintenance ends after {n|minute|minutes} (MaintenanceExpireMinutes).',
-  'action.byDefault': 'That is the default; the value in force is not known here.',
+  'action.byDefault': 'That is the default; the effective value is not known here.',
   'status.on': 'on',
   'status.off': 'off',
   'status.covered': 'Automatic failover is ready for {n} of {total|cluster|clusters}.',
@@ -82,8 +82,8 @@ export const guidance = {
   'outlook.ifDies': 'If the primary dies now, {candidate} takes over automatically.',
   'outlook.impossible': 'Failover not possible: {reason}',
   'hold.busy': 'No automatic recovery while another one runs.',
-  'hold.disabledGlobally': 'No automatic recovery: it is switched off for all clusters.',
-  'hold.disabledForCluster': 'No automatic recovery: it is switched off for this cluster.',
+  'hold.disabledGlobally': 'No automatic recovery: it is disabled for all clusters.',
+  'hold.disabledForCluster': 'No automatic recovery: it is disabled for this cluster.',
   'hold.downtime': 'No automatic recovery during the downtime.',
   'hold.maintenance': 'No automatic recovery during maintenance.',
   'hold.unacknowledged': 'No automatic recovery until {time}, unless you acknowledge the last one.',
@@ -112,7 +112,7 @@ export const guidance = {
   'setup.missing': 'missing',
   'copy': 'Copy',
   'copied': 'Copied',
-  'headline.confirmOn': 'This cluster will be recovered automatically. A primary that is dead now is replaced at once.',
+  'headline.confirmOn': 'This cluster will be recovered automatically. A primary that is dead now is replaced immediately.',
   'headline.endDowntime': 'End downtime',
   'setup.all': '"*" means every cluster. For one cluster, give it an alias in its settings and write "alias=NAME".',
 } as const;

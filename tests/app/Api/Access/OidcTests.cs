@@ -100,17 +100,17 @@ public sealed class OidcTests : IAsyncLifetime
                 (_provider.Token(validForSeconds: -3600), "the token has expired."),
                 (
                     _provider.Token(key: LoopbackProvider.StrangersKey("first")),
-                    "the token's signature does not fit to the provider's keys."
+                    "the token's signature does not match the provider's keys."
                 ),
                 (
                     _provider.Token(key: LoopbackProvider.StrangersKey("nobody's")),
-                    "the token's signature does not fit to the provider's keys."
+                    "the token's signature does not match the provider's keys."
                 ),
                 (
                     _provider.Token(key: shared, algorithm: SecurityAlgorithms.HmacSha256),
-                    "the token's signature does not fit to the provider's keys."
+                    "the token's signature does not match the provider's keys."
                 ),
-                (unsigned, "the token's signature does not fit to the provider's keys."),
+                (unsigned, "the token's signature does not match the provider's keys."),
                 (
                     parts[0]
                         + "."
@@ -119,10 +119,10 @@ public sealed class OidcTests : IAsyncLifetime
                         )
                         + "."
                         + parts[2],
-                    "the token's signature does not fit to the provider's keys."
+                    "the token's signature does not match the provider's keys."
                 ),
-                ("not a token", "the bearer token is no JSON web token."),
-                (_provider.Token(claims: [("sub", "")]), "the token does not say whose it is: it has no claim sub."),
+                ("not a token", "the bearer token is not a JSON web token."),
+                (_provider.Token(claims: [("sub", "")]), "the token does not identify a user: it has no sub claim."),
             }
         )
         {
@@ -247,7 +247,7 @@ public sealed class OidcTests : IAsyncLifetime
         );
         var reply = await host.GetAsync("/api/v2/clusters", Callers.Bearer(token));
         Assert.Contains(
-            "cannot be asked for its keys",
+            "cannot be fetched, so tokens cannot be validated",
             reply.Problem(HttpStatusCode.ServiceUnavailable),
             StringComparison.Ordinal
         );

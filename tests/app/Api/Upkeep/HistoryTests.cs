@@ -47,9 +47,13 @@ public sealed class HistoryTests
     }
 
     [Theory]
-    [InlineData("shop/history?at=yesterday", HttpStatusCode.BadRequest, "'yesterday' is no time; use one such as")]
-    [InlineData("shop/history?until=x", HttpStatusCode.BadRequest, "'x' is no time")]
-    [InlineData("shop/history?size=0", HttpStatusCode.BadRequest, "'0' is no size")]
+    [InlineData(
+        "shop/history?at=yesterday",
+        HttpStatusCode.BadRequest,
+        "'yesterday' is not a valid time; use one such as"
+    )]
+    [InlineData("shop/history?until=x", HttpStatusCode.BadRequest, "'x' is not a valid time")]
+    [InlineData("shop/history?size=0", HttpStatusCode.BadRequest, "'0' is not a valid size")]
     [InlineData("shop/history?at=2020-01-01", HttpStatusCode.NotFound, "nothing is known of 2020-01-01")]
     [InlineData("nosuch/history", HttpStatusCode.NotFound, "clusterHint=nosuch")]
     [InlineData("young1/history", HttpStatusCode.NotFound, "has no history yet")]

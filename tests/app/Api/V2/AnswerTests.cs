@@ -57,7 +57,7 @@ public sealed class AnswerTests
         Assert.Equal(("deadPrimary", "begins", ""), await AnswerAsync(host, "shop"));
         await ChangeAsync(host, id, state => state with { AreRecoveriesDisabled = true });
         Assert.Equal(
-            ("deadPrimary", "byHand", "Automatic recoveries are switched off for this cluster."),
+            ("deadPrimary", "byHand", "Automatic recoveries are disabled for this cluster."),
             await AnswerAsync(host, "shop")
         );
         await ChangeAsync(host, id, state => state with { ActiveRecovery = new RecoveryRecord

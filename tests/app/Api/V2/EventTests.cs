@@ -70,7 +70,7 @@ public sealed class EventTests
             Assert.Equal("reset", (await events.NextAsync()).Type);
         }
         Assert.Contains(
-            "'x' is no id of an event",
+            "'x' is not an event id",
             (await host.GetAsync("/api/v2/events?after=x")).Problem(HttpStatusCode.BadRequest),
             StringComparison.Ordinal
         );

@@ -63,7 +63,7 @@ public sealed class IdempotencyTests
         foreach (var wrong in new[] { "", "a b", new string('x', 256) })
         {
             Assert.Contains(
-                "Idempotency-Key is not right",
+                "Idempotency-Key is invalid",
                 (await host.PostAsync(Operations, Relocate, Key(wrong))).Problem(HttpStatusCode.BadRequest),
                 StringComparison.Ordinal
             );
@@ -77,7 +77,7 @@ public sealed class IdempotencyTests
         var keys = await host.AddClusterAsync("db", alias: "shop");
         const string Recover = "/api/v2/clusters/shop/recover?wait=60";
         Assert.Contains(
-            "is well",
+            "is healthy",
             (await host.PostAsync(Recover, "", Key("k1"))).Problem(HttpStatusCode.UnprocessableEntity),
             StringComparison.Ordinal
         );

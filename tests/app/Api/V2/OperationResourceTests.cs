@@ -132,7 +132,7 @@ public sealed class OperationResourceTests
     }
 
     [Theory]
-    [InlineData("recover", """{"instance":"db1:3306"}""", HttpStatusCode.UnprocessableEntity, "db1:3306 is well")]
+    [InlineData("recover", """{"instance":"db1:3306"}""", HttpStatusCode.UnprocessableEntity, "db1:3306 is healthy")]
     [InlineData(
         "recover",
         """{"instance":"pay1:3306"}""",
@@ -140,10 +140,20 @@ public sealed class OperationResourceTests
         "pay1:3306 is not an instance of cluster"
     )]
     [InlineData("takeover", """{"to":"nosuch:3306"}""", HttpStatusCode.NotFound, "nosuch:3306 is not a known instance")]
-    [InlineData("takeover", """{"too":"db2:3306"}""", HttpStatusCode.BadRequest, "What stands at $.too is not known.")]
-    [InlineData("takeover", """{"auto":"yes"}""", HttpStatusCode.BadRequest, "What stands at $.auto cannot be read.")]
-    [InlineData("takeover?wait=x", "{}", HttpStatusCode.BadRequest, "'x' is no wait; use a number from 0 to 3600.")]
-    [InlineData("takeover?dryRun=maybe", """{"auto":true}""", HttpStatusCode.BadRequest, "'maybe' is no dryRun")]
+    [InlineData("takeover", """{"too":"db2:3306"}""", HttpStatusCode.BadRequest, "The member at $.too is not known.")]
+    [InlineData("takeover", """{"auto":"yes"}""", HttpStatusCode.BadRequest, "The value at $.auto cannot be read.")]
+    [InlineData(
+        "takeover?wait=x",
+        "{}",
+        HttpStatusCode.BadRequest,
+        "'x' is not a valid wait; use a number from 0 to 3600."
+    )]
+    [InlineData(
+        "takeover?dryRun=maybe",
+        """{"auto":true}""",
+        HttpStatusCode.BadRequest,
+        "'maybe' is not a valid dryRun"
+    )]
     public async Task What_makes_no_sense_is_refused_in_words(
         string verb,
         string body,
@@ -229,7 +239,7 @@ public sealed class OperationResourceTests
         var ended = (await host.GetAsync(accepted.Headers["Location"] + "?wait=60")).Raw;
         Assert.Equal("cancelled", Status(ended));
         Assert.Contains(
-            "It was cancelled by ann",
+            "The operation was canceled by ann",
             ended.GetProperty("errors")[0].GetString(),
             StringComparison.Ordinal
         );

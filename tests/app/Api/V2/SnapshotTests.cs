@@ -109,8 +109,8 @@ public sealed class SnapshotTests
         await host.AddClusterAsync("db", alias: "shop");
         var good = (await host.GetAsync("/api/v2/snapshot")).Text;
 
-        Assert.Contains("is no snapshot", Refused("{}"), StringComparison.Ordinal);
-        Assert.Contains("is no snapshot", Refused("[1]"), StringComparison.Ordinal);
+        Assert.Contains("is not a snapshot", Refused("{}"), StringComparison.Ordinal);
+        Assert.Contains("is not a snapshot", Refused("[1]"), StringComparison.Ordinal);
         Assert.Contains("is broken", Refused(""), StringComparison.Ordinal);
         Assert.Contains("is broken", Refused(good[..(good.Length / 2)]), StringComparison.Ordinal);
         Assert.Contains(

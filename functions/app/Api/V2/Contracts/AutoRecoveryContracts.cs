@@ -57,7 +57,7 @@ internal sealed record AnswerView(
         }
         if (state.AreRecoveriesDisabled)
         {
-            return (AnswerState.ByHand, "Automatic recoveries are switched off for this cluster.");
+            return (AnswerState.ByHand, "Automatic recoveries are disabled for this cluster.");
         }
         return state.Block is { } block && block.Instance == finding.Instance && !(block.Until < view.Now)
             ? (AnswerState.HeldBack, block.Reason)

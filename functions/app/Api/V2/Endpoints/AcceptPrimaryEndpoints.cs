@@ -103,7 +103,7 @@ internal sealed class AcceptPrimaryEndpoints(
         if (silent is not null)
         {
             throw OperationException.Refused(
-                $"{silent.Key} does not answer and may still accept writes. If it is down for good, run 'ham4db forget {silent.Key}' first."
+                $"{silent.Key} does not respond and may still accept writes. If it is down permanently, run 'ham4db forget {silent.Key}' first."
             );
         }
 

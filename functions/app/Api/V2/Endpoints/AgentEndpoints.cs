@@ -31,7 +31,7 @@ internal sealed class AgentEndpoints(
             .MapGet("/agents", ListAsync)
             .Named(
                 "ListAgents",
-                "Agents beside instances, as they last reported.",
+                "Registered agents, as they last reported.",
                 new() { Answer = typeof(IReadOnlyList<AgentView>), IsPaged = true }
             )
             .FilteredByCluster()
@@ -40,13 +40,13 @@ internal sealed class AgentEndpoints(
             .MapPost("/agents", ReportAsync)
             .Named(
                 "ReportAgent",
-                "The heartbeat of an agent: it makes the agent known, and the instance beside it.",
+                "The heartbeat of an agent: it registers the agent and its instance.",
                 new() { Answer = typeof(HeartbeatView), Body = typeof(AgentBody) }
             );
         group.MapGet("/agents/{agent}", GetAsync).Named("GetAgent", "An agent.");
         group
             .MapDelete("/agents/{agent}", ForgetAsync)
-            .Named("ForgetAgent", "Forgets an agent; one that lives makes itself known again.", new() { Status = 204 });
+            .Named("ForgetAgent", "Forgets an agent; a running agent registers again.", new() { Status = 204 });
     }
 
     private async Task<JsonHttpResult<IReadOnlyList<AgentView>>> ListAsync(
@@ -62,7 +62,7 @@ internal sealed class AgentEndpoints(
             {
                 "live" => AgentState.Live,
                 "lost" => AgentState.Lost,
-                _ => throw OperationException.Invalid($"'{state}' is no state of an agent; use live or lost."),
+                _ => throw OperationException.Invalid($"'{state}' is not an agent state; use live or lost."),
             };
         var engine = EngineSegment.Of(context);
         var clusterId = string.IsNullOrEmpty(cluster)
@@ -147,5 +147,5 @@ internal sealed class AgentEndpoints(
         where T : struct => value ?? throw Missing(name);
 
     private static OperationException Missing(string name) =>
-        OperationException.Invalid($"'{name}' is missing; a heartbeat is such as {Example}");
+        OperationException.Invalid($"'{name}' is missing; a heartbeat looks like {Example}");
 }

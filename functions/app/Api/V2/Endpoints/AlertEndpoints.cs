@@ -21,7 +21,7 @@ internal sealed class AlertEndpoints(IncomingAlerts alerts) : IEndpointGroup
             )
             .Named(
                 "PrometheusAlerts",
-                "Takes a message of Prometheus' Alertmanager (webhook version 4) and probes at once what it names.",
+                "Receives a message from Prometheus' Alertmanager (webhook version 4) and immediately probes the instances that it names.",
                 new() { Body = typeof(JsonObject) }
             );
         group
@@ -30,7 +30,7 @@ internal sealed class AlertEndpoints(IncomingAlerts alerts) : IEndpointGroup
             )
             .Named(
                 "AzureAlerts",
-                "Takes a message of Azure Monitor (common alert schema) and probes at once what it names.",
+                "Receives a message from Azure Monitor (common alert schema) and immediately probes the instances that it names.",
                 new() { Body = typeof(JsonObject) }
             );
     }

@@ -57,12 +57,12 @@ internal sealed class ClusterEndpoints(
             .Named("GetTopology", "A cluster as a tree.", new() { Answer = typeof(TopologyView), IsVersioned = true });
         group
             .MapGet("/clusters/{id}/plan", PlanAsync)
-            .Named("PlanRecovery", "What a recovery would do: if an instance were dead, or a planned takeover.");
+            .Named("PlanRecovery", "What a recovery would do: if an instance were dead, or a switchover.");
         group
             .MapGet("/analysis", AnalysisAsync)
             .Named(
                 "ListFindings",
-                "What is wrong in all clusters.",
+                "The findings of all clusters.",
                 new()
                 {
                     Answer = typeof(IReadOnlyList<FindingView>),
@@ -155,7 +155,7 @@ internal sealed class ClusterEndpoints(
             && role[0] != '-'
                 ? parsed
             : throw OperationException.Invalid(
-                $"'{role}' is no role; use one of {string.Join(", ", Enum.GetNames<InstanceRole>().Select(JsonNamingPolicy.CamelCase.ConvertName))}."
+                $"'{role}' is not a valid role; use one of {string.Join(", ", Enum.GetNames<InstanceRole>().Select(JsonNamingPolicy.CamelCase.ConvertName))}."
             );
         var views = await V2Scope.ViewsAsync(reader, lookup, cluster, context, cancellationToken);
         var instances = views
@@ -228,7 +228,7 @@ internal sealed class ClusterEndpoints(
         {
             null or "" or "json" => Versioned(TopologyView.Of(view)),
             "text" => TypedResults.Text(TopologyText.Render(view, tabulated: false) + "\n"),
-            _ => throw OperationException.Invalid($"'{format}' is no format; use json or text."),
+            _ => throw OperationException.Invalid($"'{format}' is not a valid format; use json or text."),
         };
     }
 
@@ -244,7 +244,7 @@ internal sealed class ClusterEndpoints(
         if (string.IsNullOrEmpty(failed) == string.IsNullOrEmpty(takeover))
         {
             throw OperationException.Invalid(
-                "Give one of: failed=host:port (what if that primary were dead), takeover=host:port or takeover=auto (what a planned takeover would do)."
+                "Give one of: failed=host:port (what if that primary were dead), takeover=host:port or takeover=auto (what a switchover would do)."
             );
         }
         var view = await FindAsync(id, context, cancellationToken);

@@ -37,7 +37,7 @@ internal sealed class DecisionEndpoints(
             .MapPost("/instances/{instance}/downtime", BeginDowntimeAsync)
             .Named(
                 "BeginDowntime",
-                "Begins a downtime, or replaces the one that runs.",
+                "Begins a downtime, or replaces the current one.",
                 new()
                 {
                     Answer = typeof(DowntimeView),
@@ -234,7 +234,7 @@ internal sealed class DecisionEndpoints(
         if (Legacy.Json.PromotionRules.TryParse(body.Rule ?? "") is not { } rule || rule == PromotionRule.Must)
         {
             throw OperationException.Invalid(
-                $"'{body.Rule}' is no promotion rule that can be registered; allowed: {Registrable}."
+                $"'{body.Rule}' is not a promotion rule that can be registered; allowed: {Registrable}."
             );
         }
         var found = await FindAsync(instance, context, cancellationToken);

@@ -101,7 +101,7 @@ internal sealed class DesiredStateEndpoints(
 
         if (topology.Primary is not { } primary || (body.Adopt == true && !primary.IsLastCheckValid))
         {
-            throw OperationException.Refused("The cluster has no primary that answers.");
+            throw OperationException.Refused("The cluster has no reachable primary.");
         }
 
         var replicas = topology.ReplicasOf(primary.Key).Count;

@@ -61,5 +61,5 @@ internal sealed class HistoryEndpoints(TopologyHistory history) : IEndpointGroup
             out var time
         )
             ? time
-            : throw OperationException.Invalid($"'{text}' is no time; use one such as 2026-11-25T03:15:00Z.");
+            : throw OperationException.Invalid($"'{text}' is not a valid time; use one such as 2026-11-25T03:15:00Z.");
 }

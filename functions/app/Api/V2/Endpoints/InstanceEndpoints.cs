@@ -48,7 +48,7 @@ internal sealed class InstanceEndpoints(
             .MapGet("/instances/{instance}/errant", ErrantAsync)
             .Named(
                 "GetErrantTransactions",
-                "The errant transactions of an instance, read from its binary logs, and the ways out as dry runs."
+                "The errant transactions of an instance, read from its binary logs, and the remedies as dry runs."
             );
         group
             .MapPost("/instances/{instance}/{kind}", RunAsync)

@@ -60,7 +60,7 @@ internal sealed class OperationEndpoints(
             .MapPost("/operations/{uid}/cancel", CancelAsync)
             .Named(
                 "CancelOperation",
-                "Cancels an operation: it makes no further step, and brings to an end what it has begun.",
+                "Cancels an operation: it finishes the steps in progress and starts no others.",
                 new() { Answer = typeof(OperationResource), Status = 202 }
             );
     }
@@ -146,7 +146,7 @@ internal sealed class OperationEndpoints(
         );
         if (reason is { Length: > 0 })
         {
-            throw new OperationException(OperationError.NotCancellable, $"{uid} is not cancelled. {reason}");
+            throw new OperationException(OperationError.NotCancellable, $"{uid} is not canceled. {reason}");
         }
         await audit.WriteAsync(
             "cancel-operation",

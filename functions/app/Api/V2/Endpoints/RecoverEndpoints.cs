@@ -35,7 +35,7 @@ internal sealed class RecoverEndpoints(
             .MapPost("/clusters/{id}/takeover", TakeOverAsync)
             .Named(
                 "TakeOver",
-                "Starts a planned takeover: a healthy primary hands over.",
+                "Starts a switchover: a healthy primary is replaced by a replica.",
                 EndpointDoc.Starting<RecoveryPlan>(typeof(TakeoverBody), isOptional: true)
             );
         group

@@ -40,7 +40,7 @@ internal sealed class RejoinEndpoints(
         var key = known.Key;
         if (known.Cluster.State.Demoted.FirstOrDefault(d => d.Matches(known.Member.Snapshot)) is not { } demoted)
         {
-            throw OperationException.Refused($"{key} is no former primary that waits to rejoin.");
+            throw OperationException.Refused($"{key} is not a former primary waiting to rejoin.");
         }
         var setBack = engines.For(key).SetBack;
         if (setBack is null && !demoted.AwaitsDecision)
@@ -85,7 +85,7 @@ internal sealed class RejoinEndpoints(
             clusterId,
             key,
             context.Caller(),
-            $"{key} is to be set back, whatever it alone has: {demoted.ErrantGtidSet ?? "not known"}."
+            $"{key} will be rewound, discarding its unreplicated transactions: {demoted.ErrantGtidSet ?? "not known"}."
         );
         return TypedResults.Json(
             view with

@@ -98,7 +98,7 @@ internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, Role
             return V2Problem.WriteAsync(
                 context,
                 ProblemKinds.Unavailable,
-                "This manager reaches neither the shared store nor a writable primary. Ask another one."
+                "This manager reaches neither the shared store nor a writable primary. Query another manager."
             );
         }
 

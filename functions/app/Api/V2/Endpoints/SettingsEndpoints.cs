@@ -23,7 +23,7 @@ internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, Flee
             .MapPost("/settings", ChangeAsync)
             .Named(
                 "ChangeSettings",
-                "Switches automatic recoveries off or on everywhere.",
+                "Enables or disables automatic recoveries globally.",
                 new()
                 {
                     Answer = typeof(SettingsView),
@@ -42,7 +42,7 @@ internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, Flee
             .MapPost("/clusters/{id}/settings", ChangeOfClusterAsync)
             .Named(
                 "ChangeClusterSettings",
-                "Switches automatic recoveries of a cluster off or on, or gives it an alias.",
+                "Enables or disables automatic recoveries of a cluster, or sets its alias.",
                 new()
                 {
                     Answer = typeof(ClusterSettings),

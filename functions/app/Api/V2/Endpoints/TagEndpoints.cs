@@ -30,12 +30,12 @@ internal sealed class TagEndpoints(Tags tags, FleetReader reader, FleetLookup lo
             .MapPost("/instances/{instance}/tags", PutAsync)
             .Named(
                 "PutTag",
-                "Puts a tag on an instance, in place of one of the same name.",
+                "Sets a tag on an instance, replacing a tag of the same name.",
                 new() { Answer = typeof(TagView), Body = typeof(TagBody) }
             );
         group
             .MapDelete("/instances/{instance}/tags/{name}", RemoveAsync)
-            .Named("RemoveTag", "Takes a tag off an instance.", EndpointDoc.NoContent);
+            .Named("RemoveTag", "Removes a tag from an instance.", EndpointDoc.NoContent);
         group.MapGet("/tags", FindAsync).Named("FindTagged", "Instances by their tags.", new() { IsPaged = true });
     }
 

@@ -18,14 +18,14 @@ internal sealed class WebhookEndpoints(WebhookService webhooks, Ham4DbOptions op
             .MapGet("/webhooks", ListAsync)
             .Named(
                 "ListWebhooks",
-                "Webhooks as they are configured, without secrets, and how many deliveries wait or were given up."
+                "Webhooks as they are configured, without secrets, and how many deliveries are queued or have failed."
             );
         group.MapPost("/webhooks/{name}/test", TestAsync).Named("TestWebhook", "Sends a test event.");
         group
             .MapGet("/webhook-deliveries", DeliveriesAsync)
             .Named(
                 "ListDeliveries",
-                "Deliveries that were given up, the latest first, or those that wait.",
+                "Failed deliveries, newest first, or queued deliveries.",
                 new() { IsPaged = true }
             );
         group

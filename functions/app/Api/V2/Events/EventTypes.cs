@@ -22,23 +22,23 @@ internal static class EventTypes
     /// <summary>All of them, for the documentation.</summary>
     public static IReadOnlyList<(string Type, string Meaning)> All { get; } =
     [
-        (Ready, "The stream has begun; its id is the position from which on changes are told."),
-        (Reset, "Changes are missing: more happened since the given Last-Event-ID than is kept. Read everything anew."),
-        (Topology, "Instances of a cluster came, went, or changed what they are: role, source, state of replication."),
-        (Instances, "What is known of instances of a cluster changed, such as positions and lag."),
+        (Ready, "The stream has begun; its id is the position from which changes are reported."),
+        (Reset, "Changes are missing: more happened since the given Last-Event-ID than is kept. Reload all resources."),
+        (Topology, "Instances of a cluster were added or removed, or changed their role, source or replication state."),
+        (Instances, "The status of instances of a cluster changed, such as positions and lag."),
         (Cluster, "A cluster as a whole changed: primary, alias, findings; or it was forgotten."),
         (
             Decisions,
-            "What is decided about a cluster changed: downtimes, maintenance, recoveries and operations that run, blocks, switches, alias."
+            "The control state of a cluster changed: downtimes, maintenance, recoveries and operations that run, blocks, switches, alias."
         ),
         (Recovery, "A recovery was opened, closed or acknowledged."),
-        (Operation, "An operation was accepted, refused, opened, cancelled or closed."),
+        (Operation, "An operation was accepted, refused, opened, canceled or closed."),
         (Step, "A step of a recovery or an operation began or ended."),
         (Detection, "A finding was registered."),
-        (Settings, "What is set for all clusters changed."),
+        (Settings, "The global settings changed."),
         (Audit, "Somebody changed something."),
-        (Tag, "A tag was put on an instance or taken off."),
+        (Tag, "A tag was set on an instance or removed."),
         (Pool, "A pool was submitted or ended."),
-        (Key, "A key under which a primary is found was written or removed."),
+        (Key, "A service discovery key was written or removed."),
     ];
 }

@@ -78,7 +78,7 @@ internal sealed class EventsEndpoint(
     private static long? Position(string? text) =>
         string.IsNullOrEmpty(text) ? null
         : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var position) ? position
-        : throw OperationException.Invalid($"'{text}' is no id of an event; it is the number that an event brought.");
+        : throw OperationException.Invalid($"'{text}' is not an event id; use the id of a received event.");
 
     private async Task FollowAsync(HttpContext context, long? from, string? clusterId, CancellationToken stop)
     {

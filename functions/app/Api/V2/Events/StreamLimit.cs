@@ -26,7 +26,7 @@ internal sealed class StreamLimit
             var own = _callers.GetValueOrDefault(caller);
             if (caller.Length > 0 && own >= MostOfOne)
             {
-                return $"This process serves you {MostOfOne} streams of events already, which is as many as one caller may have.";
+                return $"This process serves you {MostOfOne} streams of events already, which is the limit per caller.";
             }
             _callers[caller] = own + 1;
             Taken++;

@@ -16,6 +16,6 @@ internal static class DryRun
         && (
             bool.TryParse(text, out var asked)
                 ? asked
-                : throw OperationException.Invalid($"'{text}' is no {Query}; use true or false.")
+                : throw OperationException.Invalid($"'{text}' is not a valid {Query}; use true or false.")
         );
 }

@@ -30,7 +30,7 @@ internal static class IdempotencyKey
             && key.All(c => c is > ' ' and <= '~')
             ? key
             : throw OperationException.Invalid(
-                $"{Header} is not right: give one of 1 to {MaxLength} visible ASCII characters, such as a UUID."
+                $"{Header} is invalid: give one of 1 to {MaxLength} visible ASCII characters, such as a UUID."
             );
     }
 

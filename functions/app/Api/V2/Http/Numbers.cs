@@ -24,6 +24,6 @@ internal static class Numbers
             && value >= min
             && value <= max
             ? value
-            : throw OperationException.Invalid($"'{text}' is no {name}; use a number from {min} to {max}.");
+            : throw OperationException.Invalid($"'{text}' is not a valid {name}; use a number from {min} to {max}.");
     }
 }

@@ -56,7 +56,7 @@ internal sealed class OperationAnswers(OperationRunner runs, TopologyOperations 
 
     private static string Refusal(OperationRun run) =>
         run.WasNotBegun && run.Accepted.Order is not null
-            ? $"{run.Accepted.Kind} was not begun. {string.Join(' ', run.Errors)}"
+            ? $"{run.Accepted.Kind} was not started. {string.Join(' ', run.Errors)}"
             : string.Join(' ', run.Errors);
 
     private async Task<OperationRun> WaitAsync(

@@ -27,7 +27,7 @@ internal static class ProblemKinds
         "not-found",
         404,
         "Not found",
-        "What the request names is not known, or there is nothing at this path."
+        "The requested resource or path does not exist."
     );
     public static readonly ProblemKind Method = new(
         "method-not-allowed",
@@ -45,13 +45,13 @@ internal static class ProblemKinds
         "not-cancellable",
         409,
         "Not cancellable",
-        "What has ended cannot be cancelled, and neither can a recovery that has begun."
+        "A finished operation cannot be canceled, and neither can a recovery that has begun."
     );
     public static readonly ProblemKind Precondition = new(
         "precondition-failed",
         412,
         "Precondition failed",
-        "The resource is not as If-Match or If-None-Match wants it: somebody changed it. Read it again and decide anew."
+        "The resource does not satisfy If-Match or If-None-Match: it has changed. Read it again before you retry."
     );
     public static readonly ProblemKind TooLarge = new(
         "too-large",
@@ -93,7 +93,7 @@ internal static class ProblemKinds
         "unreachable",
         502,
         "Unreachable",
-        "A database server could not be reached, or refused us."
+        "A database server could not be reached, or denied access."
     );
     public static readonly ProblemKind Unavailable = new(
         "store-unavailable",

@@ -57,7 +57,7 @@ internal static class V2Body
         }
         catch (JsonException exception)
         {
-            throw OperationException.Invalid($"The body is not right; one such as {example} is. {Reason(exception)}");
+            throw OperationException.Invalid($"The body is invalid; a valid example is {example}. {Reason(exception)}");
         }
     }
 
@@ -74,7 +74,7 @@ internal static class V2Body
             : exception.LineNumber is { } line ? $" in line {line + 1}"
             : "";
         return exception.Message.Contains("could not be mapped", StringComparison.Ordinal)
-            ? $"What stands{place} is not known."
-            : $"What stands{place} cannot be read.";
+            ? $"The member{place} is not known."
+            : $"The value{place} cannot be read.";
     }
 }

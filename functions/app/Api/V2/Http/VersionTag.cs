@@ -52,8 +52,8 @@ internal static class VersionTag
         new(
             OperationError.Precondition,
             tag is null
-                ? "It does not exist (any more)."
-                : $"It has the version {tag} now. Read it again and decide anew."
+                ? "The resource does not exist."
+                : $"The resource has version {tag} now. Read it again before you retry."
         );
 
     private static bool Has(IEnumerable<string> headers, string tag, bool isWeak) =>

@@ -48,7 +48,7 @@ internal static class DocumentMaker
                     ?? "0",
                 ["summary"] = "High availability and replication of database fleets.",
                 ["description"] =
-                    "Resources, problem details (RFC 9457), versions (ETag), keys that make a call be done once (Idempotency-Key), live changes (server-sent events). Times are UTC.",
+                    "Resources, problem details (RFC 9457), versions (ETag), idempotent requests (Idempotency-Key), live changes (server-sent events). Times are UTC.",
                 ["license"] = new JsonObject { ["name"] = "Apache-2.0", ["identifier"] = "Apache-2.0" },
             },
             ["servers"] = new JsonArray(

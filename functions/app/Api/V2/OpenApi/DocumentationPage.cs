@@ -108,7 +108,7 @@ internal static class DocumentationPage
     private static void AddEvents(StringBuilder html)
     {
         html.Append(
-            "<h2 id=\"events\">events</h2><p>Of <code>GET /api/v2/events</code>: each has an id, a type and JSON in one line. Who comes back with <code>Last-Event-ID</code> is told what they missed.</p><table><tr><th>Event<th>Meaning</tr>"
+            "<h2 id=\"events\">events</h2><p>Of <code>GET /api/v2/events</code>: each has an id, a type and JSON in one line. A client that reconnects with <code>Last-Event-ID</code> receives the events that it missed.</p><table><tr><th>Event<th>Meaning</tr>"
         );
         foreach (var (type, meaning) in EventTypes.All)
         {

@@ -17,13 +17,13 @@ internal static class OperationMaker
     /// <summary>What the paths are grouped by: their first segment.</summary>
     public static IReadOnlyList<(string Name, string Text)> Tags { get; } =
     [
-        ("clusters", "Clusters, what would happen to them, and what is done to them."),
-        ("instances", "Instances, and what people decide about them."),
+        ("clusters", "Clusters, their recovery plans and their operations."),
+        ("instances", "Instances, and their downtimes, maintenance and promotion rules."),
         ("operations", "Requested operations and their results."),
         ("recoveries", "Recoveries with their timelines."),
         ("analysis", "What is wrong."),
         ("history", "What happened: findings, changes, live events."),
-        ("settings", "What is set, and what is configured."),
+        ("settings", "Settings and configuration."),
         ("service", "The service itself."),
     ];
 
@@ -125,7 +125,7 @@ internal static class OperationMaker
             yield return Parameter(
                 "Prefer",
                 "header",
-                "wait=N waits so many seconds for the end, respond-async not at all (RFC 7240).",
+                "wait=N waits N seconds for completion, respond-async not at all (RFC 7240).",
                 isRequired: false,
                 Text("wait=30")
             );
@@ -192,14 +192,14 @@ internal static class OperationMaker
         if (doc.Starts)
         {
             responses["202"] = Response(
-                "It is accepted; the header Location says where it can be followed.",
+                "The request is accepted; the header Location says where it can be followed.",
                 answer is null ? null : schemas.Of(answer),
                 doc
             );
         }
         if (doc is { IsVersioned: true } && !need.Changes)
         {
-            responses["304"] = new JsonObject { ["description"] = "It still has the version that was given." };
+            responses["304"] = new JsonObject { ["description"] = "The resource still has the given version." };
         }
         foreach (var status in need.Changes ? OfChanges : OfReads)
         {

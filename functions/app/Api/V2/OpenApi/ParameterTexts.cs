@@ -23,30 +23,27 @@ internal static class ParameterTexts
         ["page"] = ("Page, from 0.", "0"),
         ["size"] = ("Rows of a page.", "20"),
         ["failed"] = ("What if this instance, as host:port, were dead?", "db1:3306"),
-        ["takeover"] = ("What would a planned takeover by this instance do? auto for the best.", "auto"),
-        ["budgetMilliseconds"] = ("How long the takeover may stop writes. Default: the cluster's budget.", "5000"),
+        ["takeover"] = ("What would a switchover by this instance do? auto for the best.", "auto"),
+        ["budgetMilliseconds"] = ("How long the switchover may stop writes. Default: the cluster's budget.", "5000"),
         ["at"] = ("What it looked like at this time (UTC).", "2026-11-25T03:15:00Z"),
         ["until"] = ("The last moment that is listed (UTC).", "2026-11-25T03:15:00Z"),
         ["role"] = ("Only instances with this role.", "replica"),
         ["problem"] = ("Only instances with this problem, such as replication_lag; true for any.", "true"),
         ["code"] = ("Only this finding.", "DeadPrimary"),
-        ["all"] = ("true: also of instances that are well.", "false"),
+        ["all"] = ("true: include healthy instances.", "false"),
         ["login"] = ("false: do not log in with the replication account.", "true"),
         ["format"] = ("json, or text for a drawing.", "json"),
-        ["unacknowledged"] = ("true: only recoveries that have ended and that nobody has acknowledged.", "true"),
-        ["type"] = ("Only what is of this type, such as begin-downtime.", "begin-downtime"),
+        ["unacknowledged"] = ("true: only recoveries that have ended and are not acknowledged.", "true"),
+        ["type"] = ("Only entries of this type, such as begin-downtime.", "begin-downtime"),
         ["actor"] = ("Only what this user did.", "ann"),
-        ["prefix"] = ("Only keys that begin so.", "mysql/master"),
+        ["prefix"] = ("Only keys with this prefix.", "mysql/master"),
         ["query"] = ("Tags with commas between them: name, name=value, ~name, ~name=value.", "rack=r1"),
         ["below"] = ("The second instance, as host:port, of operations that need one.", "db2:3306"),
         ["pattern"] = ("Regular expression that chooses among several instances by host:port.", "^db[23]:"),
         ["wait"] = ("Seconds to wait for the end, 0 to 3600. The header Prefer: wait=N says the same.", "30"),
-        ["dryRun"] = ("true: answer with the plan and change nothing.", "true"),
-        ["status"] = ("queued for deliveries that wait, dead for those that were given up.", "dead"),
-        ["max-lag"] = (
-            "Seconds that a replica may lag; what ReasonableReplicationLagSeconds says if nothing is said.",
-            "10"
-        ),
+        ["dryRun"] = ("true: return the plan and change nothing.", "true"),
+        ["status"] = ("queued for pending deliveries, dead for failed ones.", "dead"),
+        ["max-lag"] = ("Seconds that a replica may lag; the default is ReasonableReplicationLagSeconds.", "10"),
         ["endpoint"] = ("Only of this webhook.", "pager"),
         ["after"] = ("Id of the last event that was seen, where the header Last-Event-ID cannot be set.", "1234"),
     };
@@ -55,7 +52,7 @@ internal static class ParameterTexts
     public static string Of(string name) =>
         Texts.TryGetValue(name, out var text)
             ? text.Text
-            : throw new InvalidOperationException($"Nobody says what '{name}' means.");
+            : throw new InvalidOperationException($"The parameter '{name}' has no description.");
 
     /// <summary>A right one.</summary>
     public static string Example(string name) => Texts[name].Example;

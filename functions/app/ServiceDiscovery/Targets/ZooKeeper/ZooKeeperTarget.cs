@@ -178,7 +178,7 @@ internal sealed class ZooKeeperTarget(Ham4DbOptions options) : IKeyValueTarget, 
     private static string Explain(Exception exception) =>
         exception switch
         {
-            OperationCanceledException => $"did not answer within {Limit.TotalSeconds:F0} s",
+            OperationCanceledException => $"did not respond within {Limit.TotalSeconds:F0} s",
             EndOfStreamException => "closed the connection, as a server without a quorum does",
             _ => $"cannot be reached: {exception.Message}",
         };
