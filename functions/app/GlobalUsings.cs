@@ -1,5 +1,5 @@
 global using Ham4Db.Core.Model;
-global using Ham4Db.Functions.Hosting;
+global using Ham4Db.Functions.Common;
 global using Microsoft.Azure.Functions.Worker;
 global using Microsoft.DurableTask;
 global using Microsoft.DurableTask.Client;

@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Hosting.Warmup;
 using Ham4Db.Functions.Managers.Leases;

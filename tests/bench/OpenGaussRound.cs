@@ -3,8 +3,9 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
-using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 using Ham4Db.Topologies;

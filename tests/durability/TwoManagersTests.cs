@@ -1,8 +1,7 @@
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Durability.Tests.Support;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Fencing;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 
 namespace Ham4Db.Durability.Tests;

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Ham4Db.Core.Model;
 using Ham4Db.EndToEnd.Tests.Support;
+using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Inventory.Hosts;
 using Ham4Db.Topologies;
 using Microsoft.Extensions.DependencyInjection;

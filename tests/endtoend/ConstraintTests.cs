@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;
@@ -87,7 +87,7 @@ public sealed class ConstraintTests
         var request = await fleet.TakeoverRequestAsync(designated: null) with { ChooseSuccessor = false };
         var id = Functions.Recovery.RecoverCluster.InstanceId(fleet.ClusterId);
         Assert.True(
-            await Functions.Hosting.DurableStart.TryAsync(
+            await Functions.Common.DurableStart.TryAsync(
                 fleet.Client,
                 nameof(Functions.Recovery.RecoverCluster),
                 request,

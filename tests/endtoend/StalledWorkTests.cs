@@ -1,8 +1,10 @@
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Reconciliation.Triggers;
 using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Topologies;
 using Microsoft.Extensions.DependencyInjection;
 

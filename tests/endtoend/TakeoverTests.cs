@@ -1,6 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Common;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Topologies;
 using MySqlConnector;

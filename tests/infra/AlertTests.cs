@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.State.Managers;
 using Ham4Db.Functions.Store;
 using Ham4Db.ScaleOut.Tests.Support;
 using Ham4Db.Simulation;

@@ -1,13 +1,13 @@
 using System.Text.RegularExpressions;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Inventory.Tags;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.State.Agents;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Web.Tests.Support;
 using Microsoft.Playwright;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Ham4Db.Agents;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Agents;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 

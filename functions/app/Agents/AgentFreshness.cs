@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Agents;
+
 namespace Ham4Db.Functions.Agents;
 
 /// <summary>How fresh what is known of agents must be. Thousands of them report every few seconds: each is written down only so often, and is lost only after longer than that.</summary>

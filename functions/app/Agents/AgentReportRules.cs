@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Configuration.Hosts;
+using Ham4Db.Functions.State.Agents;
 
 namespace Ham4Db.Functions.Agents;
 

@@ -1,6 +1,7 @@
 using Ham4Db.Agents;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Agents;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Agents;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Configuration.Hosts;
+using Ham4Db.Functions.State.Agents;
 
 namespace Ham4Db.Functions.Agents;
 

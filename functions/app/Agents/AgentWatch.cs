@@ -1,4 +1,5 @@
-using Ham4Db.Functions.History;
+using Ham4Db.Functions.State.Agents;
+using Ham4Db.Functions.State.History;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Agents;

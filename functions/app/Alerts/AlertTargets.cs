@@ -1,7 +1,7 @@
 using System.Globalization;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Inventory;
 
 namespace Ham4Db.Functions.Alerts;
 

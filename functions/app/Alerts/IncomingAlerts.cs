@@ -1,8 +1,9 @@
 using System.Net.Sockets;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Inventory.Hosts;
 using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Alerts;

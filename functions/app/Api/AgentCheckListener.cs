@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.Services;
 using Microsoft.Extensions.Hosting;
 
 namespace Ham4Db.Functions.Api;

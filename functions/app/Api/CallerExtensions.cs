@@ -1,6 +1,7 @@
 using System.Net;
 using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Services;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 

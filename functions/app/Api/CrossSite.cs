@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 

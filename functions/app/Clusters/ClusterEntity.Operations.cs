@@ -1,6 +1,6 @@
 using Ham4Db.Functions.Clusters.Transitions;
-using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.ProcessHooks;
+using Ham4Db.Functions.State.Operations;
 
 namespace Ham4Db.Functions.Clusters;
 

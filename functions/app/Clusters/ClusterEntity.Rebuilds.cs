@@ -1,7 +1,8 @@
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Clusters.Transitions;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Operations;
 
 namespace Ham4Db.Functions.Clusters;
 

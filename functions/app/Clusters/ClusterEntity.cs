@@ -1,13 +1,14 @@
 using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
+using Ham4Db.Functions.Instrumentation;
 using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.ProcessHooks;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
-using Ham4Db.Functions.Telemetry;
 
 namespace Ham4Db.Functions.Clusters;
 

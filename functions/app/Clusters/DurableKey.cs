@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Clusters;
 

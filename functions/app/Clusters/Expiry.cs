@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Clusters;
+
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>What has run out among the decisions about a cluster. It is not in force any more; here it goes. Pure.</summary>

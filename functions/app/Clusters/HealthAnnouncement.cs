@@ -1,5 +1,5 @@
 using Ham4Db.Core.Health;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.State.Publishing;
 
 namespace Ham4Db.Functions.Clusters;
 

@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Clusters;
+
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>Begins a downtime.</summary>

@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Clusters;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Clusters;
 

@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Clusters;
+
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>Replaces the desired state of a cluster.</summary>

@@ -1,5 +1,3 @@
-using Ham4Db.Functions.Inventory;
-
 namespace Ham4Db.Functions.Configuration;
 
 /// <summary>The mode in which Ham4Db changes nothing on a cluster's servers.</summary>

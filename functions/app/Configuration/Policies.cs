@@ -1,8 +1,7 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Configuration.Hosts;
 
 namespace Ham4Db.Functions.Configuration;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Configuration.Hosts;
 
 namespace Ham4Db.Functions.Configuration;
 

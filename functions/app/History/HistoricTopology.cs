@@ -1,3 +1,4 @@
+using Ham4Db.Functions.State.History;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.History;

@@ -3,8 +3,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Inventory.Hosts;
-using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Inventory;

@@ -3,8 +3,8 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Inventory;

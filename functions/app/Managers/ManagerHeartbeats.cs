@@ -1,3 +1,4 @@
+using Ham4Db.Functions.State.Managers;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Ham4Db.Functions.State.Managers;
 
 namespace Ham4Db.Functions.Managers;
 

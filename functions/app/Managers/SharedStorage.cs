@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 

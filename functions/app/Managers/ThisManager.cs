@@ -1,6 +1,3 @@
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.Recovery.Failover;
-
 namespace Ham4Db.Functions.Managers;
 
 /// <summary>This process as one of the managers that share a store.</summary>

@@ -1,11 +1,13 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Reconciliation;
+using Ham4Db.Functions.Reconciliation.Fences;
+using Ham4Db.Functions.Reconciliation.Triggers;
 using Ham4Db.Functions.Recovery.Fencing;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Monitoring;

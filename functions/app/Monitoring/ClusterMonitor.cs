@@ -1,6 +1,7 @@
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.PseudoGtid;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Reconciliation.Fences;
+using Ham4Db.Functions.State.Inventory;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Monitoring;

@@ -1,10 +1,10 @@
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
-using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Monitoring;

@@ -2,9 +2,9 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store.Caches;
 
 namespace Ham4Db.Functions.Monitoring;

@@ -1,9 +1,10 @@
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Instrumentation;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring.Measurements;
-using Ham4Db.Functions.PseudoGtid;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Telemetry;
 
 namespace Ham4Db.Functions.Monitoring;

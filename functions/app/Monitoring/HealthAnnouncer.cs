@@ -1,7 +1,9 @@
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Store.Caches;
 using Ham4Db.Functions.Webhooks.Events;
 

@@ -1,6 +1,6 @@
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Monitoring.Outages;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Instrumentation;
+using Ham4Db.Functions.Probing;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring.Measurements;
+using Ham4Db.Functions.State.Inventory;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Webhooks.Delivery;
 
 namespace Ham4Db.Functions.Monitoring;

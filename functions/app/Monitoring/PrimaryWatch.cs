@@ -1,5 +1,6 @@
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.Monitoring.Shards;
 
 namespace Ham4Db.Functions.Monitoring;
 

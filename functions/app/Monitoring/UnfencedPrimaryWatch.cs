@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Reconciliation.Fences;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Operations;
+
 namespace Ham4Db.Functions.Operations;
 
 /// <summary>How the execution of a plan went.</summary>

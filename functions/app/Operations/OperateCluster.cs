@@ -2,7 +2,8 @@ using Ham4Db.Core.Operations;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Webhooks;
 
 namespace Ham4Db.Functions.Operations;

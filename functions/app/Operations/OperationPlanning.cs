@@ -2,7 +2,6 @@ using Ham4Db.Core.Operations;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Operations;

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Operations;
 

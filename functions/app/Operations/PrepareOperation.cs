@@ -1,4 +1,5 @@
 using Ham4Db.Core.Operations;
+using Ham4Db.Functions.State.Operations;
 
 namespace Ham4Db.Functions.Operations;
 

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.History;
 using Ham4Db.Functions.ProcessHooks.Shell;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Webhooks.Events;
 

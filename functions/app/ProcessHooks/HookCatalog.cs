@@ -3,7 +3,7 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.ProcessHooks.Shell;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.State.Publishing;
 
 namespace Ham4Db.Functions.ProcessHooks;
 

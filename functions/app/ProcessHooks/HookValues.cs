@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.State.Publishing;
 
 namespace Ham4Db.Functions.ProcessHooks;
 

@@ -1,8 +1,7 @@
 using Ham4Db.Functions.ProcessHooks.Shell;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
-using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.ProcessHooks;
 

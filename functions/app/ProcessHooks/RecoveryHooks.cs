@@ -1,7 +1,8 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Webhooks.Events;
 

@@ -1,7 +1,8 @@
 using Ham4Db.Core.Rebuilding;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Rebuilding;

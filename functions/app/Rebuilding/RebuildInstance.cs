@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Rebuilding;
 

@@ -2,11 +2,10 @@ using Ham4Db.Core.Health;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 using Ham4Db.OpenGaussAgent.Protocol;
 

@@ -1,13 +1,13 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Inventory.Hosts;
 using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Rebuilding;

@@ -1,10 +1,8 @@
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Rebuilding;
-using Ham4Db.Functions.Recovery.Triggers;
 using Ham4Db.Functions.Store.Caches;
 
 namespace Ham4Db.Functions.Reconciliation;

@@ -2,12 +2,11 @@ using Ham4Db.Core.Operations;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Inventory.Hosts;
-using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store.Caches;
 
 namespace Ham4Db.Functions.Reconciliation;

@@ -2,10 +2,11 @@ using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Rejoin;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Reconciliation;
 

@@ -1,8 +1,8 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery.Failover;
-using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Repair;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery;
 

@@ -3,6 +3,7 @@ using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Recovery.Verification;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Webhooks;
 
 namespace Ham4Db.Functions.Recovery;

@@ -1,7 +1,7 @@
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.History;
+using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.Store;
 

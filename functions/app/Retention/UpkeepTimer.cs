@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Monitoring.Shards;
 using Ham4Db.Functions.RollingRestarts;
 
 namespace Ham4Db.Functions.Retention;

@@ -1,11 +1,10 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
-using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.RollingRestarts;

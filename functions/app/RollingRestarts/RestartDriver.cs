@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 

@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.RollingRestarts;

@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Api.Services;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.RollingRestarts;

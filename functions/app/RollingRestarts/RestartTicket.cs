@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Operations;
+
 namespace Ham4Db.Functions.RollingRestarts;
 
 /// <summary>The input of the orchestration that drives a rolling restart.</summary>

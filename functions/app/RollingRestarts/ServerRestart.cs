@@ -1,15 +1,14 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.ProcessHooks.Shell;
-using Ham4Db.Functions.Recovery.Failover;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Publishing;
 
 namespace Ham4Db.Functions.RollingRestarts;
 

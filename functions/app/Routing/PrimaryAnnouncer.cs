@@ -1,8 +1,7 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Recovery.Failover;
-using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Webhooks.Delivery;
 

@@ -1,8 +1,8 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Routing;

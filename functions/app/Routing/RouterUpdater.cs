@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Routing;

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Routing;

@@ -1,8 +1,8 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Routing;
 

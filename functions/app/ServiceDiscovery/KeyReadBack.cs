@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.ServiceDiscovery;

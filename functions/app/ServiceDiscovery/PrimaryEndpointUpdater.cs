@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.ServiceDiscovery;

@@ -1,8 +1,7 @@
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Inventory.Tags;
-using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store;
@@ -34,7 +33,7 @@ public static class FleetTables
     /// <summary>Operations, newest first: partition <see cref="Operations"/>, row falling time and uid.</summary>
     public const string Operations = "operations";
 
-    /// <summary>Operations and recoveries that were asked for, an <see cref="Ham4Db.Functions.Operations.AcceptedOperation"/> each: partition <see cref="Accepted"/>, row the uid.</summary>
+    /// <summary>Operations and recoveries that were asked for, an <see cref="Ham4Db.Functions.State.Operations.AcceptedOperation"/> each: partition <see cref="Accepted"/>, row the uid.</summary>
     public const string Accepted = "acceptedoperations";
 
     /// <summary>Calls that are done once however often they are made: partition <see cref="Calls"/>, row made of the caller and their key.</summary>
@@ -90,22 +89,22 @@ public static class FleetTables
     /// <summary>Rolling restarts: partition <see cref="Restarts"/>, row the cluster.</summary>
     public const string Restarts = "restarts";
 
-    /// <summary>What stores outside were given, a <see cref="ServiceDiscovery.PublishedKey"/> each: partition the store's name, row the key.</summary>
+    /// <summary>What stores outside were given, a <see cref="State.Publishing.PublishedKey"/> each: partition the store's name, row the key.</summary>
     public const string PublishedKeys = "publishedkeys";
 
     /// <summary>Events on their way to webhooks: partition <see cref="Webhooks"/>, row <c>q</c>, rising time at which it is due, and id; or <c>x</c>, falling time at which it was given up, and id.</summary>
     public const string Webhooks = "webhooks";
 
-    /// <summary>Agents, an <see cref="Functions.Agents.AgentRecord"/> each: partition <see cref="Agents"/>, row its id.</summary>
+    /// <summary>Agents, an <see cref="Functions.State.Agents.AgentRecord"/> each: partition <see cref="Agents"/>, row its id.</summary>
     public const string Agents = "agents";
 
-    /// <summary>Instances whose agents' heartbeats are refused, an <see cref="Functions.Agents.AgentHold"/> each: partition <see cref="AgentHolds"/>, row the instance.</summary>
+    /// <summary>Instances whose agents' heartbeats are refused, an <see cref="Functions.State.Agents.AgentHold"/> each: partition <see cref="AgentHolds"/>, row the instance.</summary>
     public const string AgentHolds = "agentholds";
 
-    /// <summary>Who probes which part of the fleet, a <see cref="Managers.Leases.ShardLease"/> each: partition <see cref="ShardsOf"/>, row the shard.</summary>
+    /// <summary>Who probes which part of the fleet, a <see cref="State.Managers.ShardLease"/> each: partition <see cref="ShardsOf"/>, row the shard.</summary>
     public const string Shards = "shards";
 
-    /// <summary>Managers that share this store, a <see cref="Functions.Managers.ManagerRecord"/> each: partition <see cref="Managers"/>, row its name.</summary>
+    /// <summary>Managers that share this store, a <see cref="Functions.State.Managers.ManagerRecord"/> each: partition <see cref="Managers"/>, row its name.</summary>
     public const string Managers = "managers";
 
     /// <summary>Beginning of a partition that is an instance's own.</summary>

@@ -1,4 +1,5 @@
-using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Instrumentation;
+using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Telemetry;

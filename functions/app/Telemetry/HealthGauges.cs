@@ -1,7 +1,7 @@
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Instrumentation;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Inventory;
 
 namespace Ham4Db.Functions.Telemetry;
 

@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Instrumentation;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;

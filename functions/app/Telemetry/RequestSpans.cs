@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Ham4Db.Functions.Instrumentation;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Telemetry;

@@ -1,8 +1,9 @@
 using System.Text.Json;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Fencing;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Instrumentation;
+using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Webhooks.Delivery;
 using Ham4Db.Functions.Webhooks.Events;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Access;
 using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Hosting.Warmup;

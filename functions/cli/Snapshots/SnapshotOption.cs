@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Net;
 using System.Text.Json;
 using Ham4Db.Cli.Client;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.Snapshots;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Cli.Snapshots;

@@ -1,5 +1,5 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Common;
 using Ham4Db.OpenGaussAgent.MySql;
 using Ham4Db.OpenGaussAgent.Tests.Registration;
 using Ham4Db.Topologies;

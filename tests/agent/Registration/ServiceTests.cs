@@ -1,5 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.State.Agents;
 using Ham4Db.OpenGaussAgent.Tests.Support;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;

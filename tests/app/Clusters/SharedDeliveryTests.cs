@@ -1,6 +1,5 @@
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Store;
-using Ham4Db.Functions.Webhooks.Delivery;
-using Ham4Db.Functions.Webhooks.Events;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Tests.Clusters;

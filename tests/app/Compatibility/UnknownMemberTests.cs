@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Tests.Compatibility;

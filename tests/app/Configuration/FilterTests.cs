@@ -1,5 +1,5 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Configuration.Hosts;
 
 namespace Ham4Db.Functions.Tests.Configuration;
 

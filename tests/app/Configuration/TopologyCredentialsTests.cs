@@ -1,8 +1,8 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Engines.MySql;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Inventory.Hosts;
 
 namespace Ham4Db.Functions.Tests.Configuration;
 

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Rejoin;
 using Microsoft.Azure.Functions.Worker;

@@ -1,10 +1,11 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Tests.Fakes;
 using Ham4Db.Storage;

@@ -1,6 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Monitoring.Outages;
+using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Monitoring;

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Probing;
 
 namespace Ham4Db.Functions.Tests.Monitoring;
 

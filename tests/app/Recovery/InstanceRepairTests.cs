@@ -1,11 +1,13 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Monitoring;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Reconciliation.Fences;
 using Ham4Db.Functions.Recovery.Repair;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Rejoin;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Monitoring;
 

@@ -1,12 +1,12 @@
 using System.Net;
 using System.Text.Json;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Routing.ProxySql;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Configuration;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;

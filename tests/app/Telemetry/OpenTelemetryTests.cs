@@ -1,5 +1,6 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Instrumentation;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Telemetry;
 using Ham4Db.Functions.Tests.Api.Fixtures;

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Web;
+using Ham4Db.Functions.Api.Web;
 
 namespace Ham4Db.Functions.Tests.Web;
 

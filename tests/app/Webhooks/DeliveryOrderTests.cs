@@ -1,8 +1,8 @@
 using System.Diagnostics;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
 using Ham4Db.Functions.Webhooks.Delivery;
-using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.Tests.Webhooks;
 

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
 using Ham4Db.Functions.Webhooks.Delivery;

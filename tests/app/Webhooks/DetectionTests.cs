@@ -1,11 +1,12 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Common;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
 using Ham4Db.Functions.Webhooks.Delivery;
-using Ham4Db.Functions.Webhooks.Events;
 using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Tests.Webhooks;

@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Webhooks.Delivery;
 using Ham4Db.Functions.Webhooks.Events;
 

@@ -1,6 +1,6 @@
 using System.Text;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
-using Ham4Db.Functions.Webhooks.Delivery;
 using Microsoft.AspNetCore.Http;
 using StandardWebhooks;
 

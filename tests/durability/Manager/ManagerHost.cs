@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Managers;
@@ -7,6 +8,8 @@ using Ham4Db.Functions.Managers.Leases;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Worker.Builder;

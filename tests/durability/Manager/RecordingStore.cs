@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 

@@ -1,7 +1,7 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Durability.Tests.Manager;
-using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Durability.Tests.Support;

@@ -1,8 +1,8 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
-using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Repair;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Engines.OpenGauss.Tests.EndToEnd;
 

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using Ham4Db.Core.Model;
 using Ham4Db.EndToEnd.Tests.Support;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.OpenGauss;
 using Ham4Db.Topologies.PostgreSql;

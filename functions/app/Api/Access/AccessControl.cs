@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;

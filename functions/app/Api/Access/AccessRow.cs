@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Configuration.Access;
+
 namespace Ham4Db.Functions.Api.Access;
 
 /// <summary>A line of <see cref="AccessTable"/>.</summary>

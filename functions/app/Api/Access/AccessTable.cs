@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Api.Legacy;
+using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api.Access;

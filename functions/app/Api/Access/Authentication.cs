@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Configuration.Access;
+
 namespace Ham4Db.Functions.Api.Access;
 
 /// <summary>What came of a request's credentials.</summary>

@@ -1,8 +1,8 @@
 using Ham4Db.Functions.Api.Legacy;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;

@@ -1,4 +1,5 @@
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.State.Clusters;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.Access;

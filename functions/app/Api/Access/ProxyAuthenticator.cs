@@ -1,5 +1,6 @@
 using System.Net;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.Access;

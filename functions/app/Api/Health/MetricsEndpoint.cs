@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Instrumentation;
 using Ham4Db.Functions.Telemetry;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.Legacy;

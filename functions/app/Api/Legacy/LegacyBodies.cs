@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
-using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.ReadModel;
 
 namespace Ham4Db.Functions.Api.Legacy;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Services;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.Legacy;

@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Api.Snapshots;

@@ -1,7 +1,7 @@
-using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.V2;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.ReadModel;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;

@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2;
 using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Api.Snapshots;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Inventory.Tags;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Inventory;
 
 namespace Ham4Db.Functions.Api.Topology;
 

@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Clusters;
+
 namespace Ham4Db.Functions.Clusters.Transitions;
 
 /// <summary>What detected failures change in a cluster's state. Pure.</summary>

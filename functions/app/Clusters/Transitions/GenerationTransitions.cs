@@ -1,5 +1,4 @@
-using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Clusters.Transitions;
 

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Rebuilding;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Clusters.Transitions;
 

@@ -1,10 +1,7 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Failover;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Clusters.Transitions;
 

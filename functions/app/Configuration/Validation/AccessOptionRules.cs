@@ -1,5 +1,5 @@
 using System.Net;
-using Ham4Db.Functions.Api.Access;
+using Ham4Db.Functions.Configuration.Access;
 using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Functions.Configuration.Validation;

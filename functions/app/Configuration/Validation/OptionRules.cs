@@ -1,7 +1,7 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.Access;
+using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Configuration.Loading;
-using Ham4Db.Functions.Inventory.Hosts;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Configuration.Validation;

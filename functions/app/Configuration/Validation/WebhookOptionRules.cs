@@ -1,9 +1,8 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Configuration.Loading;
-using Ham4Db.Functions.Inventory.Hosts;
-using Ham4Db.Functions.Webhooks.Delivery;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.State.Publishing;
 
 namespace Ham4Db.Functions.Configuration.Validation;
 

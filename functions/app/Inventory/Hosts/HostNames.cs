@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Inventory.Hosts;

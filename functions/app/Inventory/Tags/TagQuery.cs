@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Inventory;
+
 namespace Ham4Db.Functions.Inventory.Tags;
 
 /// <summary>Conditions on the tags of an instance that all hold: terms separated by commas.</summary>

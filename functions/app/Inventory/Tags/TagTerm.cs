@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Inventory;
+
 namespace Ham4Db.Functions.Inventory.Tags;
 
 /// <summary>One condition on the tags of an instance, or a tag to set: <c>name</c>, <c>name=value</c>, <c>~name</c>, <c>~name=value</c>.</summary>

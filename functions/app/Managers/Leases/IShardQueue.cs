@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Monitoring.Shards;
+
 namespace Ham4Db.Functions.Managers.Leases;
 
 /// <summary>Sends what <see cref="ProbeShard"/> receives.</summary>

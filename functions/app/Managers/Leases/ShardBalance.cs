@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Managers;
+
 namespace Ham4Db.Functions.Managers.Leases;
 
 /// <summary>Shards are spread evenly over the processes, with no list of processes: one that has its share passes messages on until one that has less takes them.</summary>

@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Managers;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Managers.Leases;

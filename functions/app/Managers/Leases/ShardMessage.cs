@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Managers;
+
 namespace Ham4Db.Functions.Managers.Leases;
 
 /// <summary>Asks whoever has room to probe a shard.</summary>

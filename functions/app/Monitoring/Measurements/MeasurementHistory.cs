@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Ham4Db.Functions.State.History;
 
 namespace Ham4Db.Functions.Monitoring.Measurements;
 

@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.History;
+
 namespace Ham4Db.Functions.Monitoring.Measurements;
 
 /// <summary>Spans of one instance, the oldest of which gives its place to the newest: eight bytes each, however often it is probed.</summary>

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.ProcessHooks.Shell;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Webhooks.Bodies;
-using Ham4Db.Functions.Webhooks.Delivery;
-using Ham4Db.Functions.Webhooks.Events;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.ProcessHooks.Receiver;

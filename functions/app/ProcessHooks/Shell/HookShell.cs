@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Loading;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.State.Publishing;
 
 namespace Ham4Db.Functions.ProcessHooks.Shell;
 

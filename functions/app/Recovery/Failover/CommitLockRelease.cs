@@ -2,6 +2,7 @@ using Ham4Db.Core.Health;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 

@@ -1,7 +1,9 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Sessions;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Failover;

@@ -3,6 +3,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 

@@ -4,10 +4,12 @@ using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Failover;

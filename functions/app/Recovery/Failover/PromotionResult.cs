@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 

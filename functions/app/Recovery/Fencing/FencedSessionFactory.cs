@@ -1,6 +1,9 @@
 using System.Diagnostics;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Sessions;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Fencing;

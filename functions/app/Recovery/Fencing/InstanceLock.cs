@@ -1,4 +1,5 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
 

@@ -1,8 +1,10 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.State.Agents;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Fencing;

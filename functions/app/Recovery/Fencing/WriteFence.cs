@@ -1,4 +1,7 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Sessions;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 

@@ -2,9 +2,8 @@ using Ham4Db.Agents;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 using Ham4Db.OpenGaussAgent.Protocol;
 

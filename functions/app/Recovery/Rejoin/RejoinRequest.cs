@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Rejoin;
 

@@ -1,8 +1,10 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Rejoin;
+using Ham4Db.Functions.Sessions;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Replicas;
 

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Sessions;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Replicas;
 

@@ -2,6 +2,8 @@ using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Takeover;
 

@@ -1,6 +1,5 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Recovery.Failover;
 
 namespace Ham4Db.Functions.Recovery.Takeover;
 

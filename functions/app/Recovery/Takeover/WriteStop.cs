@@ -1,8 +1,10 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.Sessions;
 
 namespace Ham4Db.Functions.Recovery.Takeover;
 

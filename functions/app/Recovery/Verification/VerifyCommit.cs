@@ -1,6 +1,8 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Verification;

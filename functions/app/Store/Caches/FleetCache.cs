@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Inventory;
 
 namespace Ham4Db.Functions.Store.Caches;
 

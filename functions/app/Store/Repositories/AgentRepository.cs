@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.State.Agents;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store.Repositories;

@@ -1,5 +1,4 @@
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.PseudoGtid;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store.Repositories;

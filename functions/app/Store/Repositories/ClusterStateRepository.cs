@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store.Caches;
 using Ham4Db.Storage;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store.Repositories;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store.Repositories;

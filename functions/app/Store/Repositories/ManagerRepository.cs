@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.State.Managers;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store.Repositories;

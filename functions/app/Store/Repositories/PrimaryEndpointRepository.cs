@@ -1,4 +1,4 @@
-using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store.Repositories;

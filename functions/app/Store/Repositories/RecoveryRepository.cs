@@ -1,5 +1,5 @@
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store.Repositories;

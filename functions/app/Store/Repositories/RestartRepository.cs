@@ -1,4 +1,4 @@
-using Ham4Db.Functions.RollingRestarts;
+using Ham4Db.Functions.State.Operations;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store.Repositories;

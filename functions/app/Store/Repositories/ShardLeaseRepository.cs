@@ -1,5 +1,5 @@
 using System.Globalization;
-using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.State.Managers;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store.Repositories;

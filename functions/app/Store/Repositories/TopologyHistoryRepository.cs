@@ -1,4 +1,4 @@
-using Ham4Db.Functions.History;
+using Ham4Db.Functions.State.History;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Store.Repositories;

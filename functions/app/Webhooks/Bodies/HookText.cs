@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.State.Publishing;
 
 namespace Ham4Db.Functions.Webhooks.Bodies;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.State.Publishing;
 
 namespace Ham4Db.Functions.Webhooks.Bodies;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.State.Publishing;
 
 namespace Ham4Db.Functions.Webhooks.Bodies;
 

@@ -1,3 +1,5 @@
+using Ham4Db.Functions.State.Publishing;
+
 namespace Ham4Db.Functions.Webhooks.Delivery;
 
 /// <summary>Orders the queue. A lane holds the events of one cluster for one endpoint, and only its first event may be sent.</summary>

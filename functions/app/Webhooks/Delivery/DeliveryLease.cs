@@ -1,3 +1,4 @@
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Store.Repositories;
 
 namespace Ham4Db.Functions.Webhooks.Delivery;

@@ -1,6 +1,7 @@
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Instrumentation;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Store;
-using Ham4Db.Functions.Telemetry;
 using Ham4Db.Functions.Webhooks.Bodies;
 
 namespace Ham4Db.Functions.Webhooks.Delivery;

@@ -1,4 +1,5 @@
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Webhooks.Events;
 

@@ -4,9 +4,9 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Configuration.Hosts;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Webhooks.Bodies;
-using Ham4Db.Functions.Webhooks.Events;
 
 namespace Ham4Db.Functions.Webhooks.Delivery;
 

@@ -4,10 +4,11 @@ using System.Text.Json;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Webhooks.Events;

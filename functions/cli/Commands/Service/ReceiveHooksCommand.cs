@@ -4,7 +4,6 @@ using System.Text.Json;
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.ProcessHooks.Receiver;
-using Ham4Db.Functions.Webhooks.Delivery;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Ham4Db.Functions.Api.Access;
+using Ham4Db.Functions.Configuration.Access;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.AspNetCore.Routing;
 

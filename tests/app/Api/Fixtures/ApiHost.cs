@@ -10,6 +10,7 @@ using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Retention;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Telemetry;
 using Ham4Db.Functions.Tests.Fakes;

@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.History;
 using Ham4Db.Functions.Retention;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.History;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.DurableTask.Client;

@@ -1,8 +1,9 @@
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.History;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 

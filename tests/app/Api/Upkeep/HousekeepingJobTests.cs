@@ -1,6 +1,6 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Retention;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.DurableTask.Client;

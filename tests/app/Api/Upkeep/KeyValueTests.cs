@@ -1,12 +1,11 @@
 using System.Net;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Routing;
-using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Api.Upkeep;

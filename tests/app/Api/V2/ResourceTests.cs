@@ -2,9 +2,10 @@ using System.Net;
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
-using Ham4Db.Functions.History;
+using Ham4Db.Functions.Common;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.History;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.DurableTask.Client;
 

@@ -1,11 +1,10 @@
 using System.Net;
-using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Monitoring.Measurements;
+using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Telemetry;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
-using Ham4Db.Functions.Webhooks.Delivery;
-using Ham4Db.Functions.Webhooks.Events;
 using Microsoft.DurableTask;
 using Microsoft.DurableTask.Client;
 

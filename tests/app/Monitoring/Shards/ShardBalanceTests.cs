@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.State.Managers;
 
 namespace Ham4Db.Functions.Tests.Monitoring.Shards;
 

@@ -1,7 +1,8 @@
 using System.Globalization;
 using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Api.Agents;
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.State.Agents;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;

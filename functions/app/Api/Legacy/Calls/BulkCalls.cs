@@ -1,5 +1,5 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 

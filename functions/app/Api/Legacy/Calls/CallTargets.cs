@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

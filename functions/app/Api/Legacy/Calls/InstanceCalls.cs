@@ -1,8 +1,8 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Configuration.Hosts;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Services;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Services;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;

@@ -1,5 +1,7 @@
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Monitoring.Shards;
+using Ham4Db.Functions.State.Managers;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Http;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Monitoring.Measurements;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 

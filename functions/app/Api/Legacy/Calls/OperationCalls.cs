@@ -1,8 +1,8 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
-using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Operations;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

@@ -1,7 +1,7 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Services;
-using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.PseudoGtid;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Operations;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;

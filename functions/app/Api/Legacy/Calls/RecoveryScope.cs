@@ -1,8 +1,7 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 

@@ -1,6 +1,8 @@
 using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Monitoring.Shards;
+using Ham4Db.Functions.State.Managers;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;

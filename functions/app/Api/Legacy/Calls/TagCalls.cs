@@ -1,6 +1,6 @@
 using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Inventory.Tags;
+using Ham4Db.Functions.Services;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
 namespace Ham4Db.Functions.Api.Legacy.Calls;

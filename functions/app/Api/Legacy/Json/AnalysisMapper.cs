@@ -1,5 +1,5 @@
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.ReadModel;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

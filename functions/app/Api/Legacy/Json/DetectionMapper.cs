@@ -1,7 +1,7 @@
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.History;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.History;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Api.ReadModel;
+using Ham4Db.Functions.ReadModel;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

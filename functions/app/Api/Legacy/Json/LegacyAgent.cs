@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.State.Agents;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

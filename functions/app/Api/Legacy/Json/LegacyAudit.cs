@@ -1,4 +1,4 @@
-using Ham4Db.Functions.History;
+using Ham4Db.Functions.State.History;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

@@ -1,9 +1,9 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Triggers;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

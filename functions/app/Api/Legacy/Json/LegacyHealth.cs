@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.State.Managers;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

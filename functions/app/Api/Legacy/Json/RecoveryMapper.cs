@@ -1,8 +1,8 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Api.Legacy.Json;
 

@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.State.Agents;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 

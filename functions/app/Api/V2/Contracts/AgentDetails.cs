@@ -1,6 +1,5 @@
 using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.ReadModel;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 

@@ -1,5 +1,6 @@
 using Ham4Db.Functions.History;
-using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Inventory;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 

@@ -1,7 +1,7 @@
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Monitoring.Measurements;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Api.Access;
+using Ham4Db.Functions.Configuration.Access;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 

@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Api.Services;
-using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 

@@ -1,5 +1,5 @@
 using Ham4Db.Core.Rebuilding;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.RollingRestarts;
+using Ham4Db.Functions.State.Operations;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 

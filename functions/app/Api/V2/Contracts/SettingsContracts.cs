@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Loading;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Inventory.Tags;
+using Ham4Db.Functions.State.Inventory;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 

@@ -1,6 +1,5 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Webhooks.Delivery;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.State.Publishing;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
 

@@ -1,11 +1,10 @@
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Services;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ham4Db.Functions.Alerts;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,12 +1,10 @@
 using Ham4Db.Core.Health;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Readiness;
-using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Store;

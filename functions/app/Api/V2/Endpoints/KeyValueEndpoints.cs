@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Services;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;

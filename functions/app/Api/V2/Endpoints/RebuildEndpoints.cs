@@ -1,12 +1,14 @@
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Rebuilding;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

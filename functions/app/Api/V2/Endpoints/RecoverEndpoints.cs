@@ -1,12 +1,12 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Api.V2.OpenApi;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Recovery.Takeover;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;

@@ -1,10 +1,10 @@
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Api.V2.OpenApi;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Recovery;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;

@@ -1,10 +1,10 @@
 using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.Services;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;

@@ -1,8 +1,9 @@
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.RollingRestarts;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,7 +1,8 @@
-using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Monitoring.Shards;
+using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Telemetry;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,12 +1,12 @@
 using System.Text.Json;
-using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Inventory.Tags;
-using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 

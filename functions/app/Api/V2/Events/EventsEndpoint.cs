@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.ReadModel;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.ReadModel;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

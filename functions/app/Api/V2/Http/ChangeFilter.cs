@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Access;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 using Microsoft.AspNetCore.Http;

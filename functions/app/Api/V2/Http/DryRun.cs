@@ -1,4 +1,3 @@
-using Ham4Db.Functions.Api.Services;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.V2.Http;

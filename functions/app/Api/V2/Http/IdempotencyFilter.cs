@@ -1,6 +1,6 @@
 using System.Text;
-using Ham4Db.Functions.Api.Services;
-using Ham4Db.Functions.Operations;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Http;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Ham4Db.Functions.Api.Services;
+using Ham4Db.Functions.Services;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.V2.Http;

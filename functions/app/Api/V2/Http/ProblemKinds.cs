@@ -1,5 +1,3 @@
-using Ham4Db.Functions.Api.Services;
-
 namespace Ham4Db.Functions.Api.V2.Http;
 
 /// <summary>All kinds of failures. Clients decide by their names: they stay when sentences change.</summary>

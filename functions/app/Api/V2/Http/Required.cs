@@ -1,5 +1,3 @@
-using Ham4Db.Functions.Api.Services;
-
 namespace Ham4Db.Functions.Api.V2.Http;
 
 /// <summary>Texts of bodies.</summary>

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Ham4Db.Functions.Api.Services;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.V2.Http;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text.Json;
-using Ham4Db.Functions.Api.Services;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Http;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Services;
 using Microsoft.AspNetCore.Http;
 
 namespace Ham4Db.Functions.Api.V2.Http;

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Ham4Db.Functions.Api.ReadModel;
 using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,0 +1,134 @@
+using System.Net;
+using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Agents;
+using Ham4Db.Functions.Store;
+using Microsoft.AspNetCore.Http;
+
+namespace Ham4Db.Functions.Api.Agents;
+
+/// <summary>Takes heartbeats in: checks them, keeps what they say, and makes the instance beside the agent known.</summary>
+internal sealed class AgentRegistration(
+    AgentReportRules rules,
+    AgentDirectory directory,
+    AgentWarnings warnings,
+    FleetReader reader,
+    FleetStore store,
+    Discovery discovery,
+    EngineRegistry engines,
+    Audit audit,
+    TimeProvider time,
+    ILogger<AgentRegistration> logger
+)
+{
+    /// <summary>Takes a heartbeat in. The same one again changes nothing but the time at which the agent was seen.</summary>
+    /// <returns>The agent as it is known now.</returns>
+    /// <exception cref="OperationException">The heartbeat says something that is not allowed, or is not to be answered now.</exception>
+    public async Task<AgentRecord> RegisterAsync(
+        AgentReport report,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        rules.Check(report);
+        await directory.RefreshAsync(cancellationToken);
+        if (await directory.IsHeldAsync(report, cancellationToken))
+        {
+            throw new OperationException(
+                OperationError.Conflict,
+                $"A standby is about to replace the instance managed by {report.Id}, which could not be reached: treat this as the loss of the manager."
+            );
+        }
+        var known = directory.Find(report.Id);
+        if (known is null && !directory.HasRoom)
+        {
+            throw OperationException.Refused(
+                $"{AgentDirectory.MaxCount} agents are registered, which is the limit; forget some with DELETE /api/v2/agents/address:port."
+            );
+        }
+        var host = known?.Host ?? report.Address;
+        if (known?.Report != report || time.GetUtcNow() - known.SeenAt > AgentFreshness.WriteEvery)
+        {
+            await rules.CheckAddressAsync(report, IsFromHere(context), cancellationToken);
+            host = (await store.HostNames.FindAsync(report.Address, cancellationToken))?.Name ?? report.Address;
+        }
+
+        var (present, before, isWritten) = await directory.HearAsync(report, host, cancellationToken);
+        if (before?.Report != present.Report)
+        {
+            await NotifyAsync(present, before, context.Caller());
+        }
+        if (isWritten)
+        {
+            await DiscoverAsync(present, context.Caller(), cancellationToken);
+        }
+        return present;
+    }
+
+    // Behind a proxy, which the Functions host is too, every connection comes from this machine.
+    private static bool IsFromHere(HttpContext context) =>
+        context.Connection.RemoteIpAddress is { } address
+        && IPAddress.IsLoopback(address)
+        && !context.Request.Headers.ContainsKey("X-Forwarded-For");
+
+    private async Task NotifyAsync(AgentRecord present, AgentRecord? before, Caller caller)
+    {
+        var report = present.Report;
+        if (before is null)
+        {
+            AgentLog.Registered(logger, report.Id, report.Engine, report.Version);
+            await audit.WriteAsync(
+                "register-agent",
+                "",
+                present.Instance,
+                caller,
+                $"The agent at {report.Id} registered."
+            );
+        }
+        else
+        {
+            AgentLog.Changed(logger, report.Id);
+        }
+
+        if (report.IsSuspended && before is not { Report.IsSuspended: true })
+        {
+            await audit.WriteAsync("self-fenced", "", present.Instance, caller, AgentWarnings.Suspended);
+        }
+
+        if (warnings.SelfFencing(report) is { } warning)
+        {
+            AgentLog.UnsafeSelfFencing(logger, report.Id, warning);
+        }
+    }
+
+    private async Task DiscoverAsync(AgentRecord present, Caller caller, CancellationToken cancellationToken)
+    {
+        if (
+            present.Instance is not { } key
+            || !engines.Has(key.Engine)
+            || discovery.IsIgnored(key)
+            || await reader.FindInstanceAsync(key, cancellationToken) is not null
+        )
+        {
+            return;
+        }
+        // Whoever forgot it wanted it to stay away for that time.
+        if (
+            (await store.Forgotten.ListAsync(cancellationToken)).Any(forgotten =>
+                forgotten.Key == key && forgotten.Until > time.GetUtcNow()
+            )
+        )
+        {
+            return;
+        }
+        await DurableStart.TryAsync(
+            caller.Client,
+            DurableNames.DiscoverLater,
+            key,
+            InstanceIds.Of("discover-agent", FleetTables.RowKey(key)),
+            cancellationToken
+        );
+    }
+}

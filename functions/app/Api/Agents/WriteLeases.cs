@@ -1,0 +1,104 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Agents;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Store;
+using Ham4Db.Storage;
+
+namespace Ham4Db.Functions.Api.Agents;
+
+/// <summary>Decides whether this manager renews a primary's write lease, and names the replicas that can renew it too.</summary>
+internal sealed class WriteLeases(
+    AgentDirectory agents,
+    FleetReader reader,
+    FleetStore store,
+    Ham4DbOptions options,
+    TimeProvider time
+)
+{
+    private static readonly LeaseTerms Withheld = new(LeaseVerdict.Withheld, []);
+    private static readonly LeaseTerms NotPrimary = new(LeaseVerdict.NotPrimary, []);
+
+    /// <summary>The terms for the server of an agent.</summary>
+    public async Task<LeaseTerms> DecideAsync(AgentReport report, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await agents.RefreshAsync(cancellationToken);
+            var key = new InstanceKey(report.Engine, report.Address, report.Port ?? 0);
+            var entry = await reader.FindInstanceAsync(agents.Find(report.Id)?.Instance ?? key, cancellationToken)
+                ?? await reader.FindInstanceAsync(key, cancellationToken);
+            var terms = entry is null ? NotPrimary : await DecideAsync(entry.ClusterId, entry.Key, cancellationToken);
+
+            // Without the shared store, this manager would not know of another one's failover.
+            return store.DetachedSince is null ? terms : Withheld;
+        }
+        catch (StoreUnavailableException)
+        {
+            return Withheld;
+        }
+    }
+
+    private async Task<LeaseTerms> DecideAsync(
+        string clusterId,
+        InstanceKey address,
+        CancellationToken cancellationToken
+    )
+    {
+        var topology = (
+            await reader.ReadAsync(new ClusterRecord { ClusterId = clusterId }, cancellationToken)
+        ).Topology;
+        if (
+            topology.Members.GetValueOrDefault(topology.CanonicalKey(address))
+            is not { Snapshot.IsReplica: false } primary
+        )
+        {
+            return NotPrimary;
+        }
+
+        // The read model may lag, and no grant may follow the start of a failover.
+        var state = await store.States.GetAsync(clusterId, cancellationToken);
+        var recovery = state.ActiveRecovery?.Failed == primary.Key ? state.ActiveRecovery : null;
+        if (state.Demoted.Any(demoted => demoted.Matches(primary.Snapshot)))
+        {
+            return recovery is null ? new(LeaseVerdict.Replaced, []) : Withheld;
+        }
+        if (recovery is { Kind: RecoveryKind.DeadPrimary })
+        {
+            return Withheld;
+        }
+
+        var members = topology.Members.Keys.Count(key => topology.CanonicalKey(key) == key);
+        return new(
+            LeaseVerdict.Granted,
+            FailsOver(topology) ? [.. ReplicasOf(topology, primary)] : [],
+            options.SharesStorage() ? members : 0
+        );
+    }
+
+    // A primary that nobody would replace gains nothing from fencing itself.
+    private bool FailsOver(ClusterTopology topology)
+    {
+        var cluster = FleetReader.Describe(topology, options);
+        return ClusterFilters.Matches(options.RecoverMasterClusterFilters, cluster.Name, cluster.Alias)
+            && !ObserveOnly.Applies(options, cluster.Name, cluster.Alias)
+            && OtherManagers.Of(topology) is null;
+    }
+
+    private IEnumerable<LeaseReplica> ReplicasOf(ClusterTopology topology, ClusterMember primary)
+    {
+        var witnesses = Witnesses.OfFailure(topology, primary);
+        var counted = witnesses.Confirming.Concat(witnesses.Missing).ToHashSet();
+        foreach (var replica in topology.ReplicasOf(primary.Key))
+        {
+            if (agents.Beside(replica.Key) is [var agent, ..])
+            {
+                var isLive = AgentFreshness.StateOf(agent, time.GetUtcNow()) == AgentState.Live;
+                var address = AgentId.Of(agent.Report.Address, agent.Report.AgentPort + 1);
+                yield return new(replica.Key.ToString(), address, isLive && counted.Contains(replica.Key));
+            }
+        }
+    }
+}

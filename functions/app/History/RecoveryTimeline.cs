@@ -1,0 +1,117 @@
+using Ham4Db.Core.Operations;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Instrumentation;
+using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.History;
+
+/// <summary>Records the steps of a recovery with start, end and result.</summary>
+public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, TimeProvider time)
+{
+    /// <summary>The step that makes an old primary read-only.</summary>
+    public const string Fence = "fence-old-primary";
+
+    /// <summary>The step that records that a fence, which was not confirmed at the time, is confirmed now.</summary>
+    public const string ConfirmFence = "confirm-fence";
+
+    /// <summary>The step that stops a replica receiving from the old primary.</summary>
+    public const string StopReceiver = "stop-receiver";
+
+    /// <summary>The step that takes the role from a healthy primary.</summary>
+    public const string Demote = "demote-old-primary";
+
+    /// <summary>The step that makes the candidate the primary.</summary>
+    public const string Promote = "promote";
+
+    /// <summary>The step that points a replica at another source.</summary>
+    public const string Repoint = "repoint";
+
+    /// <summary>The targets of the steps of a kind that a recovery has begun, also in a process that has died.</summary>
+    public async Task<IReadOnlySet<InstanceKey>> BegunAsync(
+        FencingToken ticket,
+        string step,
+        CancellationToken cancellationToken
+    ) =>
+        (await store.Steps.ListAsync(ticket.Uid, cancellationToken))
+            .Where(s => s.Step == step && s.Target is not null)
+            .Select(s => s.Target!.Value)
+            .ToHashSet();
+
+    /// <summary>Records where the candidate of a recovery without GTIDs stands.</summary>
+    public Task RecordPlaceAsync(FencingToken ticket, PositionEquivalence place, CancellationToken cancellationToken)
+    {
+        var now = time.GetUtcNow();
+        var message =
+            $"{place.Second} has executed the log of {place.First} up to {place.FirstPosition} and is at {place.SecondPosition} in its own binary log.";
+        return store.Steps.SaveAsync(
+            new RecoveryStepRecord(ticket.Uid, "fix-position", place.Second, message, now, now, Error: "")
+            {
+                Place = place,
+            },
+            cancellationToken
+        );
+    }
+
+    /// <summary>Records a step that has ended, and whose error stops nothing.</summary>
+    public Task RecordAsync(
+        FencingToken ticket,
+        string step,
+        InstanceKey target,
+        string message,
+        string error,
+        DateTimeOffset? startedAt = null
+    )
+    {
+        var now = time.GetUtcNow();
+        return store.Steps.SaveAsync(
+            new RecoveryStepRecord(ticket.Uid, step, target, message, startedAt ?? now, now, error),
+            CancellationToken.None
+        );
+    }
+
+    /// <summary>Runs a step and records it; what it throws is recorded and thrown on.</summary>
+    public async Task StepAsync(
+        FencingToken ticket,
+        string step,
+        InstanceKey? target,
+        string message,
+        Func<Task> run,
+        CancellationToken cancellationToken
+    )
+    {
+        var record = new RecoveryStepRecord(
+            ticket.Uid,
+            step,
+            target,
+            message,
+            time.GetUtcNow(),
+            EndedAt: null,
+            Error: ""
+        );
+        await store.Steps.SaveAsync(record, cancellationToken);
+        try
+        {
+            await run();
+            record = record with { EndedAt = time.GetUtcNow() };
+        }
+        catch (Exception exception)
+        {
+            record = record with
+            {
+                EndedAt = time.GetUtcNow(),
+                Error = exception.Message,
+                MayHaveHappened =
+                    exception
+                        is not RecoverySupersededException
+                            and not InstanceOperationException { MayStillHappen: false },
+            };
+            throw;
+        }
+        finally
+        {
+            metrics.Stepped(step, record.Error.Length == 0, (record.EndedAt ?? record.StartedAt) - record.StartedAt);
+            await store.Steps.SaveAsync(record, CancellationToken.None);
+        }
+    }
+}

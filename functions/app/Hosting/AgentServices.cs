@@ -1,0 +1,22 @@
+using Ham4Db.Agents;
+using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Api.Agents;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Ham4Db.Functions.Hosting;
+
+/// <summary>Registers what is about agents.</summary>
+internal static class AgentServices
+{
+    public static IServiceCollection AddAgents(this IServiceCollection services) =>
+        services
+            .AddSingleton<AgentDirectory>()
+            .AddSingleton<IAgentDirectory>(provider => provider.GetRequiredService<AgentDirectory>())
+            .AddSingleton<AgentWatch>()
+            .AddSingleton<WriteLeases>()
+            .AddSingleton<AgentTestimony>()
+            .AddSingleton<RebuildAgents>()
+            .AddSingleton<AgentReportRules>()
+            .AddSingleton<AgentWarnings>()
+            .AddSingleton<AgentRegistration>();
+}

@@ -1,0 +1,25 @@
+using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.ServiceDiscovery;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Ham4Db.Functions.Hosting;
+
+/// <summary>Registers what tells proxies and applications who the primaries are.</summary>
+internal static class PublishingRegistration
+{
+    /// <summary>Registers it.</summary>
+    public static IServiceCollection AddPublishing(this IServiceCollection services) =>
+        services
+            .AddSingleton<KeyValueTargets>()
+            .AddSingleton<KeyValuePublisher>()
+            .AddSingleton<KeyReadBack>()
+            .AddSingleton<RouteDecisions>()
+            .AddSingleton<RouterUpdater>()
+            .AddSingleton<RouterHolds>()
+            .AddSingleton<RouterWatch>()
+            .AddSingleton<PrimaryAnnouncer>()
+            .AddSingleton(provider => new PrimaryPublication(
+                provider.GetRequiredService<KeyValuePublisher>(),
+                provider.GetRequiredService<RouterWatch>()
+            ));
+}

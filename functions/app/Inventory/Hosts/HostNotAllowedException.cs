@@ -1,4 +1,0 @@
-namespace Ham4Db.Functions.Inventory.Hosts;
-
-/// <summary>A host may not be connected to; the message says which and why.</summary>
-public sealed class HostNotAllowedException(string message) : Exception(message);

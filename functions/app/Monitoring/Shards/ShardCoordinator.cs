@@ -1,0 +1,167 @@
+using System.Collections.Concurrent;
+using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Managers.Leases;
+using Ham4Db.Functions.State.Managers;
+using Ham4Db.Functions.Store;
+using Microsoft.Extensions.Hosting;
+
+namespace Ham4Db.Functions.Monitoring.Shards;
+
+/// <summary>The shards that this process probes.</summary>
+public sealed class ShardCoordinator(
+    FleetStore store,
+    ShardLeaseMonitor board,
+    IShardQueue queue,
+    Func<Shard, Prober> createProber,
+    ManagerHeartbeats managers,
+    IHostApplicationLifetime lifetime,
+    TimeProvider time,
+    ILogger<ShardCoordinator> logger
+) : IDisposable
+{
+    private static readonly TimeSpan BalanceEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PassAfter = TimeSpan.FromMilliseconds(300);
+
+    private readonly ConcurrentDictionary<int, ShardWorker> _runs = new();
+    private readonly SemaphoreSlim _taking = new(1, 1);
+    private long? _balancedAt;
+
+    /// <summary>Takes a shard if a message is not void and this process has no more than others. Ends when the process does not have it any more, or has it by a later message.</summary>
+    public async Task RunAsync(ShardMessage message, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        if (message.Of != board.Count || message.Shard < 0 || message.Shard >= message.Of)
+        {
+            return;
+        }
+        if (await TakeAsync(message, client, cancellationToken) is not { } run)
+        {
+            return;
+        }
+        await run.FollowAsync(cancellationToken);
+    }
+
+    /// <summary>Whether this process has a shard, and has been able to say so lately.</summary>
+    public bool Has(int shard) => _runs.TryGetValue(shard, out var run) && !run.Ended.IsCompleted && run.IsRenewed;
+
+    /// <summary>Among managers that know each other: gives back what others are to have, because they have less, or because nothing of it can be reached from here.</summary>
+    public void GiveBack()
+    {
+        if (!managers.IsShared || !managers.IsInTouch)
+        {
+            return;
+        }
+        var held = _runs.Values.Where(run => !run.Ended.IsCompleted).OrderBy(run => run.Index).ToList();
+        foreach (var run in held.Where(run => run.SeesNothing && managers.MayOthersReach(run.Index)))
+        {
+            managers.LoseSight(run.Index);
+            ShardLog.OutOfReach(logger, run.Index);
+            run.Release();
+        }
+
+        if (_balancedAt is { } last && time.GetElapsedTime(last) < BalanceEvery)
+        {
+            return;
+        }
+        _balancedAt = time.GetTimestamp();
+        // The first ones are kept: who has the very first is in charge, and that is not to change without need. What others could not reach would come back.
+        foreach (
+            var run in held.Where(run => !managers.IsLeftByOthers(run.Index))
+                .Skip(ShardBalance.Share(board.Count, managers.Living.Count))
+        )
+        {
+            run.Release();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _taking.Dispose();
+        foreach (var run in _runs.Values)
+        {
+            run.Dispose();
+        }
+    }
+
+    // One at a time: two messages at once would each see too few shards here.
+    private async Task<ShardWorker?> TakeAsync(
+        ShardMessage message,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        await _taking.WaitAsync(cancellationToken);
+        try
+        {
+            var found = await store.ShardLeases.ListAsync(board.Count, cancellationToken);
+            var (lease, version) = found
+                .Where(row => row.Lease.Shard == message.Shard)
+                .DefaultIfEmpty((ShardLease.Unowned(message.Shard), null))
+                .First();
+            if (!message.Fits(lease) || managers.IsForOthers(message.Shard))
+            {
+                return null;
+            }
+            if (
+                !ShardBalance.Takes(
+                    [.. found.Select(row => row.Lease)],
+                    ThisManager.Name,
+                    message,
+                    managers.IsShared ? managers.Living.Count(manager => manager.Name != lease.Owner) : null
+                )
+            )
+            {
+                if (!message.IsOffer || message.Passes < ShardBalance.MostPasses)
+                {
+                    await queue.SendAsync(message with { Passes = message.Passes + 1 }, PassAfter, cancellationToken);
+                }
+                return null;
+            }
+
+            // Nobody has less: this process goes on with what it has.
+            if (_runs.TryGetValue(message.Shard, out var kept) && !kept.Ended.IsCompleted)
+            {
+                return kept;
+            }
+            kept?.Dispose();
+            return await TakeAsync(lease, version, client, cancellationToken);
+        }
+        finally
+        {
+            _taking.Release();
+        }
+    }
+
+    private async Task<ShardWorker?> TakeAsync(
+        ShardLease lease,
+        string? version,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var (before, term) = (lease.Owner, lease.Term);
+        while (true)
+        {
+            var taken = new ShardLease(lease.Shard, ThisManager.Name, term + 1, Beat: 0, time.GetUtcNow());
+            if (await store.ShardLeases.TrySaveAsync(board.Count, taken, version, cancellationToken) is { } saved)
+            {
+                ShardLog.Taken(logger, lease.Shard, ThisManager.Name, before.Length > 0 ? before : "nobody");
+                var shard = new Shard(lease.Shard, board.Count);
+                var run = new ShardWorker(shard, taken, saved, createProber(shard), store, board, queue, time, logger);
+
+                // The last owner may count as living for a few more seconds, and must not get a share.
+                _balancedAt = time.GetTimestamp();
+                _runs[lease.Shard] = run;
+                run.Start(client, lifetime.ApplicationStopping);
+                return run;
+            }
+
+            // An owner that offers a shard goes on giving signs of life.
+            (lease, version) = await store.ShardLeases.GetAsync(board.Count, lease.Shard, cancellationToken);
+            if (lease.Term != term || lease.Owner != before)
+            {
+                return null;
+            }
+        }
+    }
+}

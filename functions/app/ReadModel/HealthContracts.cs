@@ -1,0 +1,69 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.ProcessHooks;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
+
+namespace Ham4Db.Functions.ReadModel;
+
+/// <summary>Whether a failover of a cluster would work now, and what it would lose.</summary>
+/// <param name="ClusterId">The cluster.</param>
+/// <param name="Alias">Its alias.</param>
+/// <param name="Status">The worst status among the lines.</param>
+/// <param name="Lines">The results.</param>
+internal sealed record CheckView(string ClusterId, string Alias, CheckStatus Status, IReadOnlyList<CheckLine> Lines);
+
+/// <summary>Gathers the facts for <see cref="HealthVerdict"/> from what is stored about a cluster.</summary>
+internal static class StoredHealth
+{
+    public static ClusterHealth Of(ClusterView view, GlobalSwitch global) =>
+        HealthVerdict.Judge(
+            new HealthFacts(view.Topology, view.Findings)
+            {
+                IsStale = view.IsStale,
+                IsDetached = view.DetachedSince is not null,
+                IsRecovering = view.State.ActiveRecovery is not null,
+                ReasonableLagSeconds = view.Options.ReasonableReplicationLagSeconds,
+                Candidate = view.Record.Outlook?.Candidate,
+                Blockers = view.Record.Outlook?.Blockers ?? [],
+                Hold = HoldOf(view, global),
+                FailoverBlocksCommits = view.Record.Outlook?.BlocksCommits == true,
+                Differences = Differences.Find(view.Topology, view.Rules.Recovery),
+                FailedChecks = [.. view.Record.FailedChecks, .. HookCatalog.Check(view.Options)],
+            }
+        );
+
+    public static FailoverHold? HoldOf(ClusterView view, GlobalSwitch global)
+    {
+        if (HoldView.OfFailover(view, global) is not { } hold)
+        {
+            return null;
+        }
+
+        var primary = view.Record.Primary;
+        return hold.Cause switch
+        {
+            HoldCause.DisabledGlobally => new(
+                "Automatic failover is disabled for all clusters.",
+                "ham4db recoveries enable"
+            ),
+            HoldCause.DisabledForCluster => new(
+                "Automatic failover is disabled for this cluster.",
+                $"ham4db recoveries enable --cluster {view.Record.ClusterId}"
+            ),
+            HoldCause.Downtime => new(
+                "Automatic failover is suspended while the primary is downtimed.",
+                $"ham4db downtime end {primary}"
+            ),
+            HoldCause.Maintenance => new(
+                "Automatic failover is suspended while the primary is under maintenance.",
+                $"ham4db maintenance end {primary}"
+            ),
+            HoldCause.Unacknowledged => new(
+                $"Automatic failover is blocked until {hold.Until:u}, unless you acknowledge the last recovery.",
+                $"ham4db ack {hold.RecoveryUid} --comment seen"
+            ),
+            _ => new(hold.Advice, ""),
+        };
+    }
+}

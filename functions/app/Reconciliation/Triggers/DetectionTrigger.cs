@@ -1,0 +1,85 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.State.Clusters;
+
+namespace Ham4Db.Functions.Reconciliation.Triggers;
+
+/// <summary>Tells a cluster's entity what is to be announced, and which lost replicas are well again.</summary>
+public sealed class DetectionTrigger(
+    MonitoredCluster cluster,
+    StartThrottle starts,
+    Ham4DbOptions options,
+    TimeProvider time,
+    ILogger<DetectionTrigger> logger
+)
+{
+    /// <summary>Tells it, where it is news.</summary>
+    public async Task SignalAsync(
+        ClusterRecord record,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        await DetectAsync(record, topology, client, cancellationToken);
+        await SettleLostAsync(topology, client, cancellationToken);
+    }
+
+    private async Task DetectAsync(
+        ClusterRecord record,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var now = time.GetUtcNow();
+        // Between two primaries there is a moment without one.
+        var seen = record
+            .Findings.Where(f =>
+                f.Action != FindingAction.None
+                && !f.IsSkippable
+                && !RecoveryTrigger.IsOwnDoing(f, topology, cluster.State)
+                && !(f.Code == AnalysisCode.NoWriteablePrimary && cluster.State.ActiveRecovery is not null)
+            )
+            .Select(f => new Detection(f.Instance, f.Code, f.Description, now)
+            {
+                ClusterName = record.Name,
+                ClusterAlias = record.Alias,
+                Replicas = [.. topology.ReplicasOf(f.Instance).Select(r => r.Key)],
+            })
+            .ToList();
+        var period = TimeSpan.FromMinutes(options.FailureDetectionPeriodBlockMinutes);
+        var isKnown = seen.Select(d => (d.Instance, d.Code))
+            .ToHashSet()
+            .SetEquals(cluster.State.Detections.Select(d => (d.Instance, d.Code)));
+        if (isKnown && !seen.Any(d => Detection.IsToBeAnnounced(cluster.State, d, period, now)))
+        {
+            return;
+        }
+        if (!starts.May("detect"))
+        {
+            return;
+        }
+        foreach (var detection in seen)
+        {
+            Log.Found(logger, detection.Code.ToString(), detection.Instance, detection.Description);
+        }
+        await cluster.SignalAsync(client, ClusterOperations.Detect, seen, cancellationToken);
+    }
+
+    private async Task SettleLostAsync(
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var (well, now) = (LostInstances.Well(cluster.State, topology), time.GetUtcNow());
+        if (!LostInstances.IsUnsettled(cluster.State, well, options, now) || !starts.May("settle"))
+        {
+            return;
+        }
+        await cluster.SignalAsync(client, ClusterOperations.SettleLost, well, cancellationToken);
+    }
+}

@@ -1,0 +1,116 @@
+using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Reconciliation.Triggers;
+
+/// <summary>Recoveries and operations that nobody carries on any more.</summary>
+public sealed class OrphanedWork(
+    MonitoredCluster cluster,
+    StartThrottle starts,
+    FleetStore store,
+    ManagerHeartbeats managers,
+    ILogger<OrphanedWork> logger
+)
+{
+    /// <summary>Goes on with them, or closes them.</summary>
+    public async Task ResumeAsync(
+        ClusterRecord record,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        await GoOnAsync(record, client, cancellationToken);
+        await CloseOrphanedRecoveryAsync(client, cancellationToken);
+        await ReturnRoleAsync(topology, client, cancellationToken);
+    }
+
+    // What a manager had begun that is gone would keep the cluster from everything else. A recovery is gone on with from where it stood; who asked for an operation can ask again.
+    private async Task GoOnAsync(ClusterRecord record, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        if (cluster.State.Work is not { } work || !managers.IsGone(work.Manager))
+        {
+            return;
+        }
+        if (cluster.State.ActiveRecovery?.Uid == work.Uid && work.Request is { } request)
+        {
+            var rest = request with { Uid = work.Uid, TakesOverFrom = work.Manager, SeenBy = "" };
+            if (
+                await starts.StartAsync(
+                    RecoverCluster.InstanceId(cluster.Id, cluster.State.Generation),
+                    DurableNames.RecoverCluster,
+                    rest,
+                    client,
+                    cancellationToken
+                )
+            )
+            {
+                ManagerLog.GoesOn(logger, work.Manager, work.Uid, record.Name);
+            }
+        }
+        else if (cluster.State.ActiveOperation?.Uid == work.Uid && starts.May("operation:" + work.Uid))
+        {
+            await cluster.SignalAsync(client, ClusterOperations.AbandonOperation, work.Uid, cancellationToken);
+        }
+    }
+
+    // An orchestration that could not go on, as after an upgrade to one that takes other steps, leaves its recovery open, and that would keep the cluster from everything else.
+    private async Task CloseOrphanedRecoveryAsync(DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        if (cluster.State.ActiveRecovery is not { } active || !starts.May("look:" + active.Uid))
+        {
+            return;
+        }
+        if (
+            await client.GetInstanceAsync(
+                RecoverCluster.InstanceId(cluster.Id, cluster.State.Generation),
+                cancellation: cancellationToken
+            )
+            is not { IsCompleted: true }
+        )
+        {
+            return;
+        }
+        if ((await store.States.GetAsync(cluster.Id, cancellationToken)).ActiveRecovery?.Uid != active.Uid)
+        {
+            return;
+        }
+        await cluster.SignalAsync(client, ClusterOperations.AbandonRecovery, active.Uid, cancellationToken);
+    }
+
+    // What was left open had decided on another primary, and may have made one or not. A demoted one is not recovered, so that the cluster would stay without any.
+    private async Task ReturnRoleAsync(
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            cluster.State is not { ActiveRecovery: null, LastRecovery: { IsAbandoned: true, EndedAt: { } end } left }
+            || topology.Primary is not { IsDemoted: true } primary
+        )
+        {
+            return;
+        }
+        var demoted = cluster.State.Demoted.Where(d => d.RecoveryUid == left.Uid).Select(d => d.Key).ToList();
+        if (!demoted.Contains(primary.Key))
+        {
+            return;
+        }
+        var nobodyHasIt = topology
+            .Members.Values.Where(m => m.Key != primary.Key)
+            .All(m =>
+                m.IsLastCheckValid
+                    ? m.Snapshot.IsReadOnly && m.LastChecked > end
+                    : m.Key != left.Plan?.Candidate && !demoted.Contains(m.Key)
+            );
+        if (!nobodyHasIt || !starts.May("return:" + left.Uid))
+        {
+            return;
+        }
+        await cluster.SignalAsync(client, ClusterOperations.ReturnRole, left.Uid, cancellationToken);
+    }
+}

@@ -1,0 +1,200 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
+
+namespace Ham4Db.Functions.Reconciliation.Triggers;
+
+/// <summary>Starts the recovery that a cluster's findings call for, where one may begin by itself.</summary>
+public sealed class RecoveryTrigger(
+    MonitoredCluster cluster,
+    StartThrottle starts,
+    OutageEvidence outages,
+    GateCheck gate,
+    Ham4DbOptions options,
+    TimeProvider time,
+    ILogger<RecoveryTrigger> logger
+)
+{
+    private readonly HashSet<(InstanceKey Instance, AnalysisCode Code)> _recorded = [];
+
+    /// <summary>Starts at most one; <paramref name="silent"/> are the replicas whose overdue heartbeats the findings rest on.</summary>
+    public async Task StartAsync(
+        ClusterRecord record,
+        ClusterTopology topology,
+        IReadOnlyList<ReceiverProgress> silent,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        if (cluster.State.ActiveRecovery is not null)
+        {
+            return;
+        }
+        if (ObserveOnly.Applies(options, record.Name, record.Alias))
+        {
+            await RecordAsync(record, topology, cancellationToken);
+            return;
+        }
+
+        var now = time.GetUtcNow();
+        var requests = AutoRecoveryPolicy
+            .Automatic(record.Findings, options, record.Name, record.Alias)
+            .Where(c =>
+                cluster.State.Demoted.All(d => d.Key != c.Finding.Instance)
+                && !IsOwnDoing(c.Finding, topology, cluster.State)
+            )
+            .Select(c => Request(c.Kind, c.Finding, record, topology) with { SilentReplicas = silent })
+            .ToList();
+        // A recovery that is held back must not keep another from its turn.
+        var request = requests.Find(r => !IsHeldBack(r, now) && WhyNot(r, topology) is null)
+            ?? requests.FirstOrDefault();
+        if (request is null)
+        {
+            return;
+        }
+
+        if (WhyNot(request, topology) is { } blocker)
+        {
+            await RefuseAsync(request, blocker, client, cancellationToken);
+            return;
+        }
+
+        request = request with { LockQuorum = gate.LockQuorumOf(request, topology) };
+        var isStarted = await starts.StartAsync(
+            RecoverCluster.InstanceId(cluster.Id, cluster.State.Generation),
+            DurableNames.RecoverCluster,
+            request,
+            client,
+            cancellationToken
+        );
+        if (isStarted && !IsHeldBack(request, now))
+        {
+            Log.Recovering(logger, request.Primary, cluster.Id);
+        }
+    }
+
+    // openGauss restarts whoever hands a role over. A recovery of that would take the epoch from the work that causes it; a primary that dies during an operation still counts.
+    internal static bool IsOwnDoing(Finding finding, ClusterTopology topology, ClusterState state) =>
+        topology.Members.GetValueOrDefault(finding.Instance)?.Snapshot is { Condition: not null } snapshot
+        && (
+            state.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
+            || (state.ActiveOperation is not null && snapshot.IsReplica)
+        );
+
+    /// <summary>Records, once for each finding, the recovery that would start if the cluster were not only observed.</summary>
+    private async Task RecordAsync(ClusterRecord record, ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        _recorded.IntersectWith(record.Findings.Select(finding => (finding.Instance, finding.Code)));
+        foreach (var finding in record.Findings.Where(finding => finding is { IsSkippable: false, IsGuessed: false }))
+        {
+            if (
+                AutoRecoveryPolicy.KindFor(finding.Action) is not { } kind
+                || _recorded.Contains((finding.Instance, finding.Code))
+                || WhyNot(Request(kind, finding, record, topology), topology) is not null
+            )
+            {
+                continue;
+            }
+
+            var policy = Policies.ForRecovery(options, topology);
+            var plan =
+                kind == RecoveryKind.DeadPrimary
+                    ? RecoveryPlanner.PlanDeadPrimary(topology, finding.Instance, policy)
+                    : RecoveryPlanner.PlanRepair(kind, topology, finding.Instance, policy);
+            var outcome = plan.IsExecutable
+                ? $"Steps: {string.Join(' ', plan.Steps.Select(step => step.Description))} Loss: {plan.Loss.Description}"
+                : $"The plan is refused: {PrepareFailover.Explain(plan)}";
+            _recorded.Add((finding.Instance, finding.Code));
+            await cluster.AuditAsync(
+                "would-recover",
+                finding.Instance,
+                $"{finding.Code}. {outcome}",
+                cancellationToken
+            );
+        }
+    }
+
+    private bool IsHeldBack(RecoveryRequest request, DateTimeOffset now)
+    {
+        var isOn = new GlobalSwitch(AreRecoveriesDisabled: false, "", now);
+        return RecoveryGate.Refuse(
+            cluster.State,
+            request,
+            isOn,
+            TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds),
+            now
+        )
+            is not null;
+    }
+
+    private RecoveryRequest Request(
+        RecoveryKind kind,
+        Finding finding,
+        ClusterRecord record,
+        ClusterTopology topology
+    ) =>
+        new()
+        {
+            ClusterId = cluster.Id,
+            ClusterName = record.Name,
+            ClusterAlias = record.Alias,
+            Kind = kind,
+            Code = finding.Code,
+            Primary = finding.Instance,
+            Process = FailedProcess.Of(topology, finding.Instance),
+            Replicas = [.. topology.ReplicasOf(finding.Instance).Select(r => r.Key)],
+            Witnesses = [.. topology.ReplicasOf(finding.Instance).Where(Witnesses.CannotConnect).Select(r => r.Key)],
+            SeenBy = Evidence.ThisProcess,
+            FollowsRestart = topology.Members[finding.Instance].RestartedReadOnly,
+            Outage = cluster.Instances.TryGetValue(finding.Instance, out var failed) ? outages.Describe(failed) : null,
+            NoticedAt = cluster.Instances.TryGetValue(finding.Instance, out var watch) ? watch.TroubleSince : null,
+        };
+
+    private PlanBlocker? WhyNot(RecoveryRequest request, ClusterTopology topology)
+    {
+        if (request.Kind.ReplacesSource())
+        {
+            var hasWitness = topology.ReplicasOf(request.Primary).Any(Witnesses.CannotConnect);
+            return hasWitness ? null : PromotionGate.NoWitness(request.Primary);
+        }
+
+        if (request is { Kind: RecoveryKind.DeadPrimary, ReplacesLiving: false, Outage: null })
+        {
+            return new PlanBlocker(BlockerCode.WithinTolerance, $"{request.Primary} still responds to pings.");
+        }
+
+        return gate.Refuse(request, topology);
+    }
+
+    private async Task RefuseAsync(
+        RecoveryRequest request,
+        PlanBlocker blocker,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        if (cluster.State.Block?.Reason == blocker.Reason || !starts.May("refuse:" + blocker.Code))
+        {
+            return;
+        }
+
+        Log.Refused(logger, request.Primary, blocker.Reason);
+        var block = new BlockedRecovery(
+            request.Primary,
+            request.Code,
+            blocker.Reason,
+            "",
+            time.GetUtcNow(),
+            Until: null
+        );
+        await cluster.SignalAsync(client, ClusterOperations.Refuse, block, cancellationToken);
+    }
+}

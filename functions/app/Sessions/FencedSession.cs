@@ -1,0 +1,67 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Sessions;
+
+/// <summary>A session on an instance that a recovery or an operation changes. Before every change the epoch must still be its own, and the session holds the cluster's lock on that server.</summary>
+public sealed class FencedSession(
+    IInstanceSession session,
+    FencingToken ticket,
+    FleetStore store,
+    RecoveryTimeline timeline
+) : IAsyncDisposable
+{
+    /// <summary>The instance.</summary>
+    public InstanceKey Key => session.Key;
+
+    /// <summary>The session, for reading.</summary>
+    public IInstanceSession Session => session;
+
+    /// <summary>Makes one change and records it.</summary>
+    /// <exception cref="RecoverySupersededException">The recovery or operation is no longer the one in charge.</exception>
+    public Task ChangeAsync(
+        string step,
+        string message,
+        Func<IInstanceSession, Task> change,
+        CancellationToken cancellationToken
+    ) =>
+        timeline.StepAsync(
+            ticket,
+            step,
+            Key,
+            message,
+            async () =>
+            {
+                await EnsureInChargeAsync(cancellationToken);
+                await change(session);
+            },
+            cancellationToken
+        );
+
+    /// <summary>Throws unless the recovery or operation is the one in charge.</summary>
+    /// <exception cref="RecoverySupersededException">It is not.</exception>
+    public Task EnsureInChargeAsync(CancellationToken cancellationToken) =>
+        EnsureInChargeAsync(store, ticket, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => session.DisposeAsync();
+
+    /// <summary>Throws unless <paramref name="ticket"/> is that of the cluster's active recovery or operation.</summary>
+    public static async Task EnsureInChargeAsync(
+        FleetStore store,
+        FencingToken ticket,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
+        var active = state.ActiveRecovery?.Uid ?? state.ActiveOperation?.Uid;
+        if (state.Epoch != ticket.Epoch || active != ticket.Uid)
+        {
+            throw new RecoverySupersededException(
+                $"{ticket.Uid} (epoch {ticket.Epoch}) was superseded by a newer recovery or operation: the epoch is {state.Epoch}. Nothing was changed."
+            );
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Functions.State.Recovery;
+
+namespace Ham4Db.Functions.State.Clusters;
+
+/// <summary>A recovery that was wanted and refused.</summary>
+/// <param name="Instance">The instance that needs it.</param>
+/// <param name="Code">Its finding.</param>
+/// <param name="Reason">Why it was refused, and what would help.</param>
+/// <param name="BlockingUid">The recovery that blocks it; empty when something else does.</param>
+/// <param name="At">When it was last refused (UTC).</param>
+/// <param name="Until">When the block ends by itself (UTC); null when only a person can end it.</param>
+public sealed record BlockedRecovery(
+    InstanceKey Instance,
+    AnalysisCode Code,
+    string Reason,
+    string BlockingUid,
+    DateTimeOffset At,
+    DateTimeOffset? Until
+) : StoredRecord
+{
+    /// <summary>The reason as one word; null where only the sentence tells.</summary>
+    public HoldCause? Cause { get; init; }
+}

@@ -1,0 +1,102 @@
+using Ham4Db.Functions.State.Inventory;
+
+namespace Ham4Db.Functions.State.Clusters;
+
+/// <summary>A primary that lost its role. Until it has rejoined it is made read-only whenever it is seen writable.</summary>
+public sealed record DemotedInstance : StoredRecord
+{
+    /// <summary>Its address.</summary>
+    public required InstanceKey Key { get; init; }
+
+    /// <summary>Its server id, by which MySQL's and MariaDB's servers are still told when their address has changed; may be empty.</summary>
+    public string ServerId { get; init; } = "";
+
+    /// <summary>The recovery that demoted it.</summary>
+    public required string RecoveryUid { get; init; }
+
+    /// <summary>When (UTC).</summary>
+    public DateTimeOffset At { get; init; }
+
+    /// <summary>What the new primary had when it was promoted; empty when unknown.</summary>
+    public string PromotedAt { get; init; } = "";
+
+    /// <summary>PostgreSQL: the successor had replayed the commit of no transaction from this ID on; null if unknown.</summary>
+    public long? PromotedAtXid { get; init; }
+
+    /// <summary>Transactions that it has and the new primary lacks; null while unknown, empty for none.</summary>
+    public string? ErrantGtidSet { get; init; }
+
+    /// <summary>Whose replication filters left out rows that the new primary lacks for that and this one may have; null for nobody.</summary>
+    public InstanceKey? FilteredBy { get; init; }
+
+    /// <summary>Without GTIDs, in words what it has in its binary log and the new primary lacks; empty for nothing and while unknown.</summary>
+    public string OwnLog { get; init; } = "";
+
+    /// <summary>Why it has not rejoined; empty while nothing was tried.</summary>
+    public string Problem { get; init; } = "";
+
+    /// <summary>It passed on every transaction before it acknowledged it: what it alone has from before its end, nobody was told of. As far as its settings say; a session may ask for less.</summary>
+    public bool WasLossless { get; init; }
+
+    /// <summary>It was stopped to be set back, and that is gone on with though it does not answer.</summary>
+    public bool IsBegun { get; init; }
+
+    /// <summary>It is not set back by itself: a person has to see what would be discarded, and to ask for it.</summary>
+    public bool AwaitsDecision { get; init; }
+
+    /// <summary>The decision of a person to set it back whatever it alone has; empty for none.</summary>
+    public string ApprovalUid { get; init; } = "";
+
+    /// <summary>It has transactions of its own and cannot rejoin without a person's decision.</summary>
+    public bool IsInvalidated => !string.IsNullOrEmpty(ErrantGtidSet) || OwnLog.Length > 0;
+
+    /// <summary>Whether <paramref name="snapshot"/> shows this server.</summary>
+    public bool Matches(InstanceSnapshot snapshot) =>
+        snapshot.Key == Key
+        || (
+            Key.Engine == DatabaseEngine.MySql && ServerId.Length > 0 && DirectoryEntry.IdentityOf(snapshot) == ServerId
+        );
+
+    /// <summary>
+    /// Whether an unrelated server now answers at its address: one with another identity and none of the cluster's
+    /// history. A restored copy has that history. MariaDB, and MySQL without GTIDs, cannot be told from such a copy.
+    /// </summary>
+    public bool IsReplacedBy(InstanceSnapshot snapshot)
+    {
+        if (
+            snapshot.Key != Key
+            || snapshot.IsReplica
+            || ServerId.Length == 0
+            || snapshot.ServerId.Length == 0
+            || snapshot.ServerId == ServerId
+        )
+        {
+            return false;
+        }
+
+        var origins = PromotedAt
+            .Split(',')
+            .Select(part => part.Split(':')[0].Trim())
+            .Where(uuid => uuid.Length > 0)
+            .Append(ServerId);
+        var sharesHistory = origins.Any(uuid =>
+            snapshot.ExecutedGtidSet.Contains(uuid, StringComparison.OrdinalIgnoreCase)
+        );
+        return Key.Engine != DatabaseEngine.MySql || (snapshot.GtidKind == GtidKind.Oracle && !sharesHistory);
+    }
+
+    /// <summary>The server that was to replace it; null in rows of releases that did not record it.</summary>
+    public InstanceKey? Successor { get; init; }
+
+    /// <summary>The successor and the replicas that were moved to it; empty until the promotion has completed.</summary>
+    public IReadOnlyList<InstanceKey> Moved { get; init; } = [];
+
+    /// <summary>It could not be fenced when it was demoted, and nobody has seen it read-only since.</summary>
+    public bool IsUnfenced { get; init; }
+
+    /// <summary>The manager's clock at the demotion; null in rows of releases that did not record it.</summary>
+    public ClockMark? Clock { get; init; }
+
+    /// <summary>A rebuild was started, so no automatic one follows.</summary>
+    public bool WasRebuildTried { get; init; }
+}

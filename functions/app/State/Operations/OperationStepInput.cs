@@ -1,0 +1,10 @@
+using Ham4Db.Core.Operations;
+using Ham4Db.Functions.State.Recovery;
+
+namespace Ham4Db.Functions.State.Operations;
+
+/// <summary>Input of the activities of an operation.</summary>
+/// <param name="Ticket">The right to change the cluster.</param>
+/// <param name="Order">What was asked for.</param>
+/// <param name="Plan">The plan to execute; null while there is none.</param>
+public sealed record OperationStepInput(FencingToken Ticket, OperationOrder Order, OperationPlan? Plan = null);
