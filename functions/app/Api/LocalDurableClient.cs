@@ -1,5 +1,3 @@
-using Microsoft.DurableTask.Client;
-
 namespace Ham4Db.Functions.Api;
 
 /// <summary>The client that the API uses instead of the platform's when orchestrations run in this process.</summary>

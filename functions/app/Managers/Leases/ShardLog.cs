@@ -1,5 +1,3 @@
-using Ham4Db.Functions.State.Managers;
-
 namespace Ham4Db.Functions.Managers.Leases;
 
 /// <summary>Log entries of shards, 1060 to 1069.</summary>

@@ -1,7 +1,6 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Recovery.Fencing;
-using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 

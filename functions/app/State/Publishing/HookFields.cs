@@ -1,5 +1,3 @@
-using Ham4Db.Functions.Webhooks;
-
 namespace Ham4Db.Functions.State.Publishing;
 
 /// <summary>What is told: every placeholder of orchestrator's hooks under its name, and some more.</summary>
