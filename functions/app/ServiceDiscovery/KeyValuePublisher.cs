@@ -205,7 +205,7 @@ internal sealed class KeyValuePublisher(
         if (fence.Epoch > epoch)
         {
             throw new PublishException(
-                $"{target.Name} has {key} of epoch {fence.Epoch}, and this deployment's epoch is {epoch}: another deployment wrote it. Remove {key}{PublishedEpoch.Suffix} there if that one is gone"
+                $"{target.Name} has {key} of epoch {fence.Epoch}, and the local epoch is {epoch}: another deployment wrote it. Remove {key}{PublishedEpoch.Suffix} there if that one is gone"
             )
             {
                 ConcernsOneKey = true,

@@ -110,7 +110,7 @@ public sealed class KeyValuePublisherTests
         await UntilAsync(outside, "mysql/master/zoo", "127.0.1.1:3306");
         Assert.Equal("theirs:1", await outside.ReadAsync("mysql/master/shop"));
         Assert.Contains(
-            "of epoch 99, and this deployment's epoch is 0",
+            "of epoch 99, and the local epoch is 0",
             (await host.GetAsync("/api/audit")).Text,
             StringComparison.Ordinal
         );
