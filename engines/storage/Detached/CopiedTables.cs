@@ -13,5 +13,5 @@ public sealed record CopiedTables(
 )
 {
     /// <summary>Puts in order what no longer fits together in a merged row: gets the table and the row.</summary>
-    public Func<string, string, string> Settle { get; init; } = (_, row) => row;
+    public Func<string, MergedRow, string> Settle { get; init; } = (_, row) => row.Merged;
 }

@@ -90,7 +90,7 @@ internal sealed class LocalChanges(SqliteTableStore local, CopiedTables tables)
             var merged = RowMerge.Merge(change.Before, ours, theirs?.Json, tables.Order);
             if (merged is not null && merged != theirs?.Json && merged != ours)
             {
-                merged = tables.Settle(table, merged);
+                merged = tables.Settle(table, new MergedRow(change.Before, ours, theirs?.Json, merged));
             }
             if (merged == theirs?.Json)
             {

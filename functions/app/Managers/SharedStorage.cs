@@ -1,3 +1,4 @@
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
@@ -44,7 +45,7 @@ public static class SharedStorage
     )
     {
         Settle = (table, row) =>
-            table == FleetTables.Decisions ? FleetJson.Write(Settled(FleetJson.Read<ClusterState>(row))) : row,
+            table == FleetTables.Decisions ? FleetJson.Write(Settled(KeepPromotion(row))) : row.Merged,
     };
 
     /// <summary>Opens it. One that does not tell its changes at once is not copied.</summary>
@@ -71,6 +72,34 @@ public static class SharedStorage
             exception => ManagerLog.CopyFailed(logger, exception),
             time
         );
+
+    /// <summary>
+    /// If both places opened a recovery, one that changes the primary continues, whatever their epochs. Dropping it
+    /// would leave the old primary demoted without a successor.
+    /// </summary>
+    internal static ClusterState KeepPromotion(MergedRow row)
+    {
+        var merged = Read(row.Merged);
+        if (merged.ActiveRecovery is not { } kept || kept.Kind.ChangesPrimary())
+        {
+            return merged;
+        }
+
+        // A recovery that both places knew has been ended by the one that opened another.
+        var known = Read(row.Before).ActiveRecovery?.Uid;
+        var promoting = Array.Find([Read(row.Ours), Read(row.Theirs)], state =>
+            state.ActiveRecovery is { } active && active.Kind.ChangesPrimary() && active.Uid != known
+        );
+        return promoting is null
+            ? merged
+            : merged with
+            {
+                ActiveRecovery = promoting.ActiveRecovery,
+                Work = promoting.Work,
+            };
+
+        static ClusterState Read(string? json) => json is null ? new() : FleetJson.Read<ClusterState>(json);
+    }
 
     /// <summary>Decisions that were made in two places, as one: who got the role of the primary back since has not lost it, and what runs goes on.</summary>
     internal static ClusterState Settled(ClusterState merged) =>

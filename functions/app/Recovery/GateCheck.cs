@@ -14,12 +14,18 @@ public sealed class GateCheck(FleetStore store, Ham4DbOptions options)
     /// <summary>Why the recovery must not proceed; null if it may.</summary>
     public PlanBlocker? Refuse(RecoveryRequest request, ClusterTopology topology)
     {
-        if (!IsGated(request) || !topology.Members.TryGetValue(request.Primary, out var primary))
+        if (request.IsForced || !topology.Members.TryGetValue(request.Primary, out var primary))
         {
             return null;
         }
 
         var policy = PolicyOf(topology);
+        if (!IsGated(request))
+        {
+            // Every recovery takes an epoch, and would compete with the majority's when the store returns.
+            return PromotionGate.CheckStore(topology, primary, policy);
+        }
+
         if (IsAboutLivingPrimary(request))
         {
             return PromotionGate.CheckLivingPrimary(topology, primary, policy);

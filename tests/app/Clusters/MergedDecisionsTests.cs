@@ -1,6 +1,8 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Tests.Clusters;
 
@@ -41,4 +43,42 @@ public sealed class MergedDecisionsTests
                 .Demoted.Count
         );
     }
+
+    [Theory]
+    [InlineData(false, "failover", 1)]
+    [InlineData(true, "repair", 3)]
+    public void A_running_failover_survives_the_merge_unless_the_other_side_ended_it(
+        bool wasKnown,
+        string uid,
+        long epoch
+    )
+    {
+        var failover = Running("failover", RecoveryKind.DeadPrimary, 1);
+        var repair = Running("repair", RecoveryKind.DeadIntermediate, 3);
+        var before = wasKnown ? failover : FleetJson.Write(new ClusterState());
+
+        foreach (var (ours, theirs) in new[] { (failover, repair), (repair, failover) })
+        {
+            var settled = SharedStorage.Settled(SharedStorage.KeepPromotion(new(before, ours, theirs, Merged: repair)));
+
+            Assert.Equal((uid, uid, epoch), (settled.ActiveRecovery!.Uid, settled.Work!.Uid, settled.Epoch));
+        }
+    }
+
+    private static string Running(string uid, RecoveryKind kind, long epoch) =>
+        FleetJson.Write(
+            new ClusterState
+            {
+                Epoch = epoch,
+                ActiveRecovery = new()
+                {
+                    Uid = uid,
+                    ClusterId = "shop",
+                    Kind = kind,
+                    Epoch = epoch,
+                    Failed = new(DatabaseEngine.MySql, "db-1", 3306),
+                },
+                Work = new(uid, "manager"),
+            }
+        );
 }

@@ -145,7 +145,8 @@ public static class PromotionGate
             );
     }
 
-    private static PlanBlocker? CheckStore(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
+    /// <summary>Why a manager without its store must not start a recovery of any kind; null if it may.</summary>
+    public static PlanBlocker? CheckStore(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
     {
         if (!policy.RequiresMajority || !policy.IsWithoutStore)
         {

@@ -163,7 +163,7 @@ public sealed class RecoveryTrigger(
         if (request.Kind.ReplacesSource())
         {
             var hasWitness = topology.ReplicasOf(request.Primary).Any(Witnesses.CannotConnect);
-            return hasWitness ? null : PromotionGate.NoWitness(request.Primary);
+            return hasWitness ? gate.Refuse(request, topology) : PromotionGate.NoWitness(request.Primary);
         }
 
         if (request is { Kind: RecoveryKind.DeadPrimary, ReplacesLiving: false, Outage: null })
