@@ -45,7 +45,7 @@ internal sealed class LeaseGuard(
         }
         if (!lease.State.IsSuspended)
         {
-            await witnesses.RunAsync(stoppingToken);
+            await Task.WhenAll(witnesses.RunAsync(stoppingToken), lease.AwaitFirstRenewalAsync(stoppingToken));
         }
 
         // The loops are separate so that no peer, query or disk write can delay the suspension.

@@ -90,9 +90,21 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
 
     private List<LeaseTerms> Grants => Answers.FindAll(terms => terms.Verdict == LeaseTerms.Granted);
 
+    private bool IsRefused => Answers.Exists(terms => terms.Verdict != LeaseTerms.Granted);
+
     private int Managers => options.Server.Addresses.Distinct().Count();
 
     private bool IsUnanimous => Managers > 0 && Grants.Count == Managers;
+
+    /// <summary>Gives the managers as long as a witness has to answer an agent that has just started.</summary>
+    public async Task AwaitFirstRenewalAsync(CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        while (!Holds && !IsRefused && time.GetElapsedTime(started) < options.Fencing.Lease / 4)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(20), time, cancellationToken);
+        }
+    }
 
     /// <summary>Records a manager's answer. A manager of an earlier release sends no terms.</summary>
     public void HearManager(Uri manager, long askedAt, LeaseTerms? terms)

@@ -103,18 +103,18 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
         if (options.Database.MySql.IsMariaDb)
         {
             // This form has two more columns at the beginning.
-            var rows = await server.QueryAsync("SHOW ALL SLAVES STATUS", cancellationToken);
+            var rows = await server.PollAsync("SHOW ALL SLAVES STATUS", cancellationToken);
             return rows.Select(row => row[2..]);
         }
 
         try
         {
-            return await server.QueryAsync("SHOW REPLICA STATUS", cancellationToken);
+            return await server.PollAsync("SHOW REPLICA STATUS", cancellationToken);
         }
         catch (ActionFailedException e)
             when (e.InnerException is MySqlException { ErrorCode: MySqlErrorCode.ParseError })
         {
-            return await server.QueryAsync("SHOW SLAVE STATUS", cancellationToken);
+            return await server.PollAsync("SHOW SLAVE STATUS", cancellationToken);
         }
     }
 

@@ -82,7 +82,31 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
         QueryAsync(sql, options.QueryTimeout, cancellationToken);
 
     /// <exception cref="ActionFailedException">The server did not answer, or reported an error.</exception>
-    public async Task<List<string[]>> QueryAsync(string sql, TimeSpan timeout, CancellationToken cancellationToken)
+    public Task<List<string[]>> QueryAsync(string sql, TimeSpan timeout, CancellationToken cancellationToken) =>
+        QueryAsync(sql, timeout, keepsConnection: false, cancellationToken);
+
+    /// <summary>Runs a repeated query on a connection that stays open, so that it works on a full server.</summary>
+    public async Task<List<string[]>> PollAsync(string sql, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await QueryAsync(sql, options.QueryTimeout, keepsConnection: true, cancellationToken);
+        }
+        catch (ActionFailedException e)
+            when (e.InnerException is MySqlException { ErrorCode: MySqlErrorCode.SpecifiedAccessDeniedError })
+        {
+            // Only a new connection gets a privilege that is granted later.
+            await MySqlConnection.ClearAllPoolsAsync(cancellationToken);
+            throw;
+        }
+    }
+
+    private async Task<List<string[]>> QueryAsync(
+        string sql,
+        TimeSpan timeout,
+        bool keepsConnection,
+        CancellationToken cancellationToken
+    )
     {
         var settings = new MySqlConnectionStringBuilder
         {
@@ -92,7 +116,9 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
             Password = options.MySql.Password,
             // On a socket, the driver completes caching_sha2_password only over TLS.
             SslMode = options.MySql.IsMariaDb ? MySqlSslMode.Disabled : MySqlSslMode.Preferred,
-            Pooling = false,
+            Pooling = keepsConnection,
+            ConnectionReset = false,
+            ConnectionIdleTimeout = 30,
             ConnectionTimeout = (uint)Math.Ceiling(options.QueryTimeout.TotalSeconds),
             DefaultCommandTimeout = (uint)Math.Ceiling(timeout.TotalSeconds),
         };

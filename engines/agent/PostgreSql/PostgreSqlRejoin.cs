@@ -1,6 +1,7 @@
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.OpenGaussAgent.Rebuilding;
 
 namespace Ham4Db.OpenGaussAgent.PostgreSql;
 
@@ -17,6 +18,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
     private static readonly TimeSpan ArchiverPoll = TimeSpan.FromMilliseconds(20);
 
     private readonly PostgreSqlServer _server = new(options, programs);
+    private readonly RebuildJournal _journal = new(options);
     private readonly KeptFiles _kept = new(options.Database, options.StateFolder);
     private readonly BaseBackup _backup = new(programs, new(options, programs));
     private readonly Rewind _rewind = new(
@@ -100,8 +102,13 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         // After an installation, the manager decides about the old data.
         if (request.Action != Protocol.Action.Install)
         {
+            if (_journal.HasUnsavedData)
+            {
+                _backup.KeepOldData($"{Guid.NewGuid():N}", progress);
+            }
             _backup.DeleteOldData();
         }
+        _journal.SetUnsavedData(exists: false);
     }
 
     private async Task InstallCopyAsync(

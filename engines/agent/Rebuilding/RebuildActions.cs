@@ -100,6 +100,7 @@ internal sealed class RebuildActions(
                 Directory.Move(partial, result.Folder);
                 DurableFile.SyncFileSystem(result.Folder);
             }
+            journal.SetUnsavedData(!result.Complete);
             desk.SetExport(request.OperationId, result);
         }
         finally

@@ -12,6 +12,11 @@ internal sealed class RebuildJournal(AgentOptions options)
     /// <summary>The order that owns the copy. There is room for only one copy.</summary>
     public string Owner => File.Exists(OwnerFile) ? File.ReadAllText(OwnerFile) : "";
 
+    /// <summary>The latest export of the present data was incomplete.</summary>
+    public bool HasUnsavedData => File.Exists(UnsavedFile);
+
+    private string UnsavedFile => Path.Combine(_folder, "unsaved");
+
     private string OwnerFile => Path.Combine(_folder, "owner");
 
     public bool Has(string order, string mark) => File.Exists(PathOf(order, mark));
@@ -21,6 +26,18 @@ internal sealed class RebuildJournal(AgentOptions options)
     public void Unmark(string order, string mark) => File.Delete(PathOf(order, mark));
 
     public void Claim(string order) => Write(OwnerFile, order);
+
+    public void SetUnsavedData(bool exists)
+    {
+        if (exists)
+        {
+            Write(UnsavedFile, "");
+        }
+        else if (HasUnsavedData)
+        {
+            File.Delete(UnsavedFile);
+        }
+    }
 
     private string PathOf(string order, string mark) => Path.Combine(_folder, $"{order}.{mark}");
 

@@ -24,6 +24,10 @@ public sealed class AgentTestimony(
     /// <summary>The latest heartbeat of a server's agent; null if it has none.</summary>
     public AgentReport? ReportOf(InstanceKey key) => agents.Beside(key) is [var agent, ..] ? agent.Report : null;
 
+    /// <summary>The replicas that can renew a primary's write lease.</summary>
+    public string[] WitnessesOf(InstanceKey key) =>
+        ReportOf(key)?.LeaseWitnesses?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+
     /// <summary>Whether the agent says now that the server's process is gone.</summary>
     public async Task<bool> ConfirmsDownAsync(InstanceKey key, CancellationToken cancellationToken)
     {
@@ -75,7 +79,7 @@ public sealed class AgentTestimony(
 
         // Behind one address, a manager that still has the store would renew the lease in this manager's name.
         var canWithhold = store.DetachedSince is null || report.Managers > 1;
-        var witnesses = report.LeaseWitnesses.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var witnesses = WitnessesOf(key);
         return canWithhold
             && witnesses.Intersect(stopped.Select(replica => replica.ToString())).Count() * 2 > witnesses.Length;
     }

@@ -9,7 +9,8 @@ namespace Ham4Db.Functions.Agents;
 internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions options)
 {
     /// <summary>The warning about an agent that has fenced its server.</summary>
-    public const string Suspended = "The agent has suspended the primary because its write lease expired.";
+    public const string Suspended =
+        "The agent has suspended the primary because its write lease expired. If no other server was promoted, resume it by restarting its agent with Fencing:Enabled set to false.";
 
     /// <summary>The warnings, in words; most often none.</summary>
     /// <param name="record">The agent.</param>

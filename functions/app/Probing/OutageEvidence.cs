@@ -91,6 +91,7 @@ public sealed class OutageEvidence(
             IsRestarting = outage.IsRestarting,
             BeganUnseen = beganUnseen,
             RanUnseen = outage.RanUnseen || beganUnseen || !WasProbedUntil(instance, outage.Since),
+            LeaseWitnesses = agents.WasRunning(key, duration + unnoticed) ? agents.WitnessesOf(key) : [],
             FencesItself = agents.WasRunning(key, duration + unnoticed) && agents.FencesWithout(key, answering),
             IsConfirmedDown = outage.IsConfirmedDown && IsOnlyDecider(key, duration, others.Count),
             SilentPrimaries = silentPrimaries,

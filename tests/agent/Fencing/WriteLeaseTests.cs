@@ -67,6 +67,23 @@ public sealed class WriteLeaseTests
         Assert.False(lease.IsRequired);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_restarted_agent_waits_briefly_for_its_managers(bool answer)
+    {
+        var lease = LeaseOf(1);
+        var waiting = lease.AwaitFirstRenewalAsync(TestContext.Current.CancellationToken);
+        Assert.False(waiting.IsCompleted);
+
+        foreach (var manager in Managers.Where(_ => answer))
+        {
+            lease.HearManager(manager, _time.GetTimestamp(), Grant(lease));
+        }
+        _time.Advance(TimeSpan.FromMilliseconds(answer ? 20 : 1250));
+
+        await waiting.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        Assert.Equal(answer, lease.Holds);
+    }
+
     private static LeaseTerms Grant(WriteLease lease, bool counts = true) =>
         new(LeaseTerms.Granted, [.. lease.State.Witnesses.Select(one => new LeaseReplica(one.Name, "", counts))]);
 

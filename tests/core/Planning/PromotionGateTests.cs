@@ -80,6 +80,16 @@ public sealed class PromotionGateTests
     }
 
     [Fact]
+    public void A_downtimed_replica_counts_while_it_can_renew_the_write_lease()
+    {
+        var fleet = Failed(2).Invalid(2).Downtimed(2);
+        string[] both = [$"{fleet[2].Key}", $"{fleet[3].Key}"];
+
+        Assert.Equal(BlockerCode.NoQuorum, Check(fleet, LongSilent with { LeaseWitnesses = both })?.Code);
+        Assert.Null(Check(fleet, LongSilent with { LeaseWitnesses = both[1..] }));
+    }
+
+    [Fact]
     public void A_replica_that_was_stopped_long_ago_does_not_make_a_minority_a_majority()
     {
         ReplicationClient[] clients = [new() { ServerNumber = 3 }, new() { ServerNumber = 4 }];

@@ -29,6 +29,9 @@ public sealed record PrimaryOutage : StoredRecord
     /// <summary>An agent stops the server when it is cut off, and the failover waits for that.</summary>
     public bool FencesItself { get; init; }
 
+    /// <summary>The replicas that can renew its write lease, as its agent last named them.</summary>
+    public IReadOnlyList<string> LeaseWitnesses { get; init; } = [];
+
     /// <summary>How many primaries in the fleet went silent together and still are, this one included.</summary>
     public int SilentPrimaries { get; init; } = 1;
 

@@ -95,7 +95,7 @@ public static class PromotionGate
             return NoWitness(primary.Key);
         }
 
-        var witnesses = Witnesses.OfFailure(topology, primary);
+        var witnesses = Witnesses.OfFailure(topology, primary, outage.LeaseWitnesses);
         var isDown = primary.IsKnownDown || outage is { IsConfirmedDown: true, IsProcessDown: true };
         if (!policy.RequiresMajority || isDown || witnesses.Confirming.Count >= witnesses.Majority)
         {

@@ -23,13 +23,18 @@ public sealed record Witnesses(IReadOnlyList<InstanceKey> Confirming, IReadOnlyL
     /// </summary>
     /// <param name="topology">The cluster.</param>
     /// <param name="primary">The primary that failed.</param>
-    public static Witnesses OfFailure(ClusterTopology topology, ClusterMember primary)
+    /// <param name="leaseWitnesses">The replicas that still renew its write lease. A downtime does not stop them.</param>
+    public static Witnesses OfFailure(
+        ClusterTopology topology,
+        ClusterMember primary,
+        IReadOnlyList<string>? leaseWitnesses = null
+    )
     {
         var replicas = topology.ReplicasOf(primary.Key);
         var clients = new ReportedClients(primary.Snapshot, replicas);
-        var counted = replicas.Where(r =>
-            CannotConnect(r) || !(IsDowntimedByOperator(r) || IsReportedGone(r, primary, clients))
-        );
+        bool IsExcused(ClusterMember replica) =>
+            IsDowntimedByOperator(replica) && leaseWitnesses?.Contains(replica.Key.ToString()) != true;
+        var counted = replicas.Where(r => CannotConnect(r) || !(IsExcused(r) || IsReportedGone(r, primary, clients)));
         return Split(counted, r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: false });
     }
 

@@ -65,7 +65,9 @@ internal sealed class WriteLeases(
         {
             return recovery is null ? new(LeaseVerdict.Replaced, []) : Withheld;
         }
-        if (recovery is { Kind: RecoveryKind.DeadPrimary })
+
+        // A failover that gave up before the demotion has promoted nobody, and its undo needs a running server.
+        if (recovery is { Kind: RecoveryKind.DeadPrimary, IsBeingUndone: false })
         {
             return Withheld;
         }
@@ -91,13 +93,22 @@ internal sealed class WriteLeases(
     {
         var witnesses = Witnesses.OfFailure(topology, primary);
         var counted = witnesses.Confirming.Concat(witnesses.Missing).ToHashSet();
+
+        // While any replica can be promoted, the lease must count the same replicas as the gate.
+        var hasCandidate = topology.Members.Values.Any(member =>
+            topology.CanonicalKey(member.Key) != primary.Key && !member.IsRebuilding
+        );
         foreach (var replica in topology.ReplicasOf(primary.Key))
         {
             if (agents.Beside(replica.Key) is [var agent, ..])
             {
                 var isLive = AgentFreshness.StateOf(agent, time.GetUtcNow()) == AgentState.Live;
                 var address = AgentId.Of(agent.Report.Address, agent.Report.AgentPort + 1);
-                yield return new(replica.Key.ToString(), address, isLive && counted.Contains(replica.Key));
+                yield return new(
+                    replica.Key.ToString(),
+                    address,
+                    hasCandidate && isLive && counted.Contains(replica.Key)
+                );
             }
         }
     }

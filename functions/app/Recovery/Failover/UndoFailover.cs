@@ -19,6 +19,7 @@ public sealed class UndoFailover(
     PrimaryLock primaryLock,
     FencedSessionFactory guard,
     WriteFence fence,
+    SelfFencingWait selfFencing,
     RecoveryTimeline timeline,
     ReplicationRestarter restarter,
     PromotionOutcomes promotions
@@ -38,6 +39,7 @@ public sealed class UndoFailover(
             return new UndoResult(MayHaveSuccessor: false, []);
         }
 
+        var hasResumed = promoted.Count == 0 && await selfFencing.AwaitResumeAsync(old, cancellationToken);
         await using var claim = primaryLock.Begin(input.Ticket, doubtful: [old], cancellationToken);
         try
         {
@@ -60,6 +62,16 @@ public sealed class UndoFailover(
         if (!mayHaveSuccessor && fenced.Contains(old))
         {
             await fence.WithdrawAsync(old, cancellationToken);
+            if (hasResumed)
+            {
+                // The fence waited in the suspended server's socket, and may have taken effect after the probe.
+                topology = await reader.ProbeAsync(
+                    input.Ticket.ClusterId,
+                    Evidence.Patient,
+                    dead: null,
+                    cancellationToken
+                );
+            }
         }
 
         if (mayHaveSuccessor)

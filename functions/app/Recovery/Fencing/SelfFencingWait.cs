@@ -99,6 +99,34 @@ public sealed class SelfFencingWait(
             : fenced;
     }
 
+    /// <summary>Gives the agent time to resume its primary after the failover was given up.</summary>
+    /// <returns>Whether a primary that may have been suspended answers again.</returns>
+    public async Task<bool> AwaitResumeAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        await agents.RefreshAsync(cancellationToken);
+        if (testimony.ReportOf(key) is not { LeaseWitnesses.Length: > 0 } report)
+        {
+            return false;
+        }
+
+        var end = time.GetSteadyNow() + Notice + TimeSpan.FromSeconds(report.SelfFencingSeconds);
+        while (time.GetSteadyNow() < end)
+        {
+            var pause = Task.Delay(Poll, time, cancellationToken);
+            var answer = await engines.For(key).PingAsync(key, Poll, cancellationToken);
+            if (answer.IsAlive)
+            {
+                return true;
+            }
+            if (await testimony.ConfirmsDownAsync(key, cancellationToken))
+            {
+                return false;
+            }
+            await pause;
+        }
+        return false;
+    }
+
     private TimeSpan WaitFor(AgentReport? report) =>
         report switch
         {

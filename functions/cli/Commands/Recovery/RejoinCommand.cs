@@ -46,6 +46,12 @@ internal static class RejoinCommand
         {
             screen.Line(SafeText.Markup(rejoin.Problem, "yellow"));
         }
+        if (!rejoin.IsAccepted && rejoin.Discarded != "")
+        {
+            screen.Line(
+                $"Changes that are no longer in its log cannot be exported. 'ham4db rebuild {instance}' shows whether the old data can be kept."
+            );
+        }
         var source = rejoin.Source is null ? "the primary" : SafeText.Markup(rejoin.Source.ToString()!);
         screen.Line(
             rejoin.IsAccepted

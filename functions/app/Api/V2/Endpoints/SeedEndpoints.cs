@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.State.Inventory;
@@ -10,7 +11,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>The configured seeds that could not be discovered.</summary>
-internal sealed class SeedEndpoints(FleetStore store, Ham4DbOptions options) : IEndpointGroup
+internal sealed class SeedEndpoints(FleetStore store, AgentDirectory agents, Ham4DbOptions options) : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group) =>
         group
@@ -26,9 +27,18 @@ internal sealed class SeedEndpoints(FleetStore store, Ham4DbOptions options) : I
                 DiscoverySeed.TryParse(seed, options.DefaultInstancePort, out var key) ? key : default
             )
             .ToHashSet();
+        await agents.RefreshAsync(cancellationToken);
         return TypedResults.Json(
-            failed.FindAll(seed => configured.Contains(seed.Key) && !directory.Contains(seed.Key)),
+            failed.FindAll(seed => configured.Contains(seed.Key) && !directory.Contains(seed.Key)).ConvertAll(Explain),
             V2Json.Options
         );
     }
+
+    private FailedSeed Explain(FailedSeed seed) =>
+        agents.Beside(seed.Key) is [{ Report.IsSuspended: true }, ..]
+            ? seed with
+            {
+                Error = AgentWarnings.Suspended,
+            }
+            : seed;
 }
