@@ -4,6 +4,10 @@ using Prometheus;
 namespace Ham4Db.Functions.Instrumentation;
 
 /// <summary>What this process counts of its own work since it started. The names are documented in docs/metrics.md and are kept.</summary>
+/// <remarks>
+/// A single Meter behind prometheus-net's adapter would change the scrape: the adapter prefixes names with the meter's,
+/// exports counters as gauges, and keeps a forgotten cluster's series until they expire.
+/// </remarks>
 public sealed class ServiceMetrics : IDisposable
 {
     private const string Yes = "yes";

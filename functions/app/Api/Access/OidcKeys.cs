@@ -5,6 +5,10 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 namespace Ham4Db.Functions.Api.Access;
 
 /// <summary>Issuer and keys of the OpenID provider. They are read again each hour, and at once for a key that is not known, but not for every request that names one.</summary>
+/// <remarks>
+/// IdentityModel's ConfigurationManager refreshes in the background, which rejects the first token signed with a new key.
+/// Its process-wide blocking mode instead makes tokens with known keys wait for a hung provider.
+/// </remarks>
 internal sealed class OidcKeys(Ham4DbOptions options, TimeProvider time, ILogger<OidcKeys> logger) : IDisposable
 {
     private const string Discovery = "/.well-known/openid-configuration";

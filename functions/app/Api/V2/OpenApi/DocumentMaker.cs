@@ -7,6 +7,10 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.OpenApi;
 
 /// <summary>Makes the OpenAPI document of the endpoints.</summary>
+/// <remarks>
+/// Microsoft.AspNetCore.OpenApi infers operations from bound parameters and typed results. Handlers here read their own
+/// bodies and return IResult, so generated clients would lose those types unless transformers repeated this code.
+/// </remarks>
 internal static class DocumentMaker
 {
     /// <summary>Where all of it is.</summary>
