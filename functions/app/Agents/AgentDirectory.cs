@@ -11,9 +11,12 @@ namespace Ham4Db.Functions.Agents;
 /// The agents that are known: the rows of the store, read again every few seconds, and what this process has heard since. Several processes may hear the same
 /// agent; each writes what it heard, and the later time holds.
 /// </summary>
-public sealed class AgentDirectory(FleetStore store, Ham4DbOptions options, TimeProvider time)
-    : IAgentDirectory,
-        IDisposable
+public sealed class AgentDirectory(
+    FleetStore store,
+    BackgroundTasks background,
+    Ham4DbOptions options,
+    TimeProvider time
+) : IAgentDirectory, IDisposable
 {
     /// <summary>As many agents are known at most; credentials that leak must not fill the store.</summary>
     public const int MaxCount = 20_000;
@@ -121,7 +124,7 @@ public sealed class AgentDirectory(FleetStore store, Ham4DbOptions options, Time
     {
         if (time.GetSteadyNow() - _readAt >= ReadEvery)
         {
-            _ = RefreshQuietlyAsync();
+            background.Observe(RefreshQuietlyAsync());
         }
         return Beside(key) is [var record, ..]
             ? new AgentAddress(

@@ -13,8 +13,12 @@ namespace Ham4Db.Functions.Api;
 /// Answers HAProxy's <c>agent-check</c> with <c>up</c> or <c>down</c>. If the answer is not known, the connection is
 /// closed in silence, and HAProxy leaves the server as it is.
 /// </summary>
-internal sealed class AgentCheckListener(RoleChecks checks, Ham4DbOptions options, ILogger<AgentCheckListener> logger)
-    : BackgroundService
+internal sealed class AgentCheckListener(
+    RoleChecks checks,
+    BackgroundTasks background,
+    Ham4DbOptions options,
+    ILogger<AgentCheckListener> logger
+) : BackgroundService
 {
     private const int MaxRequestBytes = 512;
 
@@ -57,7 +61,7 @@ internal sealed class AgentCheckListener(RoleChecks checks, Ham4DbOptions option
             try
             {
                 var socket = await _listener!.AcceptSocketAsync(stoppingToken);
-                _ = Task.Run(() => ServeAsync(socket), CancellationToken.None);
+                background.Observe(Task.Run(() => ServeAsync(socket), CancellationToken.None));
             }
             catch (SocketException)
             {

@@ -64,4 +64,10 @@ internal static partial class Log
         "Demoted primary {Instance} is accepted as the primary, because the other members replicate from it"
     )]
     public static partial void AcceptedAsPrimary(ILogger logger, InstanceKey instance);
+
+    [LoggerMessage(1017, LogLevel.Error, "A background task of {Origin} failed")]
+    public static partial void BackgroundTaskFailed(ILogger logger, Exception exception, string origin);
+
+    [LoggerMessage(1018, LogLevel.Warning, "A background task of {Origin} did not finish before the shutdown")]
+    public static partial void BackgroundTaskAbandoned(ILogger logger, string origin);
 }

@@ -56,6 +56,8 @@ public static class ServiceRegistration
         var options = configuration.Options;
         services.AddSingleton(options);
         services.AddSingleton(configuration);
+        services.AddSingleton<BackgroundTasks>();
+        services.AddHostedService(provider => provider.GetRequiredService<BackgroundTasks>());
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(provider => OpenStore(options, provider));
         services.TryAddSingleton(_ => new AllowList(options.DiscoveryAllowedHosts));

@@ -9,6 +9,7 @@ namespace Ham4Db.Functions.Monitoring;
 /// <summary>Monitors one cluster: probes what is due, evaluates it, and pings its sources until the next tick. Its parts live in a scope of their own.</summary>
 public sealed class ClusterMonitor(
     MonitoredCluster cluster,
+    BackgroundTasks background,
     FullProbes probes,
     RoundLimit rounds,
     LivenessChecks liveness,
@@ -56,12 +57,12 @@ public sealed class ClusterMonitor(
         var end = time.GetSteadyNow() + asking;
         // A tick's work ends a second after its moment, and so after the next tick has begun: whether it has is asked at the moment.
         await Task.Delay(moment, time, cancellationToken);
-        _ = LogFailureAsync(() => unfenced.RunAsync(client, end + moment, cancellationToken));
-        _ = LogFailureAsync(() => relay.RunAsync(end + moment, cancellationToken));
-        _ = LogFailureAsync(() => inbox.AnswerAsync(directory, cancellationToken));
+        background.Observe(LogFailureAsync(() => unfenced.RunAsync(client, end + moment, cancellationToken)));
+        background.Observe(LogFailureAsync(() => relay.RunAsync(end + moment, cancellationToken)));
+        background.Observe(LogFailureAsync(() => inbox.AnswerAsync(directory, cancellationToken)));
         if (await TryRunAloneAsync(() => RunAsync(directory, client, end + moment, cancellationToken)))
         {
-            _ = WatchUntilNextTickAsync(client, cancellationToken);
+            background.Observe(WatchUntilNextTickAsync(client, cancellationToken));
         }
     }
 

@@ -13,6 +13,7 @@ namespace Ham4Db.Functions.ProcessHooks;
 /// <summary>Runs <c>OnFailureDetectionProcesses</c>. A detection has no timeline, so the output goes to the audit log.</summary>
 public sealed class DetectionHooks(
     HookSequence sequence,
+    BackgroundTasks background,
     HookShell shell,
     HookEvents events,
     FleetStore store,
@@ -40,7 +41,7 @@ public sealed class DetectionHooks(
 
         var running = announced
             .Where(detection => !ObserveOnly.Applies(options, detection.ClusterName, detection.ClusterAlias))
-            .Select(detection => sequence.ObserveAsync(HookPoint.Detection, RunAsync(clusterId, state, detection)));
+            .Select(detection => ObserveAsync(RunAsync(clusterId, state, detection)));
         var earlier = _clusters.GetValueOrDefault(clusterId).Running ?? Task.CompletedTask;
         _clusters[clusterId] = (state.Detections, Task.WhenAll(running.Append(earlier)));
     }
@@ -53,6 +54,12 @@ public sealed class DetectionHooks(
         {
             await Task.Delay(Pause, time, cancellationToken);
         }
+    }
+
+    private async Task ObserveAsync(Task hooks)
+    {
+        background.Observe(hooks, HookPoint.Detection);
+        await hooks.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     // The monitor starts the recovery first, and registers the detection a moment later.

@@ -4,7 +4,7 @@ using Ham4Db.Functions.State.Publishing;
 namespace Ham4Db.Functions.ProcessHooks;
 
 /// <summary>Applies orchestrator's rules to the commands of an event: their order, the ampersand, and what a failure stops.</summary>
-public sealed class HookSequence(Ham4DbOptions options, ILogger<HookSequence> logger)
+public sealed class HookSequence(Ham4DbOptions options, BackgroundTasks background)
 {
     /// <summary>Calls <paramref name="start"/> for each command. Its task ends when the command has started, the inner task when it has ended.</summary>
     internal async Task<HookReport> RunAsync(
@@ -19,7 +19,7 @@ public sealed class HookSequence(Ham4DbOptions options, ILogger<HookSequence> lo
             var running = await start(command, command.IsBackground ? CancellationToken.None : cancellationToken);
             if (command.IsBackground)
             {
-                _ = ObserveAsync(hook.Id, running);
+                background.Observe(running, $"hook {hook.Id}");
                 continue;
             }
 
@@ -37,18 +37,5 @@ public sealed class HookSequence(Ham4DbOptions options, ILogger<HookSequence> lo
         }
 
         return new HookReport(failures);
-    }
-
-    /// <summary>Logs the failure of work for which no caller waits.</summary>
-    internal async Task ObserveAsync(string what, Task work)
-    {
-        try
-        {
-            await work;
-        }
-        catch (Exception exception)
-        {
-            HookLog.Failed(logger, exception, what);
-        }
     }
 }

@@ -10,6 +10,7 @@ namespace Ham4Db.Functions.Routing;
 /// <summary>Tells routers, key-value stores and webhooks of a primary at once. The timer repeats whatever fails.</summary>
 public sealed class PrimaryAnnouncer(
     FleetStore store,
+    BackgroundTasks background,
     RouteDecisions decisions,
     RouterUpdater routers,
     PrimaryEndpointUpdater keys,
@@ -27,12 +28,14 @@ public sealed class PrimaryAnnouncer(
         var deciding = DecideAsync();
         await Task.WhenAll(deciding, RecordPrimaryAsync(store, plan, cancellationToken));
         var route = await deciding;
-        _ = Task.Run(() => TryAsync(ticket.ClusterId, () => AnnounceAsync(route)), CancellationToken.None);
+        background.Track(
+            Task.Run(() => TryAsync(ticket.ClusterId, () => AnnounceAsync(route)), CancellationToken.None)
+        );
 
         async Task<ClusterRoute> DecideAsync()
         {
             var decided = (await decisions.PromoteAsync(ticket, plan, cancellationToken))!;
-            _ = routers.UpdateAllAsync(decided, proven: plan.Candidate);
+            background.Track(routers.UpdateAllAsync(decided, proven: plan.Candidate));
             return decided;
         }
     }
@@ -48,7 +51,7 @@ public sealed class PrimaryAnnouncer(
                 return false;
             }
 
-            _ = routers.UpdateAllAsync(route, proven: null);
+            background.Track(routers.UpdateAllAsync(route, proven: null));
             return await AnnounceAsync(route);
         });
 
@@ -90,7 +93,7 @@ public sealed class PrimaryAnnouncer(
         // The keys should carry the primary's IP addresses, but a slow name server must not delay them.
         var updating = keys.PublishAsync(cluster, known: null, seen: null, CancellationToken.None);
         await Task.WhenAny(updating, Task.Delay(AddressWait));
-        publication.BeginKeys(clusterId);
+        background.Track(publication.PublishKeysAsync(clusterId));
         await updating;
     }
 

@@ -18,8 +18,8 @@ public sealed class PrimaryPublication
     public Task WatchRoutersAsync(CancellationToken cancellationToken) =>
         _routers.RunAsync(force: false, cancellationToken);
 
-    /// <summary>Starts publishing a cluster's changed keys without waiting for the timer.</summary>
-    public void BeginKeys(string clusterId) => _ = _keyValues.PublishChangedAsync(clusterId);
+    /// <summary>Publishes a cluster's changed keys without waiting for the timer.</summary>
+    public Task PublishKeysAsync(string clusterId) => _keyValues.PublishChangedAsync(clusterId);
 
     /// <summary>Publishes keys now, whatever was published before.</summary>
     /// <returns>What went wrong, a sentence each; it is tried again.</returns>

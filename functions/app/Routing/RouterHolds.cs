@@ -13,6 +13,7 @@ namespace Ham4Db.Functions.Routing;
 /// </summary>
 public sealed class RouterHolds(
     FleetStore store,
+    BackgroundTasks background,
     RouterUpdater updater,
     RecoveryTimeline timeline,
     Ham4DbOptions options,
@@ -68,7 +69,7 @@ public sealed class RouterHolds(
             .Where(pair => pair.Second is not null)
             .Select(pair => HoldOneAsync(pair.First, pair.Second!, ticket, held, limit));
         await Task.WhenAny(Task.WhenAll(holds), Task.Delay(limit, time, cancellationToken));
-        _ = ExpireAsync(ticket, budget - time.GetElapsedTime(started));
+        background.Observe(ExpireAsync(ticket, budget - time.GetElapsedTime(started)));
         return time.GetElapsedTime(started);
     }
 
@@ -160,7 +161,7 @@ public sealed class RouterHolds(
         }
 
         // Clients are waiting, so the switchover does not wait for the store.
-        _ = Task.Run(RecordAsync, CancellationToken.None);
+        background.Track(Task.Run(RecordAsync, CancellationToken.None));
 
         async Task RecordAsync()
         {

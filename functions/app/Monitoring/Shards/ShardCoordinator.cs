@@ -10,6 +10,7 @@ namespace Ham4Db.Functions.Monitoring.Shards;
 /// <summary>The shards that this process probes.</summary>
 public sealed class ShardCoordinator(
     FleetStore store,
+    BackgroundTasks background,
     ShardLeaseMonitor board,
     IShardQueue queue,
     Func<Shard, Prober> createProber,
@@ -152,7 +153,7 @@ public sealed class ShardCoordinator(
                 // The last owner may count as living for a few more seconds, and must not get a share.
                 _balancedAt = time.GetTimestamp();
                 _runs[lease.Shard] = run;
-                run.Start(client, lifetime.ApplicationStopping);
+                background.Observe(run.RunAsync(client, lifetime.ApplicationStopping));
                 return run;
             }
 

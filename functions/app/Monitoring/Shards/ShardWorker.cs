@@ -50,11 +50,6 @@ internal sealed class ShardWorker(
     /// <summary>Gives the shard back, for others to take.</summary>
     public void Release() => _stop.Cancel();
 
-    /// <summary>Begins.</summary>
-    /// <param name="client">Starts recoveries.</param>
-    /// <param name="stopping">The process is to end.</param>
-    public void Start(DurableTaskClient client, CancellationToken stopping) => _ = RunAsync(client, stopping);
-
     /// <summary>Waits for the end, or until another follows it: so no call is longer than from one message to the next. The end of the call that follows it is its own end.</summary>
     public async Task FollowAsync(CancellationToken cancellationToken)
     {
@@ -77,7 +72,8 @@ internal sealed class ShardWorker(
     /// <inheritdoc/>
     public void Dispose() => _stop.Dispose();
 
-    private async Task RunAsync(DurableTaskClient client, CancellationToken stopping)
+    /// <summary>Monitors the shard until it is released or lost, or the process stops.</summary>
+    public async Task RunAsync(DurableTaskClient client, CancellationToken stopping)
     {
         await using (stopping.Register(_stop.Cancel))
         {

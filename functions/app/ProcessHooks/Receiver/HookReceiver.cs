@@ -11,6 +11,7 @@ namespace Ham4Db.Functions.ProcessHooks.Receiver;
 /// <summary>Runs hooks for signed webhooks: each event once, and one event of a cluster at a time.</summary>
 internal sealed class HookReceiver(
     IReadOnlyList<string> secrets,
+    BackgroundTasks background,
     ReceiverLedger ledger,
     HookSequence sequence,
     HookShell shell,
@@ -67,7 +68,7 @@ internal sealed class HookReceiver(
         if (hook.Point == HookPoint.Detection && !ledger.IsOutdated(hook))
         {
             var running = RunInTurnAsync($"{hook.Point} {hook.Fields.ClusterId}", hook, CancellationToken.None);
-            _ = sequence.ObserveAsync(hook.Id, running);
+            background.Observe(running, $"hook {hook.Id}");
             return (StatusCodes.Status200OK, "");
         }
 

@@ -33,6 +33,7 @@ internal static class ReceiverHost
         builder
             .Services.AddSingleton(options)
             .AddSingleton(TimeProvider.System)
+            .AddSingleton<BackgroundTasks>()
             .AddSingleton<HookShell>()
             .AddSingleton<HookSequence>();
         configure(builder);

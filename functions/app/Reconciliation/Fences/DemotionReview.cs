@@ -13,6 +13,7 @@ namespace Ham4Db.Functions.Reconciliation.Fences;
 /// <summary>Checks stored demotions against fresh probes, so that a stale record never stops a working cluster.</summary>
 public sealed class DemotionReview(
     MonitoredCluster cluster,
+    BackgroundTasks background,
     EngineRegistry engines,
     TopologyReader reader,
     FleetStore store,
@@ -130,7 +131,9 @@ public sealed class DemotionReview(
             var isDue = starts.May($"hold:{demoted.Key}");
             if (isDue)
             {
-                _ = RestartFence.EnsureAsync(engines, member.Snapshot, demoted.RecoveryUid, state.Epoch);
+                background.Observe(
+                    RestartFence.EnsureAsync(engines, member.Snapshot, demoted.RecoveryUid, state.Epoch)
+                );
             }
         }
     }

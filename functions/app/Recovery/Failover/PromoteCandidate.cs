@@ -14,6 +14,7 @@ namespace Ham4Db.Functions.Recovery.Failover;
 /// <summary>Makes the candidate of a failover the primary, and points the replicas at it.</summary>
 public sealed class PromoteCandidate(
     RepointReplicas replicas,
+    BackgroundTasks background,
     EngineRegistry engines,
     PrimaryLock primaryLock,
     FencedSessionFactory sessions,
@@ -135,7 +136,7 @@ public sealed class PromoteCandidate(
             await GetReadyAsync(input, candidate, claim, wasBegun, cancellationToken);
             var returned = await CheckOldPrimaryAsync(input, wasBegun, cancellationToken);
             xid = await CheckReplayAsync(input, candidate, returned, cancellationToken);
-            RestartFence.Begin(engines, input.Ticket, plan.OldPrimary);
+            RestartFence.Begin(engines, background, input.Ticket, plan.OldPrimary);
             await candidate.ChangeAsync(
                 RecoveryTimeline.Promote,
                 $"Promote {candidate.Key}: reset replication and make it writable.",

@@ -15,6 +15,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
     private readonly LockQuorum _quorum;
     private readonly EngineRegistry _engines;
     private readonly SupersededSessions _superseded;
+    private readonly BackgroundTasks _background;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _end;
     private readonly Task<bool> _taking;
@@ -29,6 +30,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
         Task<ClusterLocks> locks,
         EngineRegistry engines,
         SupersededSessions superseded,
+        BackgroundTasks background,
         TimeProvider time,
         CancellationToken cancellationToken
     )
@@ -37,6 +39,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
         _quorum = quorum;
         _engines = engines;
         _superseded = superseded;
+        _background = background;
         _time = time;
         _end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _taking = TakeAsync(locks, cancellationToken);
@@ -136,7 +139,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
             await WaitAsync(_end.Token);
         }
         (_counted, _confirmed) = ([.. _locks.Where(s => !s.IsOut)], _time.GetTimestamp());
-        _ = KeepAsync(_end.Token);
+        _background.Observe(KeepAsync(_end.Token));
         return hadToWait;
     }
 

@@ -11,6 +11,7 @@ public sealed class PrimaryLock(
     EngineRegistry engines,
     FleetStore store,
     SupersededSessions superseded,
+    BackgroundTasks background,
     TimeProvider time
 )
 {
@@ -34,6 +35,7 @@ public sealed class PrimaryLock(
             ListLocksAsync(ticket, doubtful.ToHashSet(), cancellationToken),
             engines,
             superseded,
+            background,
             time,
             cancellationToken
         );

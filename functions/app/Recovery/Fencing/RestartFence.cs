@@ -10,11 +10,11 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 internal static class RestartFence
 {
     /// <summary>Asks the old primary's agent, without waiting: its host may be dead.</summary>
-    public static void Begin(EngineRegistry engines, FencingToken ticket, InstanceKey key)
+    public static void Begin(EngineRegistry engines, BackgroundTasks background, FencingToken ticket, InstanceKey key)
     {
         if (FindAgent(engines, key) is { } agent)
         {
-            _ = Task.Run(() => HoldAsync(agent, ticket, key));
+            background.Track(Task.Run(() => HoldAsync(agent, ticket, key)));
         }
     }
 

@@ -15,6 +15,7 @@ namespace Ham4Db.Functions.Recovery.Takeover;
 /// <summary>Undoes a switchover. It reads what was done from the timeline, which also covers a process that has died.</summary>
 public sealed class SwitchoverUndo(
     EngineRegistry engines,
+    BackgroundTasks background,
     PrimaryLock primaryLock,
     FencedSessionFactory sessions,
     TopologyReader reader,
@@ -153,7 +154,7 @@ public sealed class SwitchoverUndo(
             await using var old = await sessions.ReplaceAsync(ticket, key, CancellationToken.None);
             await old.EnsureInChargeAsync(CancellationToken.None);
             await old.Session.SetReadOnlyAsync(readOnly: false, CancellationToken.None);
-            _ = routers.ReleaseAsync(ticket);
+            background.Track(routers.ReleaseAsync(ticket));
             await fence.ResumeEventsAsync(ticket, old, CancellationToken.None);
         }
     }

@@ -9,6 +9,7 @@ namespace Ham4Db.Functions.Webhooks.Delivery;
 /// <summary>Delivers what is due, in the order of <see cref="DeliveryLanes"/> and under a <see cref="DeliveryLease"/>.</summary>
 public sealed class WebhookDispatcher(
     FleetStore store,
+    BackgroundTasks background,
     WebhookQueue queue,
     WebhookSender sender,
     Ham4DbOptions options,
@@ -96,7 +97,7 @@ public sealed class WebhookDispatcher(
                 }
 
                 wasTried = true;
-                _ = RunAsync(lane);
+                background.Observe(RunAsync(lane));
             }
 
             await Task.Delay(FlushPoll, time, cancellationToken);
