@@ -238,7 +238,7 @@ public sealed class DatabaseServer : IDatabaseServer
     {
         var own = Path.Combine(folder, $"{index + 1}");
         var networkHost = options.Hosts?[index] ?? network?.HostOf(index);
-        var host = networkHost?.Address ?? "127.0.0.1";
+        var host = networkHost?.Address ?? (options.ManualConfiguration is null ? "127.0.0.1" : $"127.0.3.{index + 1}");
         var port = networkHost is null ? FreePorts.Choose() : 3306;
         return new DatabaseServer(installation, index, own, host, port, networkHost, actualPort =>
             ServerConfiguration.Text(installation, options, index, own, host, actualPort)

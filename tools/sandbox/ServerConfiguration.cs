@@ -21,9 +21,8 @@ internal static class ServerConfiguration
         var dialect = installation.Flavor.IsMariaDb
             ? MariaDb(options)
             : [.. MySql(options), .. installation.Flavor.HasOldWords ? OldMySql(options) : NewMySql(options)];
-        string[] lines =
+        string[] placement =
         [
-            "[mysqld]",
             .. Environment.IsPrivilegedProcess ? ["user=root"] : Array.Empty<string>(),
             .. installation.LocationSettings,
             $"datadir={folder}/data",
@@ -37,6 +36,18 @@ internal static class ServerConfiguration
             $"report-host={host}",
             $"report-port={port}",
             $"server-id={index + 1}",
+        ];
+        if (options.ManualConfiguration is { } manual)
+        {
+            string[] small = ["innodb-buffer-pool-size=16M", SmallDoublewrite];
+            string[] isolated = ["skip-name-resolve", "loose-mysqlx=0", $"secure-file-priv={folder}"];
+            return string.Join('\n', [manual, .. placement, .. small, .. isolated, ""]);
+        }
+
+        string[] lines =
+        [
+            "[mysqld]",
+            .. placement,
             "read-only=ON",
             "log-bin=binlog",
             "relay-log=relay",

@@ -114,7 +114,10 @@ public sealed class Topology : IAsyncDisposable
                 await Network.CreateAsync(cancellationToken);
             }
             await Task.WhenAll(Servers.Select((_, index) => Task.Run(() => startServer(index), cancellationToken)));
-            await ReplicateAsync(cancellationToken);
+            if (Options.ManualConfiguration is null)
+            {
+                await ReplicateAsync(cancellationToken);
+            }
             return this;
         }
         catch

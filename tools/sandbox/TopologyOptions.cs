@@ -53,4 +53,10 @@ public sealed record TopologyOptions
 
     /// <summary>Told one sentence per step that takes noticeable time.</summary>
     public IProgress<string>? Progress { get; init; }
+
+    /// <summary>
+    /// A <c>my.cnf</c> that replaces the replication settings. Each server gets its own loopback address,
+    /// and the caller sets up replication.
+    /// </summary>
+    public string? ManualConfiguration { get; init; }
 }

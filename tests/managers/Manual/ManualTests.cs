@@ -1,0 +1,152 @@
+using Ham4Db.Topologies;
+using Ham4Db.Topologies.PostgreSql;
+
+namespace Ham4Db.Managers.Tests.Manual;
+
+/// <summary>Follows the tutorial and the database pages on real servers, with the blocks that those pages show.</summary>
+public sealed class ManualTests
+{
+    private const string Long = "Set HAM4DB_ALL_TESTS=1 to run it.";
+
+    private readonly ManualPage _tutorial = new("getting-started.md");
+    private readonly ManualPage _mysql = new("mysql.md");
+
+    public static bool RunsAll => Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1";
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_tutorial_prints_what_it_shows()
+    {
+        await using var topology = await StartServersAsync(ServerFlavor.MariaDb, "# MariaDB");
+        await using var host = new ManagerHost(topology.Servers);
+        await ReplicateAsync(topology, host, "-- MariaDB 10.5", "CHANGE MASTER");
+        await topology.Primary.ExecuteAsync(_mysql.Block("SET GLOBAL rpl_semi"), Cancellation);
+        await topology.Primary.ExecuteAsync(_tutorial.Block("CREATE DATABASE"), Cancellation);
+        await StartManagerAsync(host);
+        await FollowAsync(host, "ham4db alias");
+        await FollowAsync(host, "ham4db check");
+
+        await StartHAProxyAsync(topology, host);
+        var order = _tutorial.Block("order()");
+        await host.ExpectAsync(order, _tutorial.After(order));
+        host.Profile.Add(host.Localize(order[..order.LastIndexOf('\n')]));
+
+        var switchover = _tutorial.Block("ham4db switchover");
+        await host.RunAsync(switchover.Split('\n')[0] + " --dry-run");
+        await host.ExpectAsync(switchover, _tutorial.After(switchover));
+        await host.UntilAsync("ham4db check shop", "shop: pass … db1:3306 would be promoted. …");
+
+        topology.Servers[1].Kill();
+        await UntilRoutedAsync(host, "db1");
+        await FollowAsync(host, "order\n    ham4db status");
+
+        await topology.Servers[1].RestartAsync(cancellationToken: Cancellation);
+        await host.UntilAsync("ham4db topology shop", "… db2:3306 replica ro lag 0 s …");
+        await FollowAsync(host, "ham4db ack");
+
+        // The package and rebuild tests cover these. Any other block needs a step above.
+        Assert.Equal(
+            ["apt install", "ham4db rebuild"],
+            _tutorial.Unread.Select(block => string.Join(' ', block.Split(' ').Take(2)))
+        );
+    }
+
+    [Fact(SkipUnless = nameof(RunsAll), Skip = Long)]
+    public async Task The_MySQL_page_prepares_a_cluster_that_fails_over()
+    {
+        await using var topology = await StartServersAsync(ServerFlavor.MySql, "# MySQL");
+        await using var host = new ManagerHost(topology.Servers);
+        await ReplicateAsync(topology, host, "-- MySQL 8.0", "CHANGE REPLICATION");
+        var semiSync = _mysql.Block("SET GLOBAL rpl_semi").Split("-- MySQL:")[1];
+        await topology.Primary.ExecuteAsync($"SET GLOBAL {semiSync} = ON", Cancellation);
+        await StartManagerAsync(host);
+        await FailOverAsync(host, topology.Primary.Kill);
+    }
+
+    [Fact(SkipUnless = nameof(RunsAll), Skip = Long)]
+    public async Task The_PostgreSQL_page_prepares_a_cluster_that_fails_over()
+    {
+        var page = new ManualPage("postgresql.md");
+        var options = new PostgreSqlTopologyOptions { Layout = TopologyLayout.ThreeNodes, SeparateAddresses = true };
+        await using var topology = await PostgreSqlTopology.StartAsync(options, Cancellation);
+        await using var host = new ManagerHost(topology.Nodes);
+        await topology.Primary.ExecuteAsync("DROP ROLE ham4db", Cancellation);
+        await topology.Primary.ExecuteAsync(page.Block("CREATE ROLE"), Cancellation);
+        await host.AddSettingsAsync($"{{{page.Block("DiscoverySeeds")}}}");
+        await host.StartAsync("PG_PASSWORD=secret");
+        await FailOverAsync(host, topology.Primary.Kill);
+        Assert.Empty(page.Unread);
+    }
+
+    private static async Task FailOverAsync(ManagerHost host, Action killPrimary)
+    {
+        await host.RunAsync("ham4db alias db1:3306 shop");
+        await host.UntilAsync("ham4db check shop", "… pass Automatic failover is enabled. … would be promoted. …");
+        killPrimary();
+        await host.UntilAsync("ham4db status", "… db1:3306 -> …, succeeded…");
+    }
+
+    private static Task UntilRoutedAsync(ManagerHost host, string server) =>
+        host.UntilAsync("mariadb -h 10.0.0.8 -P 5000 -u app -papp-password -NB -e 'SELECT @@report_host'", server);
+
+    private Task FollowAsync(ManagerHost host, string command) =>
+        host.UntilAsync(_tutorial.Block(command), _tutorial.After(command));
+
+    private Task<Topology> StartServersAsync(ServerFlavor flavor, string settings) =>
+        Topology.StartAsync(
+            new TopologyOptions
+            {
+                Flavor = flavor,
+                Layout = TopologyLayout.ThreeNodes,
+                ManualConfiguration = _mysql.Block(settings),
+            },
+            Cancellation
+        );
+
+    private async Task ReplicateAsync(Topology topology, ManagerHost host, string grants, string replication)
+    {
+        // A fresh server lacks the sandbox's accounts.
+        var readOnly = topology.Options.Flavor == ServerFlavor.MariaDb ? "read_only" : "super_read_only";
+        foreach (var server in topology.Servers)
+        {
+            Assert.Equal(1, await server.QueryAsync<int>($"SELECT @@{readOnly}", Cancellation));
+            await server.ExecuteAsync(
+                $"SET GLOBAL read_only = OFF; SET sql_log_bin = 0; DROP USER 'ham4db', 'replication'; SET GLOBAL {readOnly} = ON",
+                Cancellation
+            );
+        }
+
+        await topology.Primary.ExecuteAsync("SET GLOBAL read_only = OFF", Cancellation);
+        await topology.Primary.ExecuteAsync(_mysql.Block("CREATE USER"), Cancellation);
+        await topology.Primary.ExecuteAsync(_mysql.Block(grants), Cancellation);
+        foreach (var replica in topology.Servers.Skip(1))
+        {
+            await replica.ExecuteAsync(host.Localize(_mysql.Block(replication)), Cancellation);
+        }
+    }
+
+    private async Task StartManagerAsync(ManagerHost host)
+    {
+        // The test starts the services itself.
+        host.Profile.Add("systemctl() { :; }");
+        var environment = _tutorial.Block("PASSWORD='");
+        await File.WriteAllTextAsync(host.Localize("/etc/ham4db/ham4db.env"), environment, Cancellation);
+        await host.AddSettingsAsync(_tutorial.Block("DiscoverySeeds"));
+        await host.ExpectAsync(_tutorial.Block("configuration --check"), "… The configuration has no errors.");
+        await host.StartAsync(environment);
+    }
+
+    private async Task StartHAProxyAsync(Topology topology, ManagerHost host)
+    {
+        var root = await ServiceProgram.UnpackAsync("mariadb-server", "mariadb-server", suite: null, Cancellation);
+        var libraries = string.Join(':', Directory.GetDirectories($"{root}/usr/lib", "*-linux-gnu*"));
+        host.Profile.Add(
+            $"mariadb() {{ LD_LIBRARY_PATH='{libraries}' '{root}/usr/bin/mariadb' --no-defaults \"$@\"; }}"
+        );
+        await host.AddSettingsAsync(host.Router.Settings);
+        await host.Router.StartAsync(topology.Servers, progress: null, Cancellation);
+        await host.RunAsync(_tutorial.Block("configuration reload"));
+        await UntilRoutedAsync(host, "db1");
+    }
+}
