@@ -1,6 +1,7 @@
 using Ham4Db.Agents;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.State.Agents;
 using Ham4Db.Functions.Tests.Fakes;
@@ -192,5 +193,10 @@ public sealed class AgentDirectoryTests : IDisposable
             .CountAsync(record => record.Type == "agent-lost", Cancellation);
 
     private AgentDirectory NewDirectory() =>
-        new(_folder.Store, new Ham4DbOptions { UnseenAgentForgetHours = 1 }, _time);
+        new(
+            _folder.Store,
+            new BackgroundTasks(NullLogger<BackgroundTasks>.Instance),
+            new Ham4DbOptions { UnseenAgentForgetHours = 1 },
+            _time
+        );
 }

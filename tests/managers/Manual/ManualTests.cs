@@ -71,12 +71,23 @@ public sealed class ManualTests
         var options = new PostgreSqlTopologyOptions { Layout = TopologyLayout.ThreeNodes, SeparateAddresses = true };
         await using var topology = await PostgreSqlTopology.StartAsync(options, Cancellation);
         await using var host = new ManagerHost(topology.Nodes);
-        await topology.Primary.ExecuteAsync("DROP ROLE ham4db", Cancellation);
-        await topology.Primary.ExecuteAsync(page.Block("CREATE ROLE"), Cancellation);
-        await host.AddSettingsAsync($"{{{page.Block("DiscoverySeeds")}}}");
+        await topology.Primary.ExecuteAsync(Read("CREATE ROLE"), Cancellation);
+        foreach (var standby in topology.Nodes.Skip(1))
+        {
+            // On loopback, the source address of a connection does not identify the standby.
+            var source = await standby.QueryAsync<string>("SHOW primary_conninfo", Cancellation);
+            var named = $"{source} application_name={standby.Host}:{standby.Port}";
+            await standby.ExecuteAsync($"ALTER SYSTEM SET primary_conninfo = $${named}$$", Cancellation);
+            await standby.ExecuteAsync("SELECT pg_reload_conf()", Cancellation);
+        }
+
+        await host.AddSettingsAsync($"{{{Read("DiscoverySeeds")}}}");
         await host.StartAsync("PG_PASSWORD=secret");
         await FailOverAsync(host, topology.Primary.Kill);
         Assert.Empty(page.Unread);
+
+        // The sandbox's superuser already has the name ham4db.
+        string Read(string text) => page.Block(text).Replace("ham4db", "manager", StringComparison.Ordinal);
     }
 
     private static async Task FailOverAsync(ManagerHost host, Action killPrimary)
