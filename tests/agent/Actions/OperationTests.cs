@@ -164,7 +164,7 @@ public sealed class OperationTests : IDisposable
         using var server = _programs.StartServer();
         var instance = await agent.DescribeAsync();
         Assert.False(instance.Healthy);
-        Assert.Contains(instance.Notes, note => note.Contains("did not acknowledge", StringComparison.Ordinal));
+        Assert.Contains(instance.Notes, note => note.Contains("did not respond within", StringComparison.Ordinal));
     }
 
     [Fact]
