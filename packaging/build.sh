@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Builds .deb, .rpm and tarball of the service and of the agent, the .NET tool, their SBOMs and checksums. packaging/build.sh <folder> [runtime identifier]
 # One commit and one SDK give the same bytes each time. Exit 2: wrong usage. Exit 3: a tool is missing.
+# The service is compiled ahead of time, so that the first failover does not wait for the JIT compiler.
+# It cannot be trimmed further, because Durable Task uses reflection.
 set -euo pipefail
 . "$(dirname "$0")/common.sh"
 need npm 'Node 20'

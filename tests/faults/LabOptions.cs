@@ -4,6 +4,11 @@ using Ham4Db.Faults.Tests.Stalls;
 namespace Ham4Db.Faults.Tests;
 
 /// <summary>The command line of <c>./bench.sh faults</c>.</summary>
+/// <remarks>
+/// <c>--draw switchovers</c> runs busy clusters without faults. With <c>agents</c>, an asynchronous primary must fence
+/// itself before the promotion. With <c>handovers</c>, another manager must finish the failover. <c>--stalls</c> applies
+/// stalls that must not start a recovery, and <c>--service</c> tests another manager build with the current agents.
+/// </remarks>
 internal sealed class LabOptions
 {
     public const string Usage =

@@ -5,7 +5,7 @@
  * late, and an operator interferes. The network is partitioned anew before every step of a manager, so the search
  * covers every sequence of partitions without keeping the network in the state.
  *
- * The invariants:
+ * A replica is counted unless the primary reported it gone or an operator downtimed it. The invariants:
  *
  *   G1_no_minority      A manager that reaches only a minority of the counted members never replaces the primary. Nor
  *                       does any manager replace a primary that still streams to a counted replica.
@@ -19,7 +19,19 @@
  *   G4_working_primary  No fence hits the only writer while a counted replica follows it, unless a recovery is
  *                       replacing that writer.
  *
- * A set of servers is a bit mask. Each d_step is one indivisible action; anything can happen between two of them.
+ * The assumptions:
+ *
+ *   - There are no transactions, clocks or chained replicas, and no failover on an agent's report of a dead primary.
+ *   - Only server 2 can be uncounted, and it stays so for the whole run.
+ *   - A probe is a snapshot, and a veto is current. Between recoveries, a probe and its fence or rejoin are one step.
+ *     So are an epoch check and its change, except that a recovery's fence and promotion can arrive late.
+ *   - A manager that reaches a server can withdraw every pending fence on it, including those of other managers.
+ *   - Servers restart read-only, and a crash drops the requests that were on their way.
+ *   - The store is atomic. A manager that loses it does not return, so merging a copy is not modeled.
+ *   - The store is restored only while the cluster is healthy. An operator fails back only while no recovery is open.
+ *
+ * A set of servers is a bit mask, also in counterexamples: set 5 is servers 0 and 2.
+ * Each d_step is one indivisible action; anything can happen between two of them.
  */
 
 #define SAFEGUARD(name) SETTING(name, 1)

@@ -7,6 +7,8 @@
  *
  *   G1_one_writer   The primary accepts no writes once a successor is promoted.
  *   G9_keeps_going  A primary that half of its replicas confirm is not suspended, whatever the managers do.
+ *
+ * The model assumes that the agent keeps running, its witnesses do not change, and stopped receivers stay stopped.
  */
 
 #define TERM 2

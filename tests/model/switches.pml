@@ -1,6 +1,19 @@
 /*
  * The switches of failover.pml, with their defaults. The verifier reads each from the environment variable of the same
  * name when it starts, so one compiled verifier serves every check. checks.txt says which values are tested.
+ *
+ * The C# code is weaker than these safeguards, so their counterexamples apply to it:
+ *
+ *   witness_not_stopped      It counts a replica whose receiver was stopped since the primary's last report, if another
+ *                            replica tries and fails to connect.
+ *   ask_for_replicas         It ignores a demoted server's list of replicas, which stays stale for minutes after a
+ *                            partition. A manager that reaches only that server fences it.
+ *   recovery_stays_in_store  It continues on the copy while it holds locks on a majority of all members.
+ *   require_stops_all        It stops receivers only on reachable replicas.
+ *   durable_stop             On MySQL and MariaDB, a stopped receiver starts again with its server.
+ *   earlier_primaries_count  It reports an earlier unfenced primary, but `require` does not refuse because of it.
+ *   rejoin_checks_source     It checks only that the new primary has not become a replica.
+ *   rejoin_takes_lock        It takes the cluster's lock rather than the primary lock.
  */
 
 /* Who may start a recovery */

@@ -3,6 +3,14 @@ using Ham4Db.Faults.Tests.Drawing;
 namespace Ham4Db.Faults.Tests.Judging;
 
 /// <summary>The judge's limits and its table of losses, in one place so that they can be reviewed.</summary>
+/// <remarks>
+/// The lab has these gaps. A TCP reset looks like a kill, so such partitions do not test the tolerance. Overlapping
+/// partitions can yield a false <c>NeedlessFailover</c>. The judge checks that a majority existed before a promotion,
+/// not that the manager used it. The shared store is one unmanaged MariaDB server and is never restored. Servers' clocks
+/// never change, and the WAL archive stays reachable. No round reinstates a primary while its fence is delayed in TCP,
+/// or combines <c>require</c> with a MySQL or MariaDB primary that starts writable. PostgreSQL's apply backlog is only a
+/// replay delay, which a failover suspends.
+/// </remarks>
 internal static class Rules
 {
     /// <summary>The factor on the tolerance when several primaries are silent together.</summary>

@@ -9,7 +9,7 @@ namespace Ham4Db.Functions.Reconciliation.Fences;
 /// <summary>
 /// Queues a fence on a hung primary that was replaced. A hung server accepts no logins, so only the monitor's kept
 /// connection can carry the request, whichever process runs the recovery. The engine sends no second request while one
-/// is pending.
+/// is pending. If the monitor died too, the old primary is fenced only after it answers a ping.
 /// </summary>
 public sealed class FenceRelay(
     MonitoredCluster cluster,
