@@ -140,7 +140,7 @@ static class DecisionTable
         new(
             OutdatedPrimary,
             "OutdatedMaster",
-            i => i.IsPrimary && i.IsInCharge && i.Seen && i.IsOutdated && i.HasHeir && !i.IsDemoted,
+            i => i.IsPrimary && i.IsInCharge && i.Seen && i.IsOutdated && i.HasHeir,
             "The primary has restarted with stale data: its replicas have transactions that it lost, and new writes reuse their positions. Fail over to a replica.",
             RecoverPrimary
         ),

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.State.Recovery;
@@ -35,6 +36,12 @@ public sealed class GateCheck(FleetStore store, Ham4DbOptions options)
         var outage = request.Outage ?? new PrimaryOutage { IsProcessDown = true };
         return PromotionGate.CheckFailover(topology, primary, outage, policy);
     }
+
+    /// <summary>Why a failover must end once it has isolated the primary; null if it may promote a replica.</summary>
+    public PlanBlocker? RefusePromotion(RecoveryRequest request, ClusterTopology topology) =>
+        request is { IsForced: false, Code: AnalysisCode.OutdatedPrimary }
+            ? PromotionGate.CheckOutdatedPrimary(topology.Members[request.Primary], PolicyOf(topology))
+            : null;
 
     /// <summary>The value of <see cref="RecoveryRequest.LockQuorum"/> for a request.</summary>
     public int LockQuorumOf(RecoveryRequest request, ClusterTopology topology)

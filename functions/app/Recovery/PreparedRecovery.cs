@@ -24,6 +24,9 @@ public sealed record PreparedRecovery(RecoveryPlan Plan, string OldPrimaryServer
     /// <summary>The old primary did not confirm its fence, and is not known to be down.</summary>
     public bool IsUnfenced { get; init; }
 
+    /// <summary>Why the primary stays isolated until an operator decides; null if a replica may be promoted.</summary>
+    public string? HoldReason { get; init; }
+
     /// <summary>The desired state that the plan was made for, where a live primary may have taught a newer one.</summary>
     public DesiredState? Desired { get; init; }
 

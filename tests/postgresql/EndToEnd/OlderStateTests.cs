@@ -58,6 +58,37 @@ public sealed class OlderStateTests
         );
     }
 
+    [Fact]
+    public async Task Under_require_an_asynchronous_one_is_isolated_until_an_operator_decides()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(Patient, options =>
+            options with
+            {
+                DataLossPolicy = DataLossPolicy.Require,
+            }
+        );
+        await ReturnOlderAsync(fleet, writes: 1);
+
+        var held = await fleet.WaitForRecoveryAsync();
+        Assert.Null(held.Successor);
+        Assert.Contains(held.Errors, error => error.Contains("DataLossPolicy is require", StringComparison.Ordinal));
+        Assert.Equal(
+            "on",
+            await fleet.Topology.Primary.QueryAsync<string>("SHOW default_transaction_read_only", Cancelled)
+        );
+        await fleet.WaitForAsync("the fence is seen", async () =>
+            (await fleet.MembersAsync()).All(m => m.Snapshot.IsReadOnly)
+        );
+
+        using var http = new HttpClient { BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}") };
+        var old = fleet.Key(0);
+        using var answer = await http.GetAsync($"/api/postgresql/recover/{old.Host}/{old.Port}", Cancelled);
+
+        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync(Cancelled));
+        var successor = (await fleet.StateAsync()).LastRecovery!.Successor;
+        Assert.Equal(Lost, await CountAsync(fleet.Node(successor!.Value), "lost"));
+    }
+
     [Theory, InlineData(0), InlineData(1)]
     public async Task One_that_comes_back_after_a_failover_is_copied_whole_and_not_before_somebody_has_seen_what_it_wrote(
         int writes

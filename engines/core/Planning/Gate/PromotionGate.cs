@@ -78,6 +78,17 @@ public static class PromotionGate
         return CheckWriters(topology, primary) ?? CheckStore(topology, primary, policy);
     }
 
+    /// <summary>
+    /// Why a primary that restarted with stale data must only be fenced; null if it may also be replaced. If it has
+    /// acknowledged new commits, either choice loses some, and <see cref="DataLossPolicy.Require"/> makes none.
+    /// </summary>
+    public static PlanBlocker? CheckOutdatedPrimary(ClusterMember primary, GatePolicy policy)
+    {
+        // The settings of a fenced primary no longer show whether its commits waited.
+        var outage = new PrimaryOutage { RanUnseen = primary.Snapshot.IsReadOnly };
+        return primary.RestartedReadOnly ? null : CheckLoss(primary, outage, policy);
+    }
+
     /// <summary>Whether a primary that has lost its replicas acknowledges no commit.</summary>
     public static bool NeedsReplicasToCommit(ClusterMember primary, PrimaryOutage outage) =>
         primary.Snapshot.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout
@@ -114,7 +125,7 @@ public static class PromotionGate
     public static PlanBlocker NoWitness(InstanceKey source) =>
         new(
             BlockerCode.NoQuorum,
-            $"{source} does not respond to this manager, but none of its replicas reports that it cannot reach it: their receivers are stopped. "
+            $"{source} does not respond to this manager, but none of its replicas reports that it cannot reach it: their receivers are stopped, or they did not respond. "
                 + "Start replication on one of them, or force a failover."
         );
 

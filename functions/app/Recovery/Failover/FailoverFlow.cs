@@ -55,7 +55,13 @@ internal sealed class FailoverFlow(RecoveryRun run, RecoveryStepInput input, Rec
             return await UndoAsync(_input);
         }
 
-        return await PromoteAsync(_input with { Plan = prepared!.Plan, PreparedBy = prepared.SeenBy }, attempt);
+        // An undo would reconnect the replicas to a primary whose log overwrites what only they have.
+        if (prepared!.HoldReason is { } reason)
+        {
+            return _outcome.With(reason) with { StaysDemoted = true };
+        }
+
+        return await PromoteAsync(_input with { Plan = prepared.Plan, PreparedBy = prepared.SeenBy }, attempt);
     }
 
     private async Task<RecoveryOutcome> PromoteAsync(RecoveryStepInput step, int attempt)

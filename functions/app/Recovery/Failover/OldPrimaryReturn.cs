@@ -80,14 +80,18 @@ public sealed class OldPrimaryReturn(
             return ReturnedState.Outdated;
         }
 
-        if (old.Snapshot.GtidKind != GtidKind.None)
+        // A MariaDB primary always has GTIDs, but a replica that does not use them reports only what it has applied.
+        var read = topology
+            .ReplicasOf(old.Key)
+            .Select(replica => replica.Snapshot.Replication)
+            .Where(status => status is { UsesGtid: false, UsesWal: false })
+            .Select(status => status!.Read)
+            .ToList();
+        if (read.Count == 0)
         {
             return ReturnedState.Intact;
         }
 
-        var read = topology
-            .ReplicasOf(old.Key)
-            .Select(replica => replica.Snapshot.Replication?.Read ?? BinlogCoordinates.None);
         var missing = await BinlogComparison.FindMissingAsync(engines.For(old.Key), old.Key, read, cancellationToken);
         return missing switch
         {

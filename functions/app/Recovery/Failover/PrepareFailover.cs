@@ -163,6 +163,7 @@ public sealed class PrepareFailover(
         {
             WasLossless = WasLossless(topology, plan),
             IsUnfenced = !fenced.IsDone,
+            HoldReason = gate.RefusePromotion(input.Request, seen.Topology)?.Reason,
             Stranded = await FindStrandedAsync(topology, plan, input, cancellationToken),
         };
     }
