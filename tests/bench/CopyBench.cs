@@ -56,7 +56,7 @@ internal static class CopyBench
         await CompareAsync(
             rounds,
             new(target.Host, receiver.AgentPort, UsesTls: false),
-            receiver.Pid,
+            [receiver.Pid, sender.Pid],
             donor.Port,
             isMariaDb ? sender.AgentPort : null,
             copy,
@@ -96,7 +96,7 @@ internal static class CopyBench
         await CompareAsync(
             rounds,
             new(target.Host, port, UsesTls: false),
-            agent.Id,
+            [agent.Id],
             donor.Port,
             donorAgentPort: null,
             copy,
@@ -111,7 +111,7 @@ internal static class CopyBench
     private static async Task CompareAsync(
         int rounds,
         AgentAddress agent,
-        int pid,
+        int[] pids,
         int donorPort,
         int? donorAgentPort,
         string copy,
@@ -143,6 +143,7 @@ internal static class CopyBench
                     DonorAgentPort = donorAgentPort ?? 0,
                 },
             };
+            var before = ProcessorSeconds(pids);
             watch.Restart();
             if (donorAgentPort is { } port)
             {
@@ -157,9 +158,10 @@ internal static class CopyBench
             }
             await client.ActAsync(agent, request, Limit, progress: null, CancellationToken.None);
             var managed = watch.Elapsed;
-            using var process = Process.GetProcessById(pid);
+            using var process = Process.GetProcessById(pids[0]);
+            var used = ProcessorSeconds(pids) - before;
             Console.WriteLine(
-                $"tool {alone.TotalSeconds:F2} s, agent {managed.TotalSeconds:F2} s, ratio {managed / alone:F2}, peak memory of the agent {process.PeakWorkingSet64 >> 20} MiB"
+                $"tool {alone.TotalSeconds:F2} s, agent {managed.TotalSeconds:F2} s, ratio {managed / alone:F2}, processor time of the agents {used:F2} s, peak memory of the agent {process.PeakWorkingSet64 >> 20} MiB"
             );
             await client.ActAsync(
                 agent,
@@ -170,6 +172,13 @@ internal static class CopyBench
             );
         }
     }
+
+    private static double ProcessorSeconds(int[] pids) =>
+        pids.Sum(pid =>
+        {
+            using var process = Process.GetProcessById(pid);
+            return process.TotalProcessorTime.TotalSeconds;
+        });
 
     private static async Task WaitForAsync(AgentClient client, AgentAddress agent)
     {

@@ -67,6 +67,7 @@ internal static class AgentHost
         AddEngine(builder.Services, options.Database);
         builder.Services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = LongestMessage);
         builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, options));
+        builder.WebHost.UseSockets(sockets => sockets.MaxWriteBufferSize = BulkCopy.BlockBytes);
         builder.WebHost.UseKestrelHttpsConfiguration();
 
         var app = builder.Build();

@@ -67,7 +67,7 @@ internal sealed class BackupDonor(
         var backup = new Command(programs.PathOf("mariadb-backup"), arguments, database.BuildTimeout)
         {
             Variables = [new("MYSQL_PWD", database.MySql.Password)],
-            ReadOutput = (output, token) => output.CopyToAsync(context.Response.Body, token),
+            ReadOutput = (output, token) => BulkCopy.RunAsync(output, context.Response.Body, token),
         };
         await context.Response.StartAsync(context.RequestAborted);
         var result = await runner.RunAsync(backup, context.RequestAborted);

@@ -120,7 +120,8 @@ internal sealed class MariaDbBackup(
             cancellationToken
         );
         response.EnsureSuccessStatusCode();
-        await response.Content.CopyToAsync(destination, cancellationToken);
+        await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
+        await BulkCopy.RunAsync(body, destination, cancellationToken);
         var outcome = response.TrailingHeaders.TryGetValues(BackupDonor.Outcome, out var values)
             ? values.First()
             : "the stream ended early";

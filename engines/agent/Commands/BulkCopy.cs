@@ -1,0 +1,45 @@
+using System.Buffers;
+using System.IO.Pipes;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Ham4Db.OpenGaussAgent.Commands;
+
+/// <summary>Copies a large stream from or to a program in blocks, because each small write wakes several threads.</summary>
+internal static partial class BulkCopy
+{
+    /// <summary>This is also the largest pipe that Linux grants an ordinary account by default.</summary>
+    public const int BlockBytes = 1 << 20;
+
+    private const int SetPipeSize = 1031;
+
+    public static async Task RunAsync(Stream source, Stream destination, CancellationToken cancellationToken)
+    {
+        EnlargePipe(source);
+        EnlargePipe(destination);
+        using var block = MemoryPool<byte>.Shared.Rent(BlockBytes);
+        int count;
+        do
+        {
+            count = await source.ReadAtLeastAsync(
+                block.Memory,
+                BlockBytes / 2,
+                throwOnEndOfStream: false,
+                cancellationToken
+            );
+            await destination.WriteAsync(block.Memory[..count], cancellationToken);
+        } while (count > 0);
+    }
+
+    // If the kernel refuses, the copy is only slower.
+    private static void EnlargePipe(Stream stream)
+    {
+        if (stream is PipeStream pipe)
+        {
+            _ = Control(pipe.SafePipeHandle, SetPipeSize, BlockBytes);
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Control(SafePipeHandle pipe, int command, int argument);
+}
