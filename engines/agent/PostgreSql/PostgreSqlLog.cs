@@ -42,6 +42,10 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
         );
         var part = dump.Take();
         part.FoundDown = fence is { StoppedPrimary: false };
-        return part.Records == 0 && !part.Whole ? throw new ActionFailedException("pg_waldump", result) : part;
+        // A removed segment is an answer: no retry would find it, so an operator has to decide.
+        var isRemoved = result.Error.Contains("could not find file", StringComparison.Ordinal);
+        return part.Records == 0 && !part.Whole && !isRemoved
+            ? throw new ActionFailedException("pg_waldump", result)
+            : part;
     }
 }

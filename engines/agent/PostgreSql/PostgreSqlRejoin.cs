@@ -50,6 +50,12 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         var source = new RejoinSource(options.Database, programs, request, configured);
         await StopAsync(source, progress, cancellationToken);
         _backup.FinishSwap();
+        KeepUnsavedData(request, progress);
+        // An export for another order is out of date, unless an unfinished build has kept the server down since.
+        if (!_kept.AreSaved && !_journal.HasUnsavedDataFor(request.OperationId))
+        {
+            _journal.ForgetUnsavedData();
+        }
         if (_kept.AreSaved && Directory.Exists(programs.DataFolder))
         {
             // An interrupted build may have left the source's configuration in place, and no standby.signal.
@@ -75,6 +81,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             else
             {
                 await PrepareDataAsync(request.BuildMode, source, facts, connection, progress, cancellationToken);
+                KeepUnsavedData(request, progress);
             }
             await _server.EnsureStoppedAsync(cancellationToken);
             DropOwnSlots(kept: facts?.AwaitedSlots?.Where(name => name != wantedSlot) ?? []);
@@ -102,13 +109,18 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         // After an installation, the manager decides about the old data.
         if (request.Action != Protocol.Action.Install)
         {
-            if (_journal.HasUnsavedData)
-            {
-                _backup.KeepOldData($"{Guid.NewGuid():N}", progress);
-            }
             _backup.DeleteOldData();
         }
-        _journal.SetUnsavedData(exists: false);
+        _journal.ForgetUnsavedData();
+    }
+
+    // The directory gets a name of its own at once, so that no later attempt deletes it.
+    private void KeepUnsavedData(ActRequest request, IActionProgress progress)
+    {
+        if (request.Action != Protocol.Action.Install && _journal.HasUnsavedData)
+        {
+            _backup.KeepOldData($"{Guid.NewGuid():N}", progress);
+        }
     }
 
     private async Task InstallCopyAsync(
@@ -159,6 +171,14 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         if (!needsBackup && CanFollowAsItIs(facts))
         {
             return;
+        }
+
+        if (!needsBackup && _journal.HasUnsavedData)
+        {
+            progress.Warn(
+                "Taking a base backup, because the export is incomplete and pg_rewind would overwrite the data. 'ham4db rejoin --discard --force' allows that."
+            );
+            needsBackup = true;
         }
 
         var restoreCommand = await _server.ReadSettingAsync("restore_command", cancellationToken);

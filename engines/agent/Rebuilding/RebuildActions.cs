@@ -87,6 +87,10 @@ internal sealed class RebuildActions(
         {
             throw new ActionFailedException("The data has been replaced already.");
         }
+        if (request.Rebuild.DeleteOldData)
+        {
+            journal.ForgetUnsavedData();
+        }
         var partial = folder + ".partial";
         Folders.Delete(partial);
         Folders.CreatePrivate(partial);
@@ -100,7 +104,10 @@ internal sealed class RebuildActions(
                 Directory.Move(partial, result.Folder);
                 DurableFile.SyncFileSystem(result.Folder);
             }
-            journal.SetUnsavedData(!result.Complete);
+            if (!result.Complete && !request.Rebuild.DeleteOldData)
+            {
+                journal.MarkUnsavedData(request.Order);
+            }
             desk.SetExport(request.OperationId, result);
         }
         finally

@@ -27,13 +27,15 @@ internal sealed class RebuildJournal(AgentOptions options)
 
     public void Claim(string order) => Write(OwnerFile, order);
 
-    public void SetUnsavedData(bool exists)
+    /// <summary>Whether a build belongs to the order of the incomplete export. Operation IDs begin with their order.</summary>
+    public bool HasUnsavedDataFor(string operationId) =>
+        HasUnsavedData && operationId.StartsWith(File.ReadAllText(UnsavedFile), StringComparison.Ordinal);
+
+    public void MarkUnsavedData(string order) => Write(UnsavedFile, order);
+
+    public void ForgetUnsavedData()
     {
-        if (exists)
-        {
-            Write(UnsavedFile, "");
-        }
-        else if (HasUnsavedData)
+        if (HasUnsavedData)
         {
             File.Delete(UnsavedFile);
         }

@@ -33,6 +33,9 @@ public sealed record OperationStep(int Stage, string Action, InstanceKey Target,
     /// <summary>A value that the action needs, such as seconds; empty for none.</summary>
     public string Value { get; init; } = "";
 
+    /// <summary>The step replaces data even if the server's own transactions cannot be saved.</summary>
+    public bool IsForced { get; init; }
+
     /// <summary>It is done also after an earlier step failed, where a step on the same target was begun: it leaves nothing half-done.</summary>
     public bool IsCleanUp { get; init; }
 }

@@ -60,7 +60,8 @@ public sealed record AcknowledgeRecovery(string Uid, Acknowledgement Acknowledge
 /// <summary>A person's decision that a demoted primary is set back, whatever it alone has.</summary>
 /// <param name="Key">The instance.</param>
 /// <param name="Uid">Id of the decision.</param>
-public sealed record ApproveRejoin(InstanceKey Key, string Uid);
+/// <param name="IsForced">It holds even if the export fails.</param>
+public sealed record ApproveRejoin(InstanceKey Key, string Uid, bool IsForced = false);
 
 /// <summary>How the rejoin of a demoted primary went.</summary>
 /// <param name="Key">The instance.</param>

@@ -166,17 +166,24 @@ public sealed class RebuildStep(
         CancellationToken cancellationToken
     )
     {
-        var export = await lost.ExportAsync(clusterId, rebuild.Request.Instance, rebuild.Uid, cancellationToken);
-        if (export is not var (note, isComplete))
+        var key = rebuild.Request.Instance;
+        var requested = key.Engine == DatabaseEngine.OpenGauss ? Replacement.Requested : Replacement.KeepsTables;
+        var replacement = rebuild.Actor == RecoveryRequest.AutomaticActor ? Replacement.Automatic : requested;
+        var export = await lost.ExportAsync(clusterId, key, rebuild.Uid, replacement, cancellationToken);
+        if (export is null)
         {
             return rebuild with { Progress = "reading the log" };
         }
-        rebuild = rebuild.Note(note.Length > 0 ? [note] : []) with { IsSaved = isComplete };
+        if (export.HasFailed)
+        {
+            return rebuild.Finish(export.Note);
+        }
+        rebuild = rebuild.Note(export.Note.Length > 0 ? [export.Note] : []) with { IsSaved = export.IsComplete };
         if (!rebuild.Request.Copies())
         {
             return rebuild.Finish();
         }
-        return !isComplete && rebuild.Actor == RecoveryRequest.AutomaticActor
+        return !export.Allows(replacement, key.Engine)
             ? rebuild.Finish("The export may be incomplete, so an operator has to start the rebuild.")
             : rebuild.Enter(RebuildPhase.Install) with
             {

@@ -29,23 +29,26 @@ internal sealed class MySqlLab(ServerFlavor flavor) : RebuildLab
     protected override async Task<Dictionary<string, object>> StartServersAsync()
     {
         IReadOnlyList<string> plugin = flavor == ServerFlavor.MariaDb ? [] : ["plugin-load-add=mysql_clone.so"];
-        var settings = Enumerable.Range(0, 4).ToDictionary(server => server, _ => plugin);
+        var settings = Enumerable.Range(0, IsPair ? 2 : 4).ToDictionary(server => server, _ => plugin);
         // The first primary keeps its binary logs outside its data directory.
         settings[0] = [.. plugin, "log-bin=../binlog"];
         _topology = await Topology.StartAsync(
             new()
             {
                 Flavor = flavor,
-                Layout = new([-1, 0, 0, 0]),
+                Layout = Layout,
                 SemiSync = false,
                 ExtraSettings = settings,
             },
             Token
         );
-        await QueryAsync(
-            Spare,
-            $"STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = OFF; DROP SCHEMA {_topology.DemoSchema}"
-        );
+        if (!IsPair)
+        {
+            await QueryAsync(
+                Spare,
+                $"STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = OFF; DROP SCHEMA {_topology.DemoSchema}"
+            );
+        }
         return new()
         {
             ["MySQLTopologyUser"] = _topology.ManagerUser,

@@ -38,14 +38,14 @@ internal sealed class PostgreSqlLab : RebuildLab
 
     protected override async Task<Dictionary<string, object>> StartServersAsync()
     {
-        _topology = await PostgreSqlTopology.StartAsync(
-            new() { Layout = new([-1, 0, 0, 0]) },
-            cancellationToken: Token
-        );
-        await Servers[Spare].StopAsync(Token);
-        foreach (var folder in Directory.GetDirectories(Servers[Spare].DataFolder))
+        _topology = await PostgreSqlTopology.StartAsync(new() { Layout = Layout }, cancellationToken: Token);
+        if (!IsPair)
         {
-            Directory.Delete(folder, recursive: true);
+            await Servers[Spare].StopAsync(Token);
+            foreach (var folder in Directory.GetDirectories(Servers[Spare].DataFolder))
+            {
+                Directory.Delete(folder, recursive: true);
+            }
         }
         return new()
         {

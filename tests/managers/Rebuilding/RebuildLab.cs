@@ -22,11 +22,16 @@ internal abstract class RebuildLab : IAsyncDisposable
 
     public abstract IReadOnlyList<IDatabaseServer> Servers { get; }
 
+    protected bool IsPair { get; private set; }
+
+    protected TopologyLayout Layout => new(IsPair ? [-1, 0] : [-1, 0, 0, 0]);
+
     protected static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private string Rebuilds => $"api/v2/clusters/{Address(Primary)}/rebuilds";
 
-    public static async Task<RebuildLab> StartAsync(string engine, bool isAutomatic = false)
+    /// <summary>A pair has only a primary and a replica, and fails over automatically.</summary>
+    public static async Task<RebuildLab> StartAsync(string engine, bool isAutomatic = false, bool isPair = false)
     {
         RebuildLab lab =
             engine == "postgresql"
@@ -34,7 +39,13 @@ internal abstract class RebuildLab : IAsyncDisposable
                 : new MySqlLab(Enum.Parse<ServerFlavor>(engine, ignoreCase: true));
         try
         {
+            lab.IsPair = isPair;
             var settings = await lab.StartServersAsync();
+            if (isPair)
+            {
+                settings["RecoverMasterClusterFilters"] = new[] { "*" };
+                settings["DiscoverySeeds"] = new[] { (lab is PostgreSqlLab ? "postgresql:" : "") + lab.Address(0) };
+            }
             settings["AgentToken"] = NodeAgent.Token;
             settings["InstancePollSeconds"] = 1;
             settings["SwitchoverBudgetMilliseconds"] = 20_000;
@@ -45,9 +56,9 @@ internal abstract class RebuildLab : IAsyncDisposable
             await lab.Manager.StartAsync();
             await lab.StartAgentsAsync();
             await lab.WaitAsync("the agents register", async () =>
-                (await lab.Manager.TryGetAsync("api/v2/agents"))?.GetArrayLength() == 4
+                (await lab.Manager.TryGetAsync("api/v2/agents"))?.GetArrayLength() == lab.Servers.Count
             );
-            await lab.WaitForMembersAsync(3);
+            await lab.WaitForMembersAsync(isPair ? 2 : 3);
             return lab;
         }
         catch
@@ -84,23 +95,39 @@ internal abstract class RebuildLab : IAsyncDisposable
     }
 
     /// <summary>Kills the primary with two rows that no replica has, and fails over.</summary>
-    public async Task DivergeAsync()
+    public async Task DivergeAsync(Func<Task>? beforeKill = null)
     {
         await CutOffAsync(async () =>
         {
             await WriteAsync("lost-one");
             await WriteAsync("lost-two");
+            await (beforeKill?.Invoke() ?? Task.CompletedTask);
             Servers[0].Kill();
         });
         await FailOverAsync();
         await ReturnOldPrimaryAsync();
-        await WaitAsync("the loss is known", async () =>
+        await WaitForClusterAsync("former-primary-diverged");
+    }
+
+    /// <summary>Waits until the description of the cluster contains a text.</summary>
+    public Task WaitForClusterAsync(string text) =>
+        WaitAsync(text, async () =>
             $"{await Manager.TryGetAsync($"api/v2/clusters/{Address(Primary)}")}".Contains(
-                "former-primary-diverged",
+                text,
                 StringComparison.Ordinal
             )
         );
-    }
+
+    /// <summary>Waits until the latest recovery contains a text.</summary>
+    public Task WaitForRecoveryAsync(string text) => WaitAsync(text, async () =>
+        {
+            var all = await Manager.TryGetAsync("api/v2/recoveries");
+            var uid = all?.GetArrayLength() > 0 ? $"{all.Value[0].GetProperty("uid")}" : "none";
+            return $"{await Manager.TryGetAsync($"api/v2/recoveries/{uid}")}".Contains(text, StringComparison.Ordinal);
+        });
+
+    /// <summary>Deletes the store of the manager, which must not be running.</summary>
+    public void DeleteStore() => Directory.Delete(Path.Combine(_folder, "data"), recursive: true);
 
     public async Task FailOverAsync()
     {

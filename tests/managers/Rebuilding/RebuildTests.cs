@@ -185,14 +185,7 @@ public sealed class RebuildTests
     private static async Task AssertExportedAsync(RebuildLab lab)
     {
         var exports = Path.Combine(lab.Folder(0), "agent", "exports");
-        await lab.WaitAsync("the recovery names the export", async () =>
-        {
-            var uid = (await lab.Manager.TryGetAsync("api/v2/recoveries"))?[0].GetProperty("uid");
-            return $"{await lab.Manager.TryGetAsync($"api/v2/recoveries/{uid}")}".Contains(
-                exports,
-                StringComparison.Ordinal
-            );
-        });
+        await lab.WaitForRecoveryAsync(exports);
         var text = await lab.ReadExportAsync(Directory.GetFiles(Directory.GetDirectories(exports)[0]));
         Assert.Contains("lost-one", text, StringComparison.Ordinal);
         Assert.Contains("lost-two", text, StringComparison.Ordinal);

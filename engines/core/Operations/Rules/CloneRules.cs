@@ -69,6 +69,7 @@ static class CloneRules
             )
             {
                 Branch = key,
+                IsForced = InstanceRules.IsForced(context),
                 From = context.Instance.Snapshot.Replication?.Source,
                 Source = donor.Key,
                 Others = [topology.Primary.Key],

@@ -110,7 +110,7 @@ static class ControlRules
         }
         draft.Warn($"Data that exists only on {key} is lost.");
         draft.Warn(
-            $"The build continues even if the agent cannot save the WAL. To be sure of a copy, run this on {key} beforehand: {ManualRebuild.SaveLogs(context.Instance.Snapshot)}"
+            $"A forced build, or one by an older agent, may not save the WAL. To be sure of a copy, run this on {key} beforehand: {ManualRebuild.SaveLogs(context.Instance.Snapshot)}"
         );
         WarnOfReplicas(context, draft);
         Then(
@@ -226,6 +226,7 @@ static class ControlRules
             new OperationStep(draft.NextStage, StepAction.Control, context.Instance.Key, description)
             {
                 Branch = context.Instance.Key,
+                IsForced = InstanceRules.IsForced(context),
                 Value = $"{command}:{role}",
                 Others = source is { } key ? [key] : [],
             }

@@ -108,7 +108,13 @@ static class InstanceRules
         new InstanceRule("start", "Start an instance through its agent.", ControlRules.Start, Role, Force),
         new InstanceRule("stop", "Shut an instance down cleanly through its agent.", ControlRules.Stop, Force),
         new InstanceRule("restart", "Restart an instance through its agent.", ControlRules.Restart, Force),
-        new InstanceRule("build", "Rebuild a standby from the primary through its agent.", ControlRules.Build, Role),
+        new InstanceRule(
+            "build",
+            "Rebuild a standby from the primary through its agent.",
+            ControlRules.Build,
+            Role,
+            Force
+        ),
         new InstanceRule(
             "switchover",
             "Let a cascade standby change places with the standby above it.",
@@ -127,7 +133,8 @@ static class InstanceRules
         new InstanceRule(
             OperationKind.Reclone,
             "Replace an instance's data by a clone of a replica, else of the primary (MySQL).",
-            CloneRules.Reclone
+            CloneRules.Reclone,
+            Force
         )
         {
             TakesTarget = true,

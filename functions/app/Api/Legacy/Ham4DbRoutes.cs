@@ -43,7 +43,10 @@ internal sealed class Ham4DbRoutes(
                 "reset-replica" + InCluster,
                 operations.Run(new("reset-replica", "reset-replica", "Replica reset:"))
             ),
-            Change("build" + InCluster + "/{role}", operations.Run(new("build", "build", "Built anew:", "role"))) with
+            Change(
+                "build" + InCluster + "/{role}",
+                operations.Run(new("build", "build", "Built anew:", "role", "force"))
+            ) with
             {
                 Verb = "PUT",
             },

@@ -122,7 +122,14 @@ internal static class DemotionTransitions
             Demoted =
             [
                 .. state.Demoted.Select(d =>
-                    d.Key == approval.Key ? d with { ApprovalUid = approval.Uid, AwaitsDecision = false } : d
+                    d.Key == approval.Key
+                        ? d with
+                        {
+                            ApprovalUid = approval.Uid,
+                            IsApprovalForced = approval.IsForced,
+                            AwaitsDecision = false,
+                        }
+                        : d
                 ),
             ],
         };

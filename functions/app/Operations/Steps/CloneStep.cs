@@ -39,7 +39,7 @@ internal sealed class CloneStep(
         );
         if (begun is null)
         {
-            await lost.SaveAsync(run.Ticket.ClusterId, run.Step.Target, run.Ticket.Uid, cancellationToken);
+            await lost.EnsureSavedAsync(run.Ticket, run.Step.Target, run.Step.IsForced, cancellationToken);
             var (offered, now) = ((await run.ProbeAsync(donor, cancellationToken)).ExecutedGtidSet, time.GetUtcNow());
             begun = new RecoveryStepRecord(run.Ticket.Uid, Begun, run.Step.Target, offered, now, now, Error: "");
             await store.Steps.SaveAsync(begun, cancellationToken);

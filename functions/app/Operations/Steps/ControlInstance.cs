@@ -20,7 +20,7 @@ public sealed class ControlInstance(EngineRegistry engines, AgentDirectory agent
         await agents.RefreshAsync(cancellationToken);
         if (command == InstanceCommand.Build)
         {
-            await lost.TrySaveAsync(ticket.ClusterId, step.Target, ticket.Uid, cancellationToken);
+            await lost.EnsureSavedAsync(ticket, step.Target, step.IsForced, cancellationToken);
         }
         await control.RunAsync(
             step.Target,

@@ -30,7 +30,17 @@ internal sealed class ForgetTransactionsStep(FleetStore store, LostTransactions 
         );
         if (begun is null)
         {
-            await lost.SaveAsync(run.Ticket.ClusterId, run.Step.Target, run.Ticket.Uid, cancellationToken);
+            var refusal = await lost.SaveAsync(
+                run.Ticket.ClusterId,
+                run.Step.Target,
+                run.Ticket.Uid,
+                Replacement.KeepsTables,
+                cancellationToken
+            );
+            if (refusal is not null)
+            {
+                throw new InstanceOperationException(refusal);
+            }
             var now = time.GetUtcNow();
             begun = new RecoveryStepRecord(
                 run.Ticket.Uid,

@@ -4,6 +4,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.OpenGaussAgent.Protocol;
 
@@ -16,58 +17,84 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
     public const string Step = "export-lost-transactions";
 
     /// <summary>Saves them before an operation destroys them. Does nothing without an agent that can.</summary>
-    public async Task SaveAsync(string clusterId, InstanceKey key, string uid, CancellationToken cancellationToken)
-    {
-        var host = await agents.InspectAsync(key, cancellationToken);
-        var isDone = host is null;
-        while (!isDone)
-        {
-            isDone = await ExportAsync(clusterId, key, uid, cancellationToken) is not null;
-        }
-    }
-
-    /// <summary>Saves them before a repair that must also work on an unreadable log. The timeline shows a failure.</summary>
-    public async Task TrySaveAsync(string clusterId, InstanceKey key, string uid, CancellationToken cancellationToken)
+    /// <returns>Why the replacement must not begin; null if it may.</returns>
+    public async Task<string?> SaveAsync(
+        string clusterId,
+        InstanceKey key,
+        string uid,
+        Replacement replacement,
+        CancellationToken cancellationToken
+    )
     {
         var started = time.GetUtcNow();
+        var isForced = replacement == Replacement.Forced;
+        ExportOutcome? export = null;
         try
         {
-            // If the step runs twice, the repair may have begun.
             var host = await agents.InspectAsync(key, cancellationToken);
-            if (host is { HalfBuilt: false, RunningOperation: "" } || host?.RunningOperation == OperationOf(uid))
+            // A half-built server has passed this check before, but its agent still has to learn of a forced order.
+            if (host is null || IsReplacing(host, uid) || (host.HalfBuilt && !isForced))
             {
-                await SaveAsync(clusterId, key, uid, cancellationToken);
+                return null;
+            }
+            while (export is null)
+            {
+                export = await ExportAsync(clusterId, key, uid, replacement, cancellationToken);
             }
         }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        catch (Exception exception)
+            when (isForced && exception is InstanceUnreachableException or InstanceOperationException)
         {
+            export = new(exception.Message, IsComplete: false, HasFailed: true);
+        }
+
+        if (export.HasFailed)
+        {
+            var message = $"Save the transactions that only {key} has.";
             await store.Steps.SaveAsync(
-                new(
-                    uid,
-                    Step,
-                    key,
-                    $"Save the transactions that only {key} has.",
-                    started,
-                    time.GetUtcNow(),
-                    exception.Message
-                ),
+                new(uid, Step, key, message, started, time.GetUtcNow(), export.Note),
                 cancellationToken
             );
+        }
+        if (export.Allows(replacement, key.Engine))
+        {
+            return null;
+        }
+        var remedy = export.HasFailed
+            ? "Fix the cause and repeat the request."
+            : $"'ham4db rebuild {key}' keeps the old data.";
+        return $"{export.Note} The data was not changed. {remedy}";
+    }
+
+    /// <summary>Saves them before an operation that takes <c>force</c>, and throws if the operation must not continue.</summary>
+    public async Task EnsureSavedAsync(
+        FencingToken ticket,
+        InstanceKey key,
+        bool isForced,
+        CancellationToken cancellationToken
+    )
+    {
+        var replacement = isForced ? Replacement.Forced : Replacement.Requested;
+        var refusal = await SaveAsync(ticket.ClusterId, key, ticket.Uid, replacement, cancellationToken);
+        if (refusal is not null)
+        {
+            throw new InstanceOperationException($"{refusal} With force=true the operation runs anyway.");
         }
     }
 
     /// <summary>Starts or continues the export, and returns null while it is running.</summary>
-    public async Task<(string Note, bool IsComplete)?> ExportAsync(
+    public async Task<ExportOutcome?> ExportAsync(
         string clusterId,
         InstanceKey key,
         string uid,
+        Replacement replacement,
         CancellationToken cancellationToken
     )
     {
         var topology = await reader.ProbeAsync(clusterId, Evidence.Patient, dead: null, cancellationToken);
         if (!topology.Members.TryGetValue(key, out var member))
         {
-            return ("", false);
+            return new("", IsComplete: false);
         }
         var primary = topology.Primary?.Snapshot ?? throw new InstanceOperationException("The cluster has no primary.");
         var demotion = (await store.States.GetAsync(clusterId, cancellationToken)).Demoted.FirstOrDefault(d =>
@@ -79,7 +106,7 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
         var isMySql = key.Engine == DatabaseEngine.MySql;
         if (!isMySql && follows)
         {
-            return (Describe(key, new() { Complete = true }), true);
+            return new(Describe(key, new() { Complete = true }), IsComplete: true);
         }
         var request = new ActRequest
         {
@@ -90,12 +117,12 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
                 ? new() { SharedGtids = SharedGtids(primary, demotion, follows) }
                 : new() { Fork = Fork(member.Snapshot, primary, demotion) },
         };
+        request.Rebuild.DeleteOldData = replacement == Replacement.Forced;
         var operation = await agents.RunAsync(key, request, cancellationToken);
         if (operation.Status == OperationStatus.OperationFailed)
         {
-            throw new InstanceOperationException(
-                $"The transactions of {key} were not saved: {AgentFailures.Clean(operation.Message)}"
-            );
+            var reason = AgentFailures.Clean(operation.Message).TrimEnd('.');
+            return new($"The transactions of {key} were not saved: {reason}.", IsComplete: false, HasFailed: true);
         }
         if (operation.Status != OperationStatus.OperationSucceeded)
         {
@@ -105,10 +132,14 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
         result.Complete &= isMySql ? LogsEverything(member.Snapshot, demotion, follows) : demotion is not null;
         var note = Describe(key, result);
         await RecordAsync(demotion?.RecoveryUid ?? uid, key, note, operation, cancellationToken);
-        return (note, result.Complete);
+        return new(note, result.Complete);
     }
 
     private static string OperationOf(string uid) => $"{uid}-export";
+
+    // A step that runs twice can find its own build running.
+    private static bool IsReplacing(Instance host, string uid) =>
+        host.RunningOperation.StartsWith($"{uid}-build", StringComparison.OrdinalIgnoreCase);
 
     // A stopped replica may have more in its relay log, and a restored primary other transactions under the same GTIDs.
     private static bool LogsEverything(InstanceSnapshot server, DemotedInstance? demotion, bool follows) =>

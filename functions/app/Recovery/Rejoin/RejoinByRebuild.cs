@@ -91,6 +91,9 @@ public sealed class RejoinByRebuild(
                     $"{key} could not be rewound in {state.Failures} attempts: its agent's log says why. Fix the cause, then request the rejoin again."
                 );
             }
+            var isForced = isApproved && demotion.IsApprovalForced;
+            var needsExport = isForced || (isApproved && !state.IsUnderWay);
+            var replacement = isForced ? Replacement.Forced : Replacement.Requested;
             if (state is { IsUnderWay: false, IsStandby: false })
             {
                 await EnsureInChargeAsync(ticket, cancellationToken);
@@ -121,12 +124,18 @@ public sealed class RejoinByRebuild(
                                 : "",
                         };
                     }
+                    needsExport = own.Commits != 0;
+                    replacement = own.AreExpendable ? Replacement.Requested : Replacement.Automatic;
                 }
             }
 
-            if (isApproved && !state.IsUnderWay)
+            if (needsExport)
             {
-                await lost.SaveAsync(ticket.ClusterId, key, order.Uid, cancellationToken);
+                var refusal = await lost.SaveAsync(ticket.ClusterId, key, order.Uid, replacement, cancellationToken);
+                if (refusal is not null)
+                {
+                    return Decision($"{refusal} 'ham4db rejoin {key} --discard --force' rejoins it anyway.");
+                }
             }
             await EnsureInChargeAsync(ticket, cancellationToken);
             await timeline.StepAsync(

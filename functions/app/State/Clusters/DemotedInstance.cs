@@ -47,6 +47,9 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>The decision of a person to set it back whatever it alone has; empty for none.</summary>
     public string ApprovalUid { get; init; } = "";
 
+    /// <summary>The approval holds even if the server's transactions cannot be saved.</summary>
+    public bool IsApprovalForced { get; init; }
+
     /// <summary>It has transactions of its own and cannot rejoin without a person's decision.</summary>
     public bool IsInvalidated => !string.IsNullOrEmpty(ErrantGtidSet) || OwnLog.Length > 0;
 

@@ -14,16 +14,21 @@ internal static class RejoinCommand
         {
             Description = "Rejoin, and discard the instance's errant transactions.",
         };
+        var force = new Option<bool>("--force")
+        {
+            Description = "With --discard, overwrite the data even if those transactions cannot be saved.",
+        };
         return ClientCommand.Create(
             "rejoin",
             "Show what a former primary would lose by rejoining; --discard rejoins it.",
             environment,
-            [instance, discards],
+            [instance, discards, force],
             async (run, cancellationToken) =>
             {
+                var approval = run.Parsed.GetValue(force) ? "?force=true" : "";
                 var path =
                     ApiClient.Path("v2", "instances", run.Parsed.GetRequiredValue(instance).ToString(), "rejoin")
-                    + (run.Parsed.GetValue(discards) ? "" : "?dryRun=true");
+                    + (run.Parsed.GetValue(discards) ? approval : "?dryRun=true");
                 await run.ShowAsync(await run.Api.PostAsync(path, "{}", cancellationToken), answer =>
                     Show(run.Screen, answer.Read<RejoinModel>())
                 );

@@ -667,6 +667,8 @@ export interface components {
             awaitsDecision?: boolean;
             /** @description The decision of a person to set it back whatever it alone has; empty for none. */
             approvalUid?: string;
+            /** @description The approval holds even if the server's transactions cannot be saved. */
+            isApprovalForced?: boolean;
             /** @description It has transactions of its own and cannot rejoin without a person's decision. */
             isInvalidated?: boolean;
             /** @description The server that was to replace it; null in rows of releases that did not record it. */
@@ -1731,6 +1733,8 @@ export interface components {
             position?: components["schemas"]["BinlogCoordinates"] | null;
             /** @description A value that the action needs, such as seconds; empty for none. */
             value?: string;
+            /** @description The step replaces data even if the server's own transactions cannot be saved. */
+            isForced?: boolean;
             /** @description It is done also after an earlier step failed, where a step on the same target was begun: it leaves nothing half-done. */
             isCleanUp?: boolean;
         };
@@ -2679,7 +2683,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["V2Problem"];
             };
         };
-        /** @description urn:ham4db:problem:not-found: What the request names is not known, or there is nothing at this path. */
+        /** @description urn:ham4db:problem:not-found: The requested resource or path does not exist. */
         Problem404: {
             headers: {
                 [name: string]: unknown;
@@ -2697,7 +2701,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["V2Problem"];
             };
         };
-        /** @description urn:ham4db:problem:conflict: Another operation or recovery is running. Wait until it has ended. urn:ham4db:problem:not-cancellable: What has ended cannot be cancelled, and neither can a recovery that has begun. */
+        /** @description urn:ham4db:problem:conflict: Another operation or recovery is running. Wait until it has ended. urn:ham4db:problem:not-cancellable: A finished operation cannot be canceled, and neither can a recovery that has begun. */
         Problem409: {
             headers: {
                 [name: string]: unknown;
@@ -2706,7 +2710,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["V2Problem"];
             };
         };
-        /** @description urn:ham4db:problem:precondition-failed: The resource is not as If-Match or If-None-Match wants it: somebody changed it. Read it again and decide anew. */
+        /** @description urn:ham4db:problem:precondition-failed: The resource does not satisfy If-Match or If-None-Match: it has changed. Read it again before you retry. */
         Problem412: {
             headers: {
                 [name: string]: unknown;
@@ -2760,7 +2764,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["V2Problem"];
             };
         };
-        /** @description urn:ham4db:problem:unreachable: A database server could not be reached, or refused us. */
+        /** @description urn:ham4db:problem:unreachable: A database server could not be reached, or denied access. */
         Problem502: {
             headers: {
                 [name: string]: unknown;

@@ -45,7 +45,7 @@ internal sealed class InstanceOperationCalls(
         new("unfence-writes", "unfence-writes", "Writes unfenced on", "force"),
         new("fence-all", "fence-all", "All clients fenced from"),
         new("unfence-all", "unfence-all", "Clients let in again on"),
-        new("reclone", "reclone", "Copied anew:"),
+        new("reclone", "reclone", "Copied anew:", "force"),
     ];
 
     public IEnumerable<LegacyRoute> Routes =>

@@ -20,17 +20,19 @@ internal sealed class RejoinEndpoints(
     Audit audit
 ) : IEndpointGroup
 {
+    private const string Force = "force";
+
     public void Map(RouteGroupBuilder group) =>
         group
             .MapPost("/instances/{instance}/rejoin", RejoinAsync)
             .Named(
                 "Rejoin",
-                "Rejoins a former primary as a standby and discards transactions that only it has. dryRun lists them.",
+                "Rejoins a former primary as a standby and discards transactions that only it has. dryRun lists them. force=true proceeds even if they cannot be saved.",
                 new()
                 {
                     Answer = typeof(RejoinView),
                     Status = 202,
-                    Query = [DryRun.Query],
+                    Query = [DryRun.Query, Force],
                 }
             );
 
@@ -65,7 +67,8 @@ internal sealed class RejoinEndpoints(
         {
             return TypedResults.Json(view, V2Json.Options);
         }
-        var approval = new ApproveRejoin(demoted.Key, IdempotencyKey.UidOf(context));
+        var isForced = string.Equals(context.Request.Query[Force], "true", StringComparison.OrdinalIgnoreCase);
+        var approval = new ApproveRejoin(demoted.Key, IdempotencyKey.UidOf(context), isForced);
         var clusterId = known.Cluster.Record.ClusterId;
         if (
             !await CallClusterEntity.CallAsync<bool>(
@@ -86,6 +89,7 @@ internal sealed class RejoinEndpoints(
             key,
             context.Caller(),
             $"{key} will be rewound, discarding its unreplicated transactions: {demoted.ErrantGtidSet ?? "not known"}."
+                + (isForced ? " The rejoin is forced." : "")
         );
         return TypedResults.Json(
             view with
