@@ -5,8 +5,10 @@ namespace Ham4Db.Functions.Instrumentation;
 
 /// <summary>What this process counts of its own work since it started. The names are documented in docs/metrics.md and are kept.</summary>
 /// <remarks>
-/// A single Meter behind prometheus-net's adapter would change the scrape: the adapter prefixes names with the meter's,
-/// exports counters as gauges, and keeps a forgotten cluster's series until they expire.
+/// Both libraries that serve a Meter to Prometheus change the scrape. The adapter of prometheus-net 8.2 doubles the ham4db_
+/// prefix, exports counters as gauges, and keeps a forgotten cluster's series. OpenTelemetry's exporter (1.20, a beta) counts
+/// removed series toward its cardinality limit, after which one overflow series replaces all new ones. It also reorders
+/// labels and omits a histogram until its first observation.
 /// </remarks>
 public sealed class ServiceMetrics : IDisposable
 {

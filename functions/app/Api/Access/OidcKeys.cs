@@ -6,8 +6,9 @@ namespace Ham4Db.Functions.Api.Access;
 
 /// <summary>Issuer and keys of the OpenID provider. They are read again each hour, and at once for a key that is not known, but not for every request that names one.</summary>
 /// <remarks>
-/// IdentityModel's ConfigurationManager refreshes in the background, which rejects the first token signed with a new key.
-/// Its process-wide blocking mode instead makes tokens with known keys wait for a hung provider.
+/// IdentityModel's ConfigurationManager 8.23 fails OidcTests in both of its modes. By default, it rejects the first token
+/// signed with a new key. In its process-wide blocking mode, tokens with known keys wait for a hung provider. A cache in
+/// front of that mode avoids the wait, but its backoff still refuses tokens after a provider that was down at startup returns.
 /// </remarks>
 internal sealed class OidcKeys(Ham4DbOptions options, TimeProvider time, ILogger<OidcKeys> logger) : IDisposable
 {

@@ -205,6 +205,20 @@ public sealed class OidcTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Tokens_are_accepted_as_soon_as_a_provider_that_was_down_at_startup_returns()
+    {
+        var token = _provider.Token();
+        _provider.Answering = Task.FromException(new IOException("The provider is down."));
+        for (var i = 0; i < 8; i++)
+        {
+            _time.Advance(TimeSpan.FromSeconds(10));
+            await Assert.ThrowsAsync<OidcUnavailableException>(() => AskAsync(token));
+        }
+        _provider.Answering = Task.CompletedTask;
+        Assert.NotNull((await AskAsync(token)).Identity);
+    }
+
+    [Fact]
     public async Task The_service_accepts_them_and_names_their_owner_in_the_audit()
     {
         await using var host = await ApiHost.StartAsync(options =>
