@@ -43,27 +43,27 @@ export interface components {
         /** @description What an agent reports with each heartbeat. Members that are not known here are left alone: agents may be newer than the service. */
         AgentBody: {
             /** @description Engine of its instance: opengauss or postgresql. */
-            engine: string | null;
+            engine: null | string;
             /** @description Host name or address under which the service reaches it and its instance. */
-            address: string | null;
+            address: null | string;
             /** @description Port of the instance. */
-            port: number | null;
+            port: null | number;
             /** @description Port of the agent. */
-            agentPort: number | null;
+            agentPort: null | number;
             /** @description Whether the agent is spoken to over TLS. */
-            tls: boolean | null;
+            tls: null | boolean;
             /** @description What its node is called. */
-            nodeName: string | null;
+            nodeName: null | string;
             /** @description What its cluster is called. */
-            clusterName: string | null;
+            clusterName: null | string;
             /** @description Its version. */
-            agentVersion: string | null;
+            agentVersion: null | string;
             /** @description Seconds between two heartbeats. */
-            intervalSeconds: number | null;
+            intervalSeconds: null | number;
             /** @description The longest time until a primary that was cut off accepts no write; 0 where it does not fence itself. */
-            selfFencingSeconds: number | null;
+            selfFencingSeconds: null | number;
             /** @description How many manager addresses the agent sends heartbeats to. */
-            managers?: number | null;
+            managers?: null | number;
             /** @description Requests the write lease. */
             lease?: components["schemas"]["LeaseBody"] | null;
         };
@@ -100,7 +100,7 @@ export interface components {
             /** @description Its instance; null where it does not say which. */
             instance: components["schemas"]["InstanceKey"] | null;
             /** @description Cluster of its instance; null while that is not known. */
-            clusterId: string | null;
+            clusterId: null | string;
             /** @description Host name or address that it gave. */
             address: string;
             /** @description Port of the agent. */
@@ -251,14 +251,14 @@ export interface components {
              * Format: date-time
              * @description When the block ends by itself (UTC); null when only a person can end it.
              */
-            until: string | null;
+            until: null | string;
             /** @description Until then; null when only a person can end it. */
-            remainingSeconds: number | null;
+            remainingSeconds: null | number;
         };
         /** @description How willing one is to see an instance promoted. */
         CandidateBody: {
             /** @description One of prefer, neutral, prefer_not, must_not. */
-            rule: string | null;
+            rule: null | string;
         };
         /** @description What the planner thought of an instance. */
         CandidateVerdict: {
@@ -295,21 +295,21 @@ export interface components {
         /** @description The options of a MySQL or MariaDB replication channel that a promotion erases. Null means unknown. */
         ChannelOptions: {
             /** @description The heartbeat period, in seconds. */
-            heartbeatSeconds?: number | null;
+            heartbeatSeconds?: null | number;
             /** @description SOURCE_COMPRESSION_ALGORITHMS. */
-            compression?: string | null;
+            compression?: null | string;
             /** @description SOURCE_ZSTD_COMPRESSION_LEVEL. */
-            zstdLevel?: number | null;
+            zstdLevel?: null | number;
             /** @description GTID_ONLY. */
-            isGtidOnly?: boolean | null;
+            isGtidOnly?: null | boolean;
             /** @description REQUIRE_ROW_FORMAT. */
-            requiresRowFormat?: boolean | null;
+            requiresRowFormat?: null | boolean;
             /** @description REQUIRE_TABLE_PRIMARY_KEY_CHECK. */
-            primaryKeyCheck?: string | null;
+            primaryKeyCheck?: null | string;
             /** @description The user name of PRIVILEGE_CHECKS_USER; empty for none. */
-            applierUser?: string | null;
+            applierUser?: null | string;
             /** @description The host name of PRIVILEGE_CHECKS_USER. */
-            applierHost?: string | null;
+            applierHost?: null | string;
         };
         /** @description One result of a readiness check. */
         CheckLine: {
@@ -321,8 +321,8 @@ export interface components {
             description: string;
             /** @description The statement, setting or command that fixes it; empty if there is none. */
             fix?: string;
-            /** @default null */
-            instance: unknown;
+            /** @description The server that it concerns; null for the cluster. */
+            instance?: unknown;
         };
         /**
          * @description The result of a check, from best to worst.
@@ -403,12 +403,12 @@ export interface components {
             /** @description Promotion rule in force: registered, else detected, else neutral. */
             promotionRule?: components["schemas"]["PromotionRule"];
             /** @description Transactions that it has and its source never had; empty for none, null when unknown. */
-            errantGtidSet?: string | null;
+            errantGtidSet?: null | string;
             /**
              * Format: date-time
              * @description Since when the binary log position, or what is executed, has stood still while semi-synchronous commits wait; null when it moves.
              */
-            binlogPositionUnchangedSince?: string | null;
+            binlogPositionUnchangedSince?: null | string;
             /** @description How long probes have seen the same commit waiting for an acknowledgment. */
             commitWait?: string;
             /** @description Host under which its replicas find it, other than its own; empty for none. */
@@ -436,7 +436,7 @@ export interface components {
             /** @description The latest probe got no answer from the server or its host. */
             isSilent?: boolean;
             /** @description The epoch of the latest promotion that the manager knew of when it began the probe of Snapshot; null if that was not recorded. */
-            probedAfterEpoch?: number | null;
+            probedAfterEpoch?: null | number;
             /** @description The clock that this member's times were read from; null if that was not recorded. */
             clock?: components["schemas"]["ClockMark"] | null;
             /** @description Address. */
@@ -459,9 +459,9 @@ export interface components {
         /** @description Settings of a cluster; what is left out stays as it is. */
         ClusterSettingsBody: {
             /** @description Automatic recoveries of this cluster are switched off. */
-            areRecoveriesDisabled: boolean | null;
+            areRecoveriesDisabled: null | boolean;
             /** @description Alias that is stronger than any other; empty ends that. */
-            alias: string | null;
+            alias: null | string;
         };
         /** @description A cluster as analysis and planning know it. */
         ClusterSnapshot: {
@@ -516,7 +516,7 @@ export interface components {
             /** @description How many of them have a problem and no downtime. */
             instancesWithProblems: number;
             /** @description The most that any of them lags that answers and has no downtime, less what it is delayed on purpose; null where nothing is known. */
-            lagSeconds: number | null;
+            lagSeconds: null | number;
             /** @description What is wrong, its worst first. */
             findings: components["schemas"]["Finding"][];
             /** @description What is being done about those of them that call for a recovery. */
@@ -529,7 +529,7 @@ export interface components {
              * Format: date-time
              * @description When the latest round of probes ended (UTC); null before the first.
              */
-            probedAt: string | null;
+            probedAt: null | string;
             /** @description Nobody has probed it for several polling periods: all of this is how it was then. */
             isStale: boolean;
             /** @description What would keep a failover from starting automatically now; null for nothing. */
@@ -540,7 +540,7 @@ export interface components {
         /** @description What somebody says about recoveries that they have seen. */
         CommentBody: {
             /** @description The words. */
-            comment: string | null;
+            comment: null | string;
         };
         /** @description Whether enough replicas would acknowledge the commits of a new primary. */
         CommitForecast: {
@@ -594,13 +594,13 @@ export interface components {
             /** @description Without GTIDs: the part of the old primary's binary log that somebody is known to have had and the new primary would not; null for none. */
             missingLog?: components["schemas"]["LogPart"] | null;
             /** @description How many events MissingLog holds; null where nobody can count them. */
-            missingEvents?: number | null;
+            missingEvents?: null | number;
             /** @description The description as one word; null where no primary is replaced, and in plans stored by earlier releases. */
             verdict?: components["schemas"]["LossVerdict"] | null;
             /** @description Whether something known would be lost. */
             isKnown?: boolean;
             /** @description What the old primary turned out to have when it returned, such as "3 transactions"; null until then. */
-            correction?: string | null;
+            correction?: null | string;
         };
         /**
          * @description What a failover may lose of the transactions that other instances are known to have.
@@ -650,9 +650,9 @@ export interface components {
             /** @description What the new primary had when it was promoted; empty when unknown. */
             promotedAt?: string;
             /** @description PostgreSQL: the successor had replayed the commit of no transaction from this ID on; null if unknown. */
-            promotedAtXid?: number | null;
+            promotedAtXid?: null | number;
             /** @description Transactions that it has and the new primary lacks; null while unknown, empty for none. */
-            errantGtidSet?: string | null;
+            errantGtidSet?: null | string;
             /** @description Whose replication filters left out rows that the new primary lacks for that and this one may have; null for nobody. */
             filteredBy?: components["schemas"]["InstanceKey"] | null;
             /** @description Without GTIDs, in words what it has in its binary log and the new primary lacks; empty for nothing and while unknown. */
@@ -695,7 +695,7 @@ export interface components {
             /** @description The primary on which the durability was last in force. */
             confirmedOn?: components["schemas"]["InstanceKey"] | null;
             /** @description The Restarts of that primary at the time; null since too few replicas could acknowledge. A weaker setting is an operator's decision only if this still matches. */
-            confirmedAtRestart?: number | null;
+            confirmedAtRestart?: null | number;
             /** @description An operator has set Acknowledgers, and the primary does not have that setting yet. */
             isRequested?: boolean;
             /** @description An operator chose Acknowledgers, so a higher number from an old configuration file is drift. */
@@ -740,11 +740,11 @@ export interface components {
         /** @description A change of the desired state. What is left out stays. */
         DesiredStateBody: {
             /** @description The number of replicas that a commit waits for; 0 for asynchronous replication. */
-            acknowledgers: number | null;
+            acknowledgers: null | number;
             /** @description What happens while fewer replicas can acknowledge. */
             whenTooFew: components["schemas"]["ShortfallPolicy"] | null;
             /** @description Accept the cluster as it is now. */
-            adopt: boolean | null;
+            adopt: null | boolean;
         };
         /** @description What a cluster should look like, and how it differs from that. */
         DesiredStateView: {
@@ -801,7 +801,7 @@ export interface components {
             /** @description Replicas of the instance then. */
             replicas: unknown[];
             /** @description The recovery that answered it; null for none. */
-            recoveryUid: string | null;
+            recoveryUid: null | string;
         };
         /** @description One difference between the desired and the observed state of a cluster. */
         Difference: {
@@ -822,7 +822,7 @@ export interface components {
         /** @description An instance that is to be known. */
         DiscoverBody: {
             /** @description Its address, as host:port. */
-            instance: string | null;
+            instance: null | string;
         };
         /** @description A time in which trouble of an instance is expected, so that it is shown and never recovered automatically. */
         Downtime: {
@@ -844,11 +844,11 @@ export interface components {
         /** @description A downtime that is asked for. */
         DowntimeBody: {
             /** @description Who works on the instance; the caller where nobody is named. */
-            owner: string | null;
+            owner: null | string;
             /** @description Why. */
-            reason: string | null;
+            reason: null | string;
             /** @description How long: a number and one of s, m, h, d, w; 10m where nothing is said. */
-            duration: string | null;
+            duration: null | string;
         };
         /** @description A downtime that runs. */
         DowntimeView: {
@@ -881,7 +881,7 @@ export interface components {
             /** @description The instance. */
             instance: components["schemas"]["InstanceKey"];
             /** @description The transactions; empty for none, null when it is not known. */
-            gtidSet: string | null;
+            gtidSet: null | string;
             /** @description It lost its role in a recovery and cannot rejoin because of them. */
             isInvalidated: boolean;
             /** @description Why it has not rejoined; empty where that is no question. */
@@ -989,7 +989,7 @@ export interface components {
         /** @description A failover that is asked for though the primary may live. */
         ForceFailoverBody: {
             /** @description The new primary, as host:port; null leaves the choice to the planner. */
-            candidate: string | null;
+            candidate: null | string;
         };
         /** @description How old what we know of an instance is. */
         Freshness: {
@@ -1050,7 +1050,7 @@ export interface components {
             /** @description The agent. */
             id: string;
             /** @description What puts its cluster in danger, in words; null for nothing. */
-            warning: string | null;
+            warning: null | string;
             /** @description The terms of the write lease; null unless it was requested. */
             lease: components["schemas"]["LeaseTerms"] | null;
         };
@@ -1119,7 +1119,7 @@ export interface components {
              * Format: date-time
              * @description When it ends by itself (UTC); null when it does not.
              */
-            until: string | null;
+            until: null | string;
             /** @description The recovery to acknowledge; empty for other causes. */
             recoveryUid: string;
             /** @description What to change in the configuration; empty for other causes. */
@@ -1154,7 +1154,7 @@ export interface components {
             /** @description How many. */
             countReplicas?: number;
             /** @description The same by its older name. */
-            slaveHosts?: string[] | null;
+            slaveHosts?: null | string[];
             /** @description The same by its older name. */
             countSlaves?: number;
             /** @description The instance is downtimed. */
@@ -1178,21 +1178,21 @@ export interface components {
             /** @description How many. */
             countLostReplicas?: number;
             /** @description The same by its older name. */
-            lostSlaves?: string[] | null;
+            lostSlaves?: null | string[];
             /** @description Host of the instance that took over, or is to; null for none. */
-            successorHost?: string | null;
+            successorHost?: null | string;
             /** @description Its port. */
-            successorPort?: number | null;
+            successorPort?: null | number;
             /** @description Where its binary log stood when it was last seen. */
-            successorBinlogCoordinates?: string | null;
+            successorBinlogCoordinates?: null | string;
             /** @description Its alias. */
-            successorAlias?: string | null;
+            successorAlias?: null | string;
             /** @description Id of the cluster, which stays when its primary changes. */
             clusterId?: string;
             /** @description The cluster's epoch, which orders its events; null in events of earlier releases. */
-            epoch?: number | null;
+            epoch?: null | number;
             /** @description The kind of the recovery, such as DeadPrimary; null for other events. */
-            recoveryKind?: string | null;
+            recoveryKind?: null | string;
             /** @description Who asked; ham4db when nobody did. */
             actor?: string;
             /** @description The command that prints the finding's section of the runbook; empty without a finding. */
@@ -1205,7 +1205,7 @@ export interface components {
              * Format: date-time
              * @description When an operator last replayed the event; null if none did.
              */
-            replayedAt?: string | null;
+            replayedAt?: null | string;
         };
         /** @description An alert because of which nothing was probed. */
         IgnoredAlert: {
@@ -1270,7 +1270,7 @@ export interface components {
              * Format: date-time
              * @description When the server process started, as exactly as the server tells it; null where only UptimeSeconds is known.
              */
-            startedAt?: string | null;
+            startedAt?: null | string;
             /** @description Seconds since the server started. */
             uptimeSeconds?: number;
             /** @description Refuses writes of ordinary users. */
@@ -1288,11 +1288,11 @@ export interface components {
             /** @description FULL, MINIMAL or NOBLOB. */
             binlogRowImage?: string;
             /** @description Its binlog-do-db and binlog-ignore-db options; null if it logs every schema. */
-            binlogFilter?: string | null;
+            binlogFilter?: null | string;
             /** @description The PostgreSQL settings that must not be lower on a standby than on its primary; null if unknown. */
-            standbyLimits?: {
+            standbyLimits?: null | {
                 [key: string]: number;
-            } | null;
+            };
             /** @description It refuses unencrypted connections: require_secure_transport. */
             requiresTls?: boolean;
             /** @description The instance's own binary log coordinates. */
@@ -1308,7 +1308,7 @@ export interface components {
             /** @description What its binary logs no longer hold. */
             purgedGtidSet?: string;
             /** @description The scheduled events of a MySQL or MariaDB primary; null if it has none. */
-            scheduledEvents?: components["schemas"]["KnownEvent"][] | null;
+            scheduledEvents?: null | components["schemas"]["KnownEvent"][];
             /** @description Pseudo-GTID entries are written in its cluster: DetectPseudoGTIDQuery says so, or we write them ourselves. */
             usesPseudoGtid?: boolean;
             /** @description The channel on which it follows its cluster, or else its default channel; null if it has neither. */
@@ -1318,13 +1318,13 @@ export interface components {
             /** @description Addresses of the instances that it says replicate from it. */
             replicas?: unknown[];
             /** @description Every client that it sends its log to; null when it did not report a complete list. */
-            replicationClients?: components["schemas"]["ReplicationClient"][] | null;
+            replicationClients?: null | components["schemas"]["ReplicationClient"][];
             /** @description PostgreSQL's logical replication slots; null if there are none. */
-            logicalSlots?: components["schemas"]["LogicalSlot"][] | null;
+            logicalSlots?: null | components["schemas"]["LogicalSlot"][];
             /** @description Semi-synchronous replication. */
             semiSync?: components["schemas"]["SemiSyncStatus"];
             /** @description Lag in seconds by ReplicationLagQuery, else by the server's own count; null when unknown. */
-            lagSeconds?: number | null;
+            lagSeconds?: null | number;
             /** @description Data centre. */
             dataCenter?: string;
             /** @description Region. */
@@ -1364,7 +1364,7 @@ export interface components {
             /** @description How long the probe took. */
             probeDuration?: string;
             /** @description The part of the version that decides about compatibility: the first two numbers, such as 8.4, and of PostgreSQL the first. */
-            majorVersion?: string | null;
+            majorVersion?: null | string;
             /** @description A server that only relays binary logs. */
             isBinlogServer?: boolean;
             /** @description It has channels other than the one on which it follows its cluster. */
@@ -1399,7 +1399,7 @@ export interface components {
             /** @description A failover took its role away and it has not rejoined. */
             isDemoted: boolean;
             /** @description Transactions that it has and its source never had; empty for none, null when unknown. */
-            errantGtidSet: string | null;
+            errantGtidSet: null | string;
             /** @description What its last good probe saw. */
             snapshot: components["schemas"]["InstanceSnapshot"];
             /** @description A failover took its role away, and it cannot rejoin because of transactions that only it has. */
@@ -1412,14 +1412,14 @@ export interface components {
             /** @description When it was last altered. The state applies to that version only. */
             altered: string;
             /** @description Null if the server shows it as disabled for replicas. */
-            isEnabled: boolean | null;
+            isEnabled: null | boolean;
         };
         /** @description An agent's request for its server's write lease. */
         LeaseBody: {
             /** @description The replicas that renew the lease. */
-            witnesses: string[] | null;
+            witnesses: null | string[];
             /** @description The lease expired, and the agent has suspended the server. */
-            isSuspended: boolean | null;
+            isSuspended: null | boolean;
         };
         /** @description A replica whose agent can renew its primary's write lease. */
         LeaseReplica: {
@@ -1470,9 +1470,9 @@ export interface components {
         /** @description A maintenance that is asked for. */
         MaintenanceBody: {
             /** @description Who works on the instance; the caller where nobody is named. */
-            owner: string | null;
+            owner: null | string;
             /** @description Why. */
-            reason: string | null;
+            reason: null | string;
         };
         /** @description A time in which somebody works on an instance, so that it is left out of the analysis. */
         MaintenanceRecord: {
@@ -1518,7 +1518,7 @@ export interface components {
         /** @description Who the caller is, and what they may do. */
         MeView: {
             /** @description Their name; null where nobody is asked for one. */
-            name: string | null;
+            name: null | string;
             /** @description How they said who they are. */
             method: string;
             /** @description The role that they have everywhere. */
@@ -1538,7 +1538,7 @@ export interface components {
             /** @description The longest that a full probe took. */
             probeMilliseconds: number;
             /** @description The most that it lagged; null where it does not replicate or the lag is not known. */
-            lagSeconds: number | null;
+            lagSeconds: null | number;
             /** @description A probe was not answered. */
             isUnanswered: boolean;
         };
@@ -1560,17 +1560,17 @@ export interface components {
         /** @description An operation that is asked for. */
         OperationBody: {
             /** @description The operation. */
-            kind: string | null;
+            kind: null | string;
             /** @description The instance, as host:port. */
-            instance: string | null;
+            instance: null | string;
             /** @description The second instance; null for none. */
-            below: string | null;
+            below: null | string;
             /** @description Chooses among several instances; null for all. */
-            pattern: string | null;
+            pattern: null | string;
             /** @description Further values; null for none. */
-            arguments: {
+            arguments: null | {
                 [key: string]: string;
-            } | null;
+            };
         };
         /** @description Somebody's wish that an operation makes no further step. */
         OperationCancel: {
@@ -1620,7 +1620,7 @@ export interface components {
              * Format: date-time
              * @description When it ended (UTC); null while it runs.
              */
-            endedAt?: string | null;
+            endedAt?: null | string;
             /** @description Where it stands. */
             status?: components["schemas"]["OperationStatus"];
             /** @description The plan that was executed, or the one that says why nothing was; null until there is one. */
@@ -1632,7 +1632,7 @@ export interface components {
             /** @description Who wanted it cancelled; null when nobody did. It may have ended before it came to that. */
             cancel?: components["schemas"]["OperationCancel"] | null;
             /** @description The cluster. */
-            clusterId?: string | null;
+            clusterId?: null | string;
         };
         /** @description A change of a topology that somebody asks for. */
         OperationRequest: {
@@ -1678,14 +1678,14 @@ export interface components {
              * Format: date-time
              * @description When it began (UTC); null before.
              */
-            startedAt: string | null;
+            startedAt: null | string;
             /**
              * Format: date-time
              * @description When it ended (UTC); null before.
              */
-            endedAt: string | null;
+            endedAt: null | string;
             /** @description From its begin to its end; null while it runs. */
-            durationMilliseconds: number | null;
+            durationMilliseconds: null | number;
             /** @description How far it has come. */
             progress: components["schemas"]["ProgressView"];
             /** @description Its timeline. */
@@ -1820,9 +1820,9 @@ export interface components {
         /** @description A pool that is submitted, in place of one of the same name. */
         PoolBody: {
             /** @description Name. */
-            name: string | null;
+            name: null | string;
             /** @description Its instances, as host:port. */
-            instances: string[] | null;
+            instances: null | string[];
         };
         /**
          * @description How a replica is given its place in the log of its new source.
@@ -1847,14 +1847,14 @@ export interface components {
             /** @description Their instances. */
             instances: number;
             /** @description Age of the probes of the one of them that was probed longest ago; null where nobody has yet. */
-            oldestSeconds: number | null;
+            oldestSeconds: null | number;
         };
         /** @description How far something has come. */
         ProgressView: {
             /** @description Steps that have ended. */
             stepsDone: number;
             /** @description Steps of its plan; null until there is one. A step that had to be made twice counts twice among those that have ended. */
-            stepsPlanned: number | null;
+            stepsPlanned: null | number;
         };
         /**
          * @description How willing a user is to see an instance promoted. Smaller is better.
@@ -1870,7 +1870,7 @@ export interface components {
             /** @description What waits for its time. */
             later: number;
             /** @description For how long, at least, the one has waited that came first; null when none waits. Of webhooks those count too that wait for a further attempt. */
-            oldestSeconds: number | null;
+            oldestSeconds: null | number;
         };
         /** @description The answer to a request for a rebuild. */
         RebuildAnswer: {
@@ -1882,13 +1882,13 @@ export interface components {
         /** @description A request to rebuild or add a replica. */
         RebuildBody: {
             /** @description The server, as host:port. */
-            instance: string | null;
+            instance: null | string;
             /** @description What is done with it. The default is rebuild. */
             mode: components["schemas"]["RebuildMode"] | null;
             /** @description The server to copy. The default is a healthy replica, or else the primary. */
-            donor: string | null;
+            donor: null | string;
             /** @description Whether existing data may be replaced. */
-            confirm: boolean | null;
+            confirm: null | boolean;
         };
         /**
          * @description What is done with a server.
@@ -1943,17 +1943,17 @@ export interface components {
             /** @description What the current step is doing or waiting for. */
             progress?: string;
             /** @description From 0 to 100; null if unknown. */
-            percent?: number | null;
+            percent?: null | number;
             /** @description The replication delay to restore. */
             delaySeconds?: number;
             /** @description The position that the server has to reach; null until it replicates. */
-            goal?: string | null;
+            goal?: null | string;
             /** @description Everything that only this server had is known to be exported. */
             isSaved?: boolean;
             /** @description The agent may have been told to replace the data. */
             mayBeInstalled?: boolean;
             /** @description Who canceled it; null if nobody did. */
-            canceledBy?: string | null;
+            canceledBy?: null | string;
             /** @description Where the export and the old data are, and other remarks. */
             notes?: string[];
             /** @description Why it failed; empty if it has not. */
@@ -1965,24 +1965,24 @@ export interface components {
             instance: components["schemas"]["InstanceKey"];
             /** @description What is done with it. */
             mode: components["schemas"]["RebuildMode"];
-            /** @default null */
-            donor: unknown;
+            /** @description The server to copy; null for the best one. */
+            donor?: unknown;
             /** @description Existing data may be replaced. */
             isConfirmed?: boolean;
         };
         /** @description A recovery that is asked for. */
         RecoverBody: {
             /** @description The instance that is in trouble, as host:port; the primary where none is named. */
-            instance: string | null;
+            instance: null | string;
             /** @description Its successor; null leaves the choice to the planner. */
-            candidate: string | null;
+            candidate: null | string;
         };
         /** @description A recovery and what was done in it. */
         RecoveryDetail: {
             /** @description The recovery. */
             recovery: components["schemas"]["RecoveryRecord"];
             /** @description From its opening to its end; null while it runs. */
-            durationMilliseconds: number | null;
+            durationMilliseconds: null | number;
             /** @description Its timeline. */
             steps: components["schemas"]["StepView"][];
         };
@@ -2020,7 +2020,7 @@ export interface components {
             /** @description The old primary was the source of semi-synchronous replication, so the new one is to be. */
             usesSemiSync?: boolean;
             /** @description How many acknowledgements commits of the new primary wait for, where nothing may be lost and it would wait for fewer than the old one; null leaves it as it is. */
-            semiSyncWaitCount?: number | null;
+            semiSyncWaitCount?: null | number;
             /** @description The timeout and wait point that the primary gets before it accepts writes; null leaves its own. */
             semiSyncSafety?: components["schemas"]["SemiSyncSafety"] | null;
             /** @description Whether the new primary's commits would be acknowledged; null if they would not wait for replicas. */
@@ -2049,7 +2049,7 @@ export interface components {
             /** @description The new primary must be in the old one's region. */
             preventCrossRegion?: boolean;
             /** @description Refuse a candidate whose lag in seconds is at least this; null for no limit. */
-            failPromotionOnLagSeconds?: number | null;
+            failPromotionOnLagSeconds?: null | number;
             /** @description Refuse a candidate that has not applied everything that it received. */
             failPromotionIfApplierBehind?: boolean;
             /** @description Lag in seconds above which a planned takeover is refused. */
@@ -2069,7 +2069,7 @@ export interface components {
             /** @description Replicas that are left behind are detached from their lost source. */
             detachLostReplicas?: boolean;
             /** @description Replicas that are delayed by more than this in seconds are moved after all others; null for none. */
-            postponeDelaySeconds?: number | null;
+            postponeDelaySeconds?: null | number;
             /** @description The number of semi-synchronous replicas is to be what their primary waits for, not more. */
             exactSemiSyncReplicas?: boolean;
             /** @description Priorities of semi-synchronous replicas are told, so that 0 means never. */
@@ -2109,7 +2109,7 @@ export interface components {
              * Format: date-time
              * @description When the trouble was first noticed (UTC); null for planned takeovers.
              */
-            noticedAt?: string | null;
+            noticedAt?: null | string;
             /**
              * Format: date-time
              * @description When it was opened (UTC).
@@ -2119,7 +2119,7 @@ export interface components {
              * Format: date-time
              * @description When it ended (UTC).
              */
-            endedAt?: string | null;
+            endedAt?: null | string;
             /** @description Where it stands. */
             status?: components["schemas"]["RecoveryStatus"];
             /** @description How it ended. Unlike Status, this tells a full success from a degraded one. */
@@ -2156,7 +2156,7 @@ export interface components {
             /** @description Whom it would follow. */
             source: components["schemas"]["InstanceKey"] | null;
             /** @description What it has and its successor lacks, which is discarded; null while unknown, empty for nothing. */
-            discarded: string | null;
+            discarded: null | string;
             /** @description Why it has not rejoined by itself, in words; empty while nothing was tried. */
             problem: string;
             /** @description It was asked for, and is done as soon as it can be. */
@@ -2254,7 +2254,7 @@ export interface components {
             /** @description MariaDB's Using_Gtid word (No, Slave_Pos, Current_Pos); empty elsewhere. */
             usingGtid?: string;
             /** @description Lag in seconds as the server tells it; null when unknown. */
-            lagSeconds?: number | null;
+            lagSeconds?: null | number;
             /** @description Configured delay in seconds. */
             delaySeconds?: number;
             /** @description This delayed standby starts its WAL receiver only after it has replayed the WAL that it already has. */
@@ -2407,7 +2407,7 @@ export interface components {
             /** @description synchronous_commit is off or local, so that this server's commits wait for no standby. */
             skipsStandbys?: boolean;
             /** @description Identifies the oldest commit that waits for an acknowledgment; null if none does. */
-            waitingCommit?: string | null;
+            waitingCommit?: null | string;
             /** @description Priority from DetectSemiSyncEnforcedQuery; 0 is always asynchronous. */
             priority?: number;
             /** @description The application_name under which a PostgreSQL standby connects to its source; empty elsewhere. */
@@ -2415,7 +2415,7 @@ export interface components {
             /** @description synchronous_standby_names of a PostgreSQL primary; empty elsewhere. */
             synchronousStandbyNames?: string;
             /** @description synchronous_standby_names if SQL cannot change it, as on the command line; otherwise null. */
-            fixedStandbyNames?: string | null;
+            fixedStandbyNames?: null | string;
         };
         /** @description What a server's own tools say of it beyond what replication shows (openGauss). */
         ServerCondition: {
@@ -2456,19 +2456,19 @@ export interface components {
         /** @description Settings that hold everywhere. */
         SettingsBody: {
             /** @description Automatic recoveries are switched off everywhere. */
-            areRecoveriesDisabled: boolean | null;
+            areRecoveriesDisabled: null | boolean;
         };
         /** @description Settings that hold everywhere. */
         SettingsView: {
             /** @description Automatic recoveries are switched off everywhere. */
             areRecoveriesDisabled: boolean;
             /** @description Who changed that last; null for nobody. */
-            changedBy: string | null;
+            changedBy: null | string;
             /**
              * Format: date-time
              * @description When (UTC); null for never.
              */
-            changedAt: string | null;
+            changedAt: null | string;
         };
         /**
          * @description What happens while too few replicas can acknowledge commits.
@@ -2513,11 +2513,11 @@ export interface components {
              * Format: date-time
              * @description End (UTC); null while it runs or when the process died in it.
              */
-            endedAt: string | null;
+            endedAt: null | string;
             /** @description From when the trouble was noticed, or else from the opening, to the step's start. */
             offsetMilliseconds: number;
             /** @description From its start to its end; null without an end. */
-            durationMilliseconds: number | null;
+            durationMilliseconds: null | number;
             /** @description Why it failed; empty after a success. */
             error: string;
         };
@@ -2542,9 +2542,9 @@ export interface components {
         /** @description A tag that is put on an instance. */
         TagBody: {
             /** @description Name. */
-            name: string | null;
+            name: null | string;
             /** @description Value; none where nothing is said. */
-            value: string | null;
+            value: null | string;
         };
         /** @description A tag of an instance. */
         TagView: {
@@ -2563,11 +2563,11 @@ export interface components {
         /** @description A planned takeover that is asked for. */
         TakeoverBody: {
             /** @description The new primary, as host:port; null for the only replica, or for the best with Auto. */
-            to: string | null;
+            to: null | string;
             /** @description Choose among several replicas, and start replication on the old primary afterwards. */
             auto: boolean;
             /** @description How long writes may stop; null for the cluster's budget. */
-            budgetMilliseconds?: number | null;
+            budgetMilliseconds?: null | number;
         };
         /** @description An instance with those that replicate from it. */
         TopologyNode: {

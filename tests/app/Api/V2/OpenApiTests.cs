@@ -95,6 +95,18 @@ public sealed class OpenApiTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFl
         Assert.Equal([], wrong);
     }
 
+    [Fact]
+    public async Task Schemas_keep_the_forms_from_which_clients_were_generated()
+    {
+        var reply = await fleet.Host.GetAsync("/api/v2/openapi.json");
+        var verdict = reply.Raw.GetProperty("components").GetProperty("schemas").GetProperty("LossVerdict");
+        Assert.All(verdict.GetProperty("enum").EnumerateArray(), word => Assert.NotNull(word.GetString()));
+        foreach (var word in new[] { "oneOf", "int32", "299" })
+        {
+            Assert.DoesNotContain($"\"{word}\"", reply.Text, StringComparison.Ordinal);
+        }
+    }
+
     [Theory]
     [InlineData("clusters", "/clusters")]
     [InlineData("clusters/shop", "/clusters/{id}")]

@@ -1,122 +1,71 @@
-using System.Reflection;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.V2.Http;
+using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Hosting.Internal;
+using Microsoft.OpenApi;
 
 namespace Ham4Db.Functions.Api.V2.OpenApi;
 
-/// <summary>Makes the OpenAPI document of the endpoints.</summary>
-/// <remarks>
-/// Microsoft.AspNetCore.OpenApi infers operations from bound parameters and typed results. Handlers here read their own
-/// bodies and return IResult, so generated clients would lose those types unless transformers repeated this code.
-/// </remarks>
+/// <summary>Generates the OpenAPI document with Microsoft.AspNetCore.OpenApi.</summary>
 internal static class DocumentMaker
 {
-    /// <summary>Where all of it is.</summary>
+    /// <summary>The path prefix of the documented endpoints.</summary>
     public const string Root = "/api/v2";
 
-    /// <summary>The document.</summary>
-    public static JsonObject Make(IEnumerable<RouteEndpoint> endpoints)
-    {
-        var schemas = new SchemaMaker(new XmlDocs());
-        var paths = new JsonObject();
-        foreach (var endpoint in endpoints.Where(IsDocumented).OrderBy(PathOf, StringComparer.Ordinal))
-        {
-            var path = PathOf(endpoint);
-            if (!paths.ContainsKey(path))
-            {
-                paths[path] = new JsonObject();
-            }
-            // HEAD is GET without the body, and needs no description.
-            foreach (
-                var method in endpoint
-                    .Metadata.GetRequiredMetadata<IHttpMethodMetadata>()
-                    .HttpMethods.Where(method => method != "HEAD")
-            )
-            {
-                paths[path]![method.ToLowerInvariant()] = OperationMaker.Make(endpoint, schemas);
-            }
-        }
+    private const string Name = "v2";
 
-        var problem = schemas.Of(typeof(V2Problem));
-        return new JsonObject
-        {
-            ["openapi"] = "3.1.0",
-            ["info"] = new JsonObject
-            {
-                ["title"] = "Ham4Db",
-                ["version"] = typeof(DocumentMaker)
-                    .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
-                    ?.InformationalVersion.Split('+')[0]
-                    ?? "0",
-                ["summary"] = "High availability and replication of database fleets.",
-                ["description"] =
-                    "Resources, problem details (RFC 9457), versions (ETag), idempotent requests (Idempotency-Key), live changes (server-sent events). Times are UTC.",
-                ["license"] = new JsonObject { ["name"] = "Apache-2.0", ["identifier"] = "Apache-2.0" },
-            },
-            ["servers"] = new JsonArray(
-                new JsonObject { ["url"] = "/", ["description"] = "The service that serves this document." }
-            ),
-            ["security"] = new JsonArray(
-                new JsonObject { ["bearer"] = new JsonArray() },
-                new JsonObject { ["basic"] = new JsonArray() },
-                new JsonObject()
-            ),
-            ["tags"] = new JsonArray([
-                .. OperationMaker.Tags.Select(tag => new JsonObject
-                {
-                    ["name"] = tag.Name,
-                    ["description"] = tag.Text,
-                }),
-            ]),
-            ["paths"] = paths,
-            ["components"] = new JsonObject
-            {
-                ["schemas"] = schemas.All,
-                ["responses"] = new JsonObject(
-                    ProblemKinds
-                        .All.GroupBy(kind => kind.Status)
-                        .Select(kinds =>
-                            KeyValuePair.Create<string, JsonNode?>(Name(kinds.Key), Response(kinds, problem))
-                        )
-                ),
-                ["securitySchemes"] = new JsonObject
-                {
-                    ["bearer"] = new JsonObject
-                    {
-                        ["type"] = "http",
-                        ["scheme"] = "bearer",
-                        ["description"] = "A token of the configuration, or one of the OpenID provider.",
-                    },
-                    ["basic"] = new JsonObject
-                    {
-                        ["type"] = "http",
-                        ["scheme"] = "basic",
-                        ["description"] = "A user of the configuration.",
-                    },
-                },
-            },
-        };
+    /// <summary>Generates the document.</summary>
+    public static async Task<JsonObject> MakeAsync(IEnumerable<RouteEndpoint> endpoints)
+    {
+        var documented = endpoints
+            .Where(IsDocumented)
+            .OrderBy(PathOf, StringComparer.Ordinal)
+            .Select(EndpointTypes.Declare);
+        await using var services = BuildServices(new DefaultEndpointDataSource(documented));
+        var provider = services.GetRequiredKeyedService<IOpenApiDocumentProvider>(Name);
+        var document = await provider.GetOpenApiDocumentAsync(CancellationToken.None);
+        var text = await document.SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_1, CancellationToken.None);
+        var json = JsonNode.Parse(text)!.AsObject();
+        // The library writes its latest patch version; the published one stays the same across upgrades.
+        json["openapi"] = "3.1.0";
+        return json;
     }
 
-    /// <summary>Name of the answer that a status has for all.</summary>
-    public static string Name(int status) => $"Problem{status}";
+    // A separate container gives every host the same document, and keeps these JSON options away from requests.
+    private static ServiceProvider BuildServices(EndpointDataSource endpoints)
+    {
+        var services = new ServiceCollection();
+        services.AddLogging();
+        services.AddRouting();
+        services.AddSingleton(endpoints);
+        services.AddSingleton<IHostEnvironment>(new HostingEnvironment { ApplicationName = "Ham4Db" });
+        services.ConfigureHttpJsonOptions(json =>
+        {
+            // The API also reads quoted numbers, but clients should not rely on that.
+            json.SerializerOptions.NumberHandling = JsonNumberHandling.Strict;
+            foreach (var converter in V2Json.Options.Converters)
+            {
+                json.SerializerOptions.Converters.Add(converter);
+            }
+        });
+        services.AddOpenApi(Name, options =>
+        {
+            var schemas = new SchemaTransformer(new XmlDocs());
+            options.CreateSchemaReferenceId = schemas.NameOf;
+            options.AddSchemaTransformer(schemas);
+            options.AddOperationTransformer(new OperationTransformer());
+            options.AddDocumentTransformer(schemas);
+            options.AddDocumentTransformer(new DocumentTransformer());
+        });
+        return services.BuildServiceProvider();
+    }
 
-    /// <summary>Path of an endpoint as the document has it.</summary>
-    public static string PathOf(RouteEndpoint endpoint) =>
-        "/" + endpoint.RoutePattern.RawText!.Trim('/').Replace("{**", "{", StringComparison.Ordinal);
+    private static string PathOf(RouteEndpoint endpoint) => "/" + endpoint.RoutePattern.RawText!.Trim('/');
 
     private static bool IsDocumented(RouteEndpoint endpoint) =>
         PathOf(endpoint).StartsWith(Root + "/", StringComparison.Ordinal) && AccessTable.Of(endpoint) is not null;
-
-    private static JsonObject Response(IEnumerable<ProblemKind> kinds, JsonNode problem) =>
-        new()
-        {
-            ["description"] = string.Join(" ", kinds.Select(kind => $"{kind.Type}: {kind.Meaning}")),
-            ["content"] = new JsonObject
-            {
-                [V2Problem.ContentType] = new JsonObject { ["schema"] = problem.DeepClone() },
-            },
-        };
 }
