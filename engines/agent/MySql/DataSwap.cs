@@ -7,7 +7,7 @@ namespace Ham4Db.OpenGaussAgent.MySql;
 /// <summary>Exchanges the files of a stopped server for a copy, and back. It only renames, and it resumes after an interruption.</summary>
 internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, RebuildJournal journal, string order)
 {
-    private static readonly string[] OwnExtensions = [".cnf", ".pem", ".crt", ".key", ".flag", ".err"];
+    private static readonly string[] OwnExtensions = [".cnf", ".pem", ".crt", ".key", ".enc", ".flag", ".err"];
 
     public string Copy => Path.Combine(options.MySql.WorkFolder, "ham4db-copy");
 

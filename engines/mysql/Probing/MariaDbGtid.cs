@@ -64,6 +64,12 @@ internal static class MariaDbGtid
                 .Where(gtid => !(gtid.Split('-') is [_, var origin, _] && origin == server && IsReached(gtid, logged)))
         );
 
+    /// <summary>The position just before the GTID in an event's description. Its server ID is only an assumption.</summary>
+    public static string Before(string? description) =>
+        Union(description).Split('-') is [var domain, var server, var last] && Sequence(last) > 1
+            ? $"{domain}-{server}-{Sequence(last) - 1}"
+            : "";
+
     private static bool IsReached(string gtid, string? position)
     {
         var (domain, sequence) = (gtid.Split('-')[0], Sequence(gtid));

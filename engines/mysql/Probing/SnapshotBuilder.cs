@@ -149,17 +149,19 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
                 : BinlogCoordinates.None;
     }
 
-    /// <summary>What the list of earlier transactions at the start of MariaDB's oldest binary log says.</summary>
+    /// <summary>The transactions that precede MariaDB's oldest binary log, from its first events.</summary>
     public static string PurgedBefore(ResultTable events)
     {
-        for (var row = 0; row < events.Count; row++)
-        {
-            if (events.Find(row, "Event_type") == "Gtid_list")
-            {
-                return MariaDbGtid.Union(events.Find(row, "Info"));
-            }
-        }
-        return "";
+        var listed = MariaDbGtid.Union(InfoOf("Gtid_list"));
+        // The first log of a restored backup lists nothing, although it begins in the middle of the history.
+        return listed.Length > 0 ? listed : MariaDbGtid.Before(InfoOf("Gtid"));
+
+        string? InfoOf(string type) =>
+            Enumerable
+                .Range(0, events.Count)
+                .Where(row => events.Find(row, "Event_type") == type)
+                .Select(row => events.Find(row, "Info"))
+                .FirstOrDefault();
     }
 
     /// <summary>

@@ -48,6 +48,12 @@ public sealed class RebuildStep(
             {
                 RebuildPhase.Install => await InstallAsync(id.ClusterId, rebuild, cancellationToken),
                 RebuildPhase.Cleanup => await CleanUpAsync(id.ClusterId, rebuild, cancellationToken),
+                // Install has removed the server's source, so a cancellation waits until replication has started.
+                RebuildPhase.Attach when rebuild is { MayBeInstalled: true, Goal: null } => await StartReplicationAsync(
+                    id.ClusterId,
+                    rebuild,
+                    cancellationToken
+                ),
                 _ when rebuild.CanceledBy is not null => rebuild.Finish(Canceled(rebuild)),
                 RebuildPhase.Attach => await attachment.AdvanceAsync(id.ClusterId, rebuild, cancellationToken),
                 _ when state.ActiveRecovery is not null => rebuild with { Progress = "waiting for a recovery" },
@@ -212,6 +218,20 @@ public sealed class RebuildStep(
         }
         await attachment.LeaveOwnClusterAsync(clusterId, key, cancellationToken);
         return Follow(rebuild, await agents.RunAsync(key, request, cancellationToken), RebuildPhase.Attach);
+    }
+
+    private async Task<RebuildRecord> StartReplicationAsync(
+        string clusterId,
+        RebuildRecord rebuild,
+        CancellationToken cancellationToken
+    )
+    {
+        var next = await attachment.AdvanceAsync(clusterId, rebuild, cancellationToken);
+        return next is { CanceledBy: not null, Goal: null }
+            ? next.Finish(
+                $"{Canceled(next)} The server has the copy but no source, because the cluster has no working primary."
+            )
+            : next;
     }
 
     private async Task<RebuildRecord> CleanUpAsync(

@@ -133,8 +133,9 @@ public sealed class ReplicaAttachment(
     )
     {
         var key = server.Key;
-        // An openGauss standby finds its source by itself.
-        if (key.Engine == DatabaseEngine.OpenGauss || (isPointed && Replicates(server)))
+        var isAttached = isPointed && Replicates(server);
+        // An openGauss standby finds its source automatically.
+        if (key.Engine == DatabaseEngine.OpenGauss || (isAttached && key.Engine == DatabaseEngine.PostgreSql))
         {
             return;
         }
@@ -160,6 +161,10 @@ public sealed class ReplicaAttachment(
         if (key.Engine == DatabaseEngine.MySql)
         {
             await PrepareMySqlAsync(session, server, topology, cancellationToken);
+        }
+        if (isAttached)
+        {
+            return;
         }
         if (!isPointed)
         {

@@ -90,6 +90,20 @@ public sealed class PromotionGateTests
     }
 
     [Fact]
+    public void A_forgotten_replica_counts_while_it_can_renew_the_write_lease()
+    {
+        var fleet = Failed(1);
+        string[] both = ["forgotten:3306", $"{fleet[2].Key}"];
+
+        Assert.Contains(
+            "Missing witnesses: forgotten:3306",
+            Check(fleet, LongSilent with { LeaseWitnesses = both })?.Reason,
+            StringComparison.Ordinal
+        );
+        Assert.Null(Check(fleet, LongSilent with { LeaseWitnesses = both[1..] }));
+    }
+
+    [Fact]
     public void A_replica_that_was_stopped_long_ago_does_not_make_a_minority_a_majority()
     {
         ReplicationClient[] clients = [new() { ServerNumber = 3 }, new() { ServerNumber = 4 }];

@@ -23,7 +23,7 @@ public sealed record Witnesses(IReadOnlyList<InstanceKey> Confirming, IReadOnlyL
     /// </summary>
     /// <param name="topology">The cluster.</param>
     /// <param name="primary">The primary that failed.</param>
-    /// <param name="leaseWitnesses">The replicas that still renew its write lease. A downtime does not stop them.</param>
+    /// <param name="leaseWitnesses">The replicas that still renew its write lease. They do so even if they are downtimed or forgotten.</param>
     public static Witnesses OfFailure(
         ClusterTopology topology,
         ClusterMember primary,
@@ -35,7 +35,13 @@ public sealed record Witnesses(IReadOnlyList<InstanceKey> Confirming, IReadOnlyL
         bool IsExcused(ClusterMember replica) =>
             IsDowntimedByOperator(replica) && leaseWitnesses?.Contains(replica.Key.ToString()) != true;
         var counted = replicas.Where(r => CannotConnect(r) || !(IsExcused(r) || IsReportedGone(r, primary, clients)));
-        return Split(counted, r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: false });
+        var known = Split(counted, r => r is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: false });
+        var forgotten = (leaseWitnesses ?? [])
+            .Select(name =>
+                InstanceKey.TryParse(name, primary.Key.Engine, primary.Key.Port, out var key) ? key : primary.Key
+            )
+            .Where(key => !topology.Members.ContainsKey(key));
+        return known with { Missing = [.. known.Missing, .. forgotten] };
     }
 
     /// <summary>
