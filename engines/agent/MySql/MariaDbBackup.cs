@@ -57,10 +57,9 @@ internal sealed class MariaDbBackup(
         await _events.DisableAsync(folder, progress, cancellationToken);
     }
 
-    // The server started without binary logs. An interrupted ConfigureAsync may have set their state already.
+    // The server started without binary logs.
     public async Task<bool> HasWrittenAsync(CancellationToken cancellationToken) =>
-        await server.QueryAsync("SELECT @@global.gtid_binlog_pos IN ('', @@global.gtid_slave_pos)", cancellationToken)
-            is not [["1"]];
+        await server.QueryAsync("SELECT @@global.gtid_binlog_state", cancellationToken) is not [[""]];
 
     // A replica's exact position is in a table that was copied with the data. A primary's is only in the file.
     public async Task ConfigureAsync(CancellationToken cancellationToken)
@@ -80,24 +79,6 @@ internal sealed class MariaDbBackup(
             options.ActionTimeout,
             cancellationToken
         );
-        await MarkHistoryPurgedAsync(cancellationToken);
-    }
-
-    // Otherwise the server would accept a replica that is behind the copy, which then skips the transactions between.
-    private async Task MarkHistoryPurgedAsync(CancellationToken cancellationToken)
-    {
-        var isUnmarked = await server.QueryAsync(
-            "SELECT @@global.log_bin AND @@global.gtid_binlog_state = ''",
-            cancellationToken
-        );
-        if (isUnmarked is [["1"]])
-        {
-            await server.QueryAsync(
-                "SET GLOBAL gtid_binlog_state = @@global.gtid_slave_pos",
-                options.ActionTimeout,
-                cancellationToken
-            );
-        }
     }
 
     private static string ReadPosition(string folder) =>

@@ -61,7 +61,7 @@ public static class ManualRebuild
             "mariadbd --no-defaults --bootstrap --skip-innodb --default-storage-engine=Aria --user=root --datadir=$D.new <<<\"UPDATE mysql.event SET status = 'SLAVESIDE_DISABLED', created = created, modified = modified WHERE status = 'ENABLED';\"",
             "chown -R mysql: $D.new",
             .. Swap("mariadb"),
-            "mariadb -e \"SET GLOBAL read_only = ON, GLOBAL gtid_slave_pos = '$GTID'; SET GLOBAL gtid_binlog_state = '$GTID'\"",
+            "mariadb -e \"SET GLOBAL read_only = ON, GLOBAL gtid_slave_pos = '$GTID'\"",
         ];
 
     private static string[] MySql(string host, int port) =>

@@ -17,7 +17,6 @@ public sealed class RebuiltReplicaTests
         if (isRebuiltByAgent)
         {
             await lab.Manager.RunAsync("rebuild", lab.Address(1), "--confirm");
-            Assert.Equal("1", await lab.QueryAsync(1, "SELECT @@gtid_binlog_pos = @@gtid_slave_pos"));
         }
         else
         {
