@@ -1,5 +1,6 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Reconciliation;
 
 namespace Ham4Db.Core.Rebuilding;
@@ -113,6 +114,10 @@ public static class RebuildRules
         else if (!ErrantTransactions.AreDealtWith(server, primary, "") || HasUnknownWrites(server, primary))
         {
             yield return $"{server.Key} has transactions that {primary.Key} lacks, so it needs a new copy.";
+        }
+        else if (ReplicationCompatibility.NeedsPurged(server, primary))
+        {
+            yield return $"{primary.Key} has purged binary logs that {server.Key} has not applied.";
         }
         else if (!server.IsSuperReadOnly && server.Risks.Any(risk => risk.Setting == "event_scheduler"))
         {

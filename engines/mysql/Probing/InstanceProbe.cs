@@ -93,7 +93,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
         };
     }
 
-    /// <returns>Null when a variable that was learned is gone.</returns>
+    /// <returns>Null if the facts are outdated: a variable is gone, or an empty binary log has its first transaction.</returns>
     private async Task<FirstRound?> AskFirstAsync(
         ServerConnection connection,
         InstanceKey key,
@@ -119,6 +119,10 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
 
         var values = new ServerValues();
         values.SetRow(tables[0]);
+        if (facts is { HadEmptyLog: true } && values.Text("gtid_binlog_state").Length > 0)
+        {
+            return null;
+        }
         if (facts is null)
         {
             values.AddPairs(tables[1]);
@@ -209,6 +213,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
             UptimeSeconds = values.Number(0, "Uptime"),
             HasSemiSync = SemiSyncReader.Read(values, 0) is { SourceEnabled: true } or { ReplicaEnabled: true },
             IsSemiSyncSource = SemiSyncReader.Read(values, 0).SourceEnabled,
+            HadEmptyLog = values.Text("gtid_binlog_state").Length == 0,
             HasGalera = values.Flag("wsrep_on"),
         };
 

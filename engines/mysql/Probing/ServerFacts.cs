@@ -38,6 +38,9 @@ internal sealed record ServerFacts
     /// <summary>MariaDB: position before the oldest binary log.</summary>
     public string PurgedGtidSet { get; init; } = "";
 
+    /// <summary>The binary logs held no MariaDB GTID, so they did not yet show where they begin.</summary>
+    public bool HadEmptyLog { get; init; }
+
     /// <inheritdoc cref="InstanceSnapshot.ScheduledEvents"/>
     public IReadOnlyList<KnownEvent>? Events { get; init; }
 

@@ -68,7 +68,9 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
                 ? MariaDbPosition(values, connection.Dialect, hasSource: channels.All.Count > 0)
                 : ChannelReader.OneLine(values.Text("gtid_executed")),
             BinlogState = isMariaDb ? values.Text("gtid_binlog_state") : "",
-            PurgedGtidSet = isMariaDb ? facts.PurgedGtidSet : ChannelReader.OneLine(values.Text("gtid_purged")),
+            PurgedGtidSet = isMariaDb
+                ? MariaDbPurged(facts, values)
+                : ChannelReader.OneLine(values.Text("gtid_purged")),
             UsesPseudoGtid = memory.Answer(Question.PseudoGtid) == "1",
             Replication =
                 isMariaDb && replication is not null
@@ -148,6 +150,12 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
                 ? new(status.Find(0, "File") ?? "", ServerValues.ParseNumber(status.Find(0, "Position")) ?? 0)
                 : BinlogCoordinates.None;
     }
+
+    // A server that logs what it applies, and has logged nothing, can send nothing of what it has.
+    private static string MariaDbPurged(ServerFacts facts, ServerValues values) =>
+        facts is { HadEmptyLog: true, PurgedGtidSet: "" } && values.Flag("log_slave_updates")
+            ? MariaDbGtid.Union(values.Text("gtid_slave_pos"))
+            : facts.PurgedGtidSet;
 
     /// <summary>The transactions that precede MariaDB's oldest binary log, from its first events.</summary>
     public static string PurgedBefore(ResultTable events)

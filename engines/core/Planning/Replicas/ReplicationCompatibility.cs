@@ -60,6 +60,13 @@ public static class ReplicationCompatibility
             : $"{source} has purged transactions that it lacks ({purged.Subtract(executed)})";
     }
 
+    /// <summary>Whether a MariaDB replica is behind a source's oldest log. It may then skip the gap without an error.</summary>
+    public static bool NeedsPurged(InstanceSnapshot replica, InstanceSnapshot source) =>
+        PurgedBy(source) is MariaDbGtidSet purged
+        && GtidSet.TryParse(replica.GtidKind, replica.ExecutedGtidSet, out var executed)
+        && executed is MariaDbGtidSet position
+        && !position.HasAtLeast(purged);
+
     /// <summary>What an instance has executed and does not hold any more; null when that cannot be read.</summary>
     internal static GtidSet? PurgedBy(InstanceSnapshot snapshot) =>
         GtidSet.TryParse(snapshot.GtidKind, snapshot.PurgedGtidSet, out var purged) ? purged : null;

@@ -92,7 +92,7 @@ public static class SwitchoverRules
         InstanceSnapshot candidate
     )
     {
-        if (plan.UsesPositions || ReplicationCompatibility.PurgedBy(candidate) is not MariaDbGtidSet purged)
+        if (plan.UsesPositions)
         {
             return [];
         }
@@ -100,17 +100,14 @@ public static class SwitchoverRules
         return plan
             .Steps.Where(step => step.Kind == PlanStepKind.Repoint)
             .Select(step => topology.Members[step.Target])
-            .Where(replica => replica.Downtime is null && NeedsPurged(replica.Snapshot))
+            .Where(replica =>
+                replica.Downtime is null && ReplicationCompatibility.NeedsPurged(replica.Snapshot, candidate)
+            )
             .Select(replica => new CheckLine(
                 CheckTopic.Position,
                 CheckStatus.Fail,
                 $"{candidate.Key} has purged binary logs that {replica.Key} has not applied."
             ));
-
-        bool NeedsPurged(InstanceSnapshot replica) =>
-            GtidSet.TryParse(replica.GtidKind, replica.ExecutedGtidSet, out var executed)
-            && executed is MariaDbGtidSet position
-            && !position.HasAtLeast(purged);
     }
 
     /// <summary>Whether the new primary's commits wait until the old primary replicates.</summary>

@@ -542,6 +542,12 @@ public sealed class RejoinOldPrimary(
         {
             throw new InstanceOperationException($"{old.Key} cannot follow {theirs.Key}: {reason}.");
         }
+        if (position is null && ReplicationCompatibility.NeedsPurged(mine, theirs))
+        {
+            throw new InstanceOperationException(
+                $"{theirs.Key} has purged binary logs that {old.Key} has not applied."
+            );
+        }
 
         // One that was pointed there before may have been told no account, or one that is refused.
         var account = mine.Replication is { User.Length: > 0, ReceiverErrorNumber: 0 }

@@ -138,6 +138,10 @@ public sealed class RejoinReplica(
         {
             return "";
         }
+        if (mine.Replication is { UsesGtid: true } && ReplicationCompatibility.NeedsPurged(mine, theirs))
+        {
+            return $"{theirs.Key} has purged transactions that it lacks";
+        }
         var alone = ErrantTransactions
             .OfAbsentReplica(OtherSources.Exclude(mine, theirs), theirs, promotedAt)
             .ToString()!;
