@@ -33,6 +33,7 @@ catch (ConfigurationException e)
 
 if (check)
 {
+    Console.WriteLine("The configuration has no errors.");
     return 0;
 }
 try

@@ -15,7 +15,7 @@ public static class AgentFailures
         {
             StatusCode.Unauthenticated or StatusCode.PermissionDenied => Unreachable(
                 ProbeFailureKind.AccessDenied,
-                $"The agent at {agent} denied access: {Clean(exception.Status.Detail)}",
+                $"The agent at {agent} denied access: {Clean(exception.Status.Detail)} Check the manager's AgentToken, AgentAllowPlaintext and AgentCertFile.",
                 exception
             ),
             StatusCode.FailedPrecondition

@@ -46,6 +46,7 @@ internal static class CommandGroups
                 "topology",
                 "check",
                 "analysis",
+                "agents",
                 "desired",
                 "problems",
                 "history",

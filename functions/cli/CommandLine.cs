@@ -123,6 +123,7 @@ internal static class CommandLine
             OperationsCommand.Create(environment),
             CanReplicateCommand.Create(environment),
             AliasCommand.Create(environment),
+            AgentsCommand.Create(environment),
             NamesCommand.Create(environment),
             ConfigurationCommand.Create(environment),
             StorageCommand.Create(environment),

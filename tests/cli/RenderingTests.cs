@@ -67,7 +67,7 @@ public sealed class RenderingTests
             mysql-1: 6 instances
             db1:3306        primary       rw  ok           MariaDB 10.11.18  semi-sync
             ├─ db2:3306     intermediate  ro  lag 0 s      MariaDB 10.11.18
-            │  ├─ db4:3306  replica       ro  lag 0 s      MariaDB 10.11.18  errant GTID 0-1-9, must not
+            │  ├─ db4:3306  replica       ro  lag 0 s      MariaDB 10.11.18  errant GTID 0-1-9 (latest), must not
             │  ├─ db5:3306  replica       ro  broken       MariaDB 10.11.18  error connecting
             │  └─ db6:3306  replica       ?   unreachable  MariaDB 10.11.18  refused
             └─ db3:3306     replica       ro  lag 0 s      MariaDB 10.11.18  downtimed by me until 2026-11-23 10:00:00Z: disk
@@ -92,7 +92,7 @@ public sealed class RenderingTests
         var run = await CliRun.AskAsync(api.Address, "topology", "shop");
 
         Assert.Matches(
-            @"db1:3306 +detached +ro +not replicating +MariaDB 10\.11\.18 +demoted, diverged: 0-1-9\n",
+            @"db1:3306 +detached +ro +not replicating +MariaDB 10\.11\.18 +demoted, diverged: 0-1-9 \(latest\)\n",
             run.Output
         );
         Assert.Matches(@"db2:3306 +primary +rw +ok +MariaDB 10\.11\.18\n", run.Output);
@@ -263,7 +263,7 @@ public sealed class RenderingTests
         var run = await CliRun.AskAsync(api.Address, "recoveries");
 
         Assert.Matches(
-            @"2026-11-23 10:00:00 +0123456789abcdef0123456789abcdef +DeadPrimary +db1:3306 +db2:3306 +900 ms +succeeded +no\n",
+            @"2026-11-23 10:00:00 +0123456789abcdef0123456789abcdef +DeadPrimary +db1:3306 +db2:3306 +900 ms +succeeded +no +unknown\n",
             run.Output
         );
     }

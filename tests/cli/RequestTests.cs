@@ -37,6 +37,8 @@ public sealed class RequestTests
     [InlineData("ack " + Uid + " --comment seen", "/api/ack-recovery/uid/" + Uid + "?comment=seen")]
     [InlineData("alias shop eu/shop", "/api/set-cluster-alias/shop?alias=eu%2Fshop")]
     [InlineData("alias shop", "/api/set-cluster-alias/shop?alias=")]
+    [InlineData("agents", "/api/v2/agents")]
+    [InlineData("agents shop", "/api/v2/agents?cluster=shop")]
     [InlineData("names", "/api/hostname-resolve-cache")]
     [InlineData("names reset", "/api/reset-hostname-resolve-cache")]
     [InlineData("names resolve db1", "/api/resolve/db1/3306")]

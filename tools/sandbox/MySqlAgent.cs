@@ -39,10 +39,18 @@ public sealed class MySqlAgent : IAsyncDisposable
     public static async Task<MySqlAgent> StartAsync(DatabaseServer server, params Uri[] managers)
     {
         await CreateAccountAsync(server);
+        return await StartAsync(server, managers, _ => { });
+    }
+
+    /// <summary>Starts an agent whose account exists, with a changed configuration.</summary>
+    public static async Task<MySqlAgent> StartAsync(DatabaseServer server, Uri[] managers, Action<JsonObject> change)
+    {
         await InstallProgramsAsync(server);
         var agent = new MySqlAgent(server);
+        var settings = agent.Configure(managers);
+        change(settings);
         await File.WriteAllTextAsync(agent.PathOf("agent.password"), Password);
-        await File.WriteAllTextAsync(agent.PathOf("agent.json"), agent.Configure(managers).ToJsonString());
+        await File.WriteAllTextAsync(agent.PathOf("agent.json"), settings.ToJsonString());
         await agent.RestartAsync();
         return agent;
     }

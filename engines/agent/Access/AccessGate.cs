@@ -14,7 +14,7 @@ namespace Ham4Db.OpenGaussAgent.Access;
 /// In front of every gRPC call, before its message is read: v2 needs the certificate or token that is configured, the first Ham4DB's service
 /// an address that is named. What is neither is not there.
 /// </summary>
-internal sealed class AccessGate(AgentOptions options, AgentPorts ports, Contacts contacts, ILogger<AccessGate> logger)
+internal sealed class AccessGate(AgentOptions options, AgentPorts ports, Contacts contacts, ILogger logger)
 {
     private const string Scheme = "Bearer ";
     private static readonly object CheckedCertificate = new();

@@ -13,7 +13,7 @@ internal sealed class ActionRunner(
     LeaseTable leases,
     IDatabase database,
     RebuildActions rebuild,
-    ILogger<ActionRunner> logger,
+    ILogger logger,
     IHostApplicationLifetime lifetime
 )
 {

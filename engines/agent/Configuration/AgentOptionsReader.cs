@@ -24,6 +24,17 @@ internal static class AgentOptionsReader
                     .Build()
             );
         }
+        catch (UnauthorizedAccessException e)
+        {
+            throw new ConfigurationException(
+                $"{Environment.UserName} may not read {file}. Run the agent with that file's group: runuser -u {Environment.UserName} -g {Environment.UserName} -G ham4db-agent -- ham4db-agent --check",
+                e
+            );
+        }
+        catch (IOException e)
+        {
+            throw new ConfigurationException($"{file} cannot be read: {e.Message}", e);
+        }
         catch (InvalidDataException e)
         {
             throw new ConfigurationException($"{file} is not valid JSON: {e.InnerException?.Message ?? e.Message}", e);

@@ -14,7 +14,7 @@ internal sealed class FenceGuard(
     Contacts contacts,
     WriteLease lease,
     TimeProvider time,
-    ILogger<FenceGuard> logger
+    ILogger logger
 ) : BackgroundService
 {
     private bool? _wasPrimary;

@@ -20,7 +20,7 @@ internal sealed class LeaseGuard(
     OperationDesk desk,
     StateStore store,
     TimeProvider time,
-    ILogger<LeaseGuard> logger
+    ILogger logger
 ) : BackgroundService
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);

@@ -6,7 +6,7 @@ using Ham4Db.OpenGaussAgent.Registration;
 namespace Ham4Db.OpenGaussAgent.Fencing;
 
 /// <summary>Tells the primary's agent whom this server follows. Callers share a query, because they need no credentials.</summary>
-internal sealed class SourceReport(IDatabase database, TimeProvider time, ILogger<SourceReport> logger)
+internal sealed class SourceReport(IDatabase database, TimeProvider time, ILogger logger)
 {
     public const string Route = "/replication-source";
 

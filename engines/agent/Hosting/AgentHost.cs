@@ -41,6 +41,7 @@ internal static class AgentHost
             .Services.AddSingleton(options)
             .AddSingleton(options.Database)
             .AddSingleton(ports)
+            .AddSingleton(services => services.GetRequiredService<ILoggerFactory>().CreateLogger("ham4db-agent"))
             .AddSingleton(TimeProvider.System)
             .AddSingleton<CommandRunner>()
             .AddSingleton<DatabasePrograms>()
@@ -88,11 +89,14 @@ internal static class AgentHost
         app.Use((context, next) => gate.InvokeAsync(context, _ => next(context)));
         app.MapGrpcService<InstanceAgentService>();
         app.MapGrpcService<OriginalService>();
+        var engine = options.Database.MySql.IsMariaDb
+            ? "mariadb"
+            : options.Database.Engine.ToString().ToLowerInvariant();
         app.Lifetime.ApplicationStarted.Register(() =>
             Log.Started(
                 app.Logger,
                 options.NodeName,
-                options.Database.Engine,
+                engine,
                 options.Database.DataFolder,
                 options.ListenAddress,
                 ports.Grpc

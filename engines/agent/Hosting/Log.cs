@@ -1,5 +1,4 @@
 using System.Net;
-using Ham4Db.OpenGaussAgent.Protocol;
 using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 
 namespace Ham4Db.OpenGaussAgent.Hosting;
@@ -11,7 +10,7 @@ internal static partial class Log
     public static partial void Started(
         ILogger logger,
         string node,
-        Engine engine,
+        string engine,
         string dataFolder,
         string address,
         int port
@@ -63,6 +62,9 @@ internal static partial class Log
 
     [LoggerMessage(31, LogLevel.Warning, "Registering with {Server} failed: {Message}")]
     public static partial void NotRegistered(ILogger logger, Uri server, string message);
+
+    [LoggerMessage(32, LogLevel.Warning, "The manager at {Server} warns: {Message}")]
+    public static partial void ManagerWarns(ILogger logger, Uri server, string message);
 
     [LoggerMessage(
         40,

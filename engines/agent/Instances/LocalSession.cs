@@ -9,8 +9,7 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 /// One kept connection to the instance over its Unix socket, for questions that are asked each second: programs would be started for each otherwise.
 /// It is a convenience: where it cannot be had, the instance's programs are asked.
 /// </summary>
-internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, ILogger<LocalSession> logger)
-    : IAsyncDisposable
+internal sealed class LocalSession(DatabaseOptions options, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     // Each refused one is a line in the database's log.
     private static readonly TimeSpan RefusedFor = TimeSpan.FromSeconds(30);

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
@@ -16,9 +18,13 @@ internal sealed class Heartbeat(
     Contacts contacts,
     WriteLease lease,
     TimeProvider time,
-    ILogger<Heartbeat> logger
+    ILogger logger
 ) : BackgroundService
 {
+    private const int MaxLoggedLength = 600;
+
+    private readonly ConcurrentDictionary<Uri, string> _warnings = new();
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (options.Server.Addresses.Count == 0)
@@ -108,23 +114,49 @@ internal sealed class Heartbeat(
             RegistrationJson.Default.RegistrationBody,
             cancellationToken
         );
-        if (!response.IsSuccessStatusCode || !options.Fencing.UsesLease)
+        var answer = await ReadAsync(response, cancellationToken);
+        if (!response.IsSuccessStatusCode)
         {
-            return response;
+            var hint = response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
+                ? " Server:Token must be one of the manager's AccessTokens, with the role agent."
+                : "";
+            var reason = $"HTTP {(int)response.StatusCode}: {Clean(answer?.Detail ?? response.ReasonPhrase)}{hint}";
+            response.Dispose();
+            throw new HttpRequestException(reason);
         }
 
+        if (answer is not null && options.Fencing.UsesLease)
+        {
+            lease.HearManager(server, askedAt, answer.Lease);
+        }
+        var warning = Clean(answer?.Warning);
+        if (warning.Length > 0 && warning != _warnings.GetValueOrDefault(server))
+        {
+            Log.ManagerWarns(logger, server, warning);
+        }
+        _warnings[server] = warning;
+        return response;
+    }
+
+    private static async Task<RegistrationAnswer?> ReadAsync(
+        HttpResponseMessage response,
+        CancellationToken cancellationToken
+    )
+    {
         try
         {
             var content = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-            var answer = JsonSerializer.Deserialize(content, RegistrationJson.Default.RegistrationAnswer);
-            lease.HearManager(server, askedAt, answer?.Lease);
+            return JsonSerializer.Deserialize(content, RegistrationJson.Default.RegistrationAnswer);
         }
         catch (JsonException)
         {
             // A proxy's page grants nothing.
+            return null;
         }
-        return response;
     }
+
+    private static string Clean(string? text) =>
+        string.Concat((text ?? "").Where(c => !char.IsControl(c)).Take(MaxLoggedLength));
 
     private static async Task<HttpRequestException?> TryAsync(Func<Task<HttpResponseMessage>> tell)
     {

@@ -21,5 +21,5 @@ internal sealed record RegistrationBody(
 /// <summary>The request for the write lease.</summary>
 internal sealed record LeaseBody(IReadOnlyList<string> Witnesses, bool IsSuspended);
 
-/// <summary>A manager's answer.</summary>
-internal sealed record RegistrationAnswer(LeaseTerms? Lease);
+/// <summary>A manager's answer. A refusal has only a detail.</summary>
+internal sealed record RegistrationAnswer(LeaseTerms? Lease, string? Warning, string? Detail);

@@ -36,6 +36,9 @@ public static class CheckTopic
     /// <summary>Whether the replication account can log in.</summary>
     public const string ReplicationLogin = "replication-login";
 
+    /// <summary>Whether the manager can call the agents, and whether the primary fences itself.</summary>
+    public const string Agents = "agents";
+
     /// <summary>Whether a router follows the cluster.</summary>
     public const string Router = "router";
 

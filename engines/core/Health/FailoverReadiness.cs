@@ -114,8 +114,7 @@ public static class FailoverReadiness
             );
         }
 
-        var status = plan.Loss.Verdict == LossVerdict.None ? CheckStatus.Pass : CheckStatus.Warn;
-        yield return new(CheckTopic.DataLoss, status, plan.Loss.Description);
+        yield return OfLoss(topology.Primary!, plan.Loss);
         if (plan.Commits is { } commits)
         {
             yield return OfAcknowledgers(commits);
@@ -125,6 +124,29 @@ public static class FailoverReadiness
         {
             yield return new(CheckTopic.Candidate, CheckStatus.Warn, omission);
         }
+    }
+
+    private static CheckLine OfLoss(ClusterMember primary, DataLoss loss)
+    {
+        var status = loss.Verdict == LossVerdict.None ? CheckStatus.Pass : CheckStatus.Warn;
+
+        // The plan speaks of a primary that has failed. Its other sentences, such as those on filters, still apply.
+        var past = LossEstimate.Asynchronous(primary);
+        if (!primary.IsLastCheckValid || !loss.Description.Contains(past, StringComparison.Ordinal))
+        {
+            return new(CheckTopic.DataLoss, status, loss.Description);
+        }
+
+        var forecast =
+            $"{primary.Key} replicates asynchronously: in a failover, commits that reached no replica would be lost.";
+        var text = loss
+            .Description.Replace($"{DataLoss.Nothing.Description} ", "", StringComparison.Ordinal)
+            .Replace(past, forecast, StringComparison.Ordinal);
+        var fix =
+            primary.Key.Engine == DatabaseEngine.MySql
+                ? $"ham4db enable-semi-sync-master {primary.Key}"
+                : "synchronous_standby_names";
+        return new(CheckTopic.DataLoss, status, text, fix);
     }
 
     private static CheckLine OfAcknowledgers(CommitForecast commits)

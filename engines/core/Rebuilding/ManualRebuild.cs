@@ -41,6 +41,7 @@ public static class ManualRebuild
         [
             "set -euo pipefail",
             .. commands,
+            "# Run the last command on the manager:",
             $"ham4db replica add {Word(key.ToString())} --cluster {clusterId} --attach",
         ];
     }

@@ -9,7 +9,7 @@ internal static partial class AgentLog
     public static partial void Changed(ILogger logger, string agent);
 
     [LoggerMessage(1703, LogLevel.Warning, "The agent at {Agent}: {Warning}")]
-    public static partial void UnsafeSelfFencing(ILogger logger, string agent, string warning);
+    public static partial void Problem(ILogger logger, string agent, string warning);
 
     [LoggerMessage(1704, LogLevel.Warning, "The agent at {Agent} has sent no heartbeat since {SeenAt}")]
     public static partial void Lost(ILogger logger, string agent, DateTimeOffset seenAt);

@@ -16,6 +16,7 @@ internal sealed class AgentReportRules(AllowList allowed, Ham4DbOptions options)
     /// <summary>Longest interval, in seconds.</summary>
     public const double MaxInterval = 3600;
 
+    private const string AddressHint = "Set the agent's AdvertisedAddress to an allowed host.";
     private const int MaxWitnesses = 16_000;
     private const double MaxSelfFencing = 86_400;
     private const int MaxText = 200;
@@ -55,7 +56,7 @@ internal sealed class AgentReportRules(AllowList allowed, Ham4DbOptions options)
         }
         if (Refusal(report) is { } refusal)
         {
-            throw Invalid($"'address': {refusal}");
+            throw Invalid($"'address': {refusal} {AddressHint}");
         }
     }
 
@@ -87,7 +88,7 @@ internal sealed class AgentReportRules(AllowList allowed, Ham4DbOptions options)
         }
         catch (HostNotAllowedException exception)
         {
-            throw Invalid($"'address': {exception.Message}");
+            throw Invalid($"'address': {exception.Message} {AddressHint}");
         }
         catch (SocketException)
         {

@@ -15,9 +15,14 @@ internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions option
     /// <summary>The warnings, in words; most often none.</summary>
     /// <param name="record">The agent.</param>
     /// <param name="beside">Ids of all agents that say that they are beside the same instance, its own included.</param>
-    public IReadOnlyList<string> Of(AgentRecord record, IEnumerable<string> beside)
+    /// <param name="isMatched">Whether its server is monitored.</param>
+    public IReadOnlyList<string> Of(AgentRecord record, IEnumerable<string> beside, bool isMatched)
     {
         var warnings = new List<string>();
+        if (!isMatched && Unmatched(record) is { } unmatched)
+        {
+            warnings.Add(unmatched);
+        }
         if (SelfFencing(record.Report) is { } unsafeFencing)
         {
             warnings.Add(unsafeFencing);
@@ -51,6 +56,14 @@ internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions option
         }
         return warnings;
     }
+
+    /// <summary>The warning for an agent whose server is not monitored; null if the configuration excludes that server.</summary>
+    public string? Unmatched(AgentRecord record) =>
+        record.Instance is { } key
+        && engines.Has(key.Engine)
+        && !HostFilters.Matches(options.DiscoveryIgnoreHostnameFilters, key.Host, key.Port)
+            ? $"The agent of {key} matches no monitored server, so self-fencing is off. Set its AdvertisedAddress and Database:Port to the address in the topology."
+            : null;
 
     /// <summary>The one inequality that keeps two primaries apart where the old one is cut off; null where it holds, or where the agent does not fence itself.</summary>
     public string? SelfFencing(AgentReport report) =>

@@ -18,5 +18,8 @@ internal static class AgentServices
             .AddSingleton<RebuildAgents>()
             .AddSingleton<AgentReportRules>()
             .AddSingleton<AgentWarnings>()
+            .AddSingleton<AgentProblemLog>()
+            .AddSingleton<AgentMatching>()
+            .AddSingleton<AgentChecks>()
             .AddSingleton<AgentRegistration>();
 }

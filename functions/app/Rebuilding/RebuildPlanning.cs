@@ -225,7 +225,8 @@ public sealed class RebuildPlanning(
             : plan;
     }
 
-    private static string NoAgent(InstanceKey key) => $"{key} has no agent that supports rebuilds.";
+    private static string NoAgent(InstanceKey key) =>
+        $"{key} has no agent that supports rebuilds. See 'ham4db agents'.";
 
     private async Task<RebuildPlan> PlanCopyAsync(
         ClusterTopology topology,

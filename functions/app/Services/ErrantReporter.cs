@@ -62,7 +62,7 @@ internal sealed class ErrantReporter(FleetLookup lookup, BinlogReader binlogs, T
             WaysOut = plans,
             Recommendation =
                 found.Note.Length > 0 || found.Transactions.Any(transaction => transaction.Changes.Count > 0)
-                    ? $"Run 'ham4db rebuild {key}'. It saves these transactions and replaces the data. Changing only the GTIDs would leave rows that differ from the primary's."
+                    ? $"Run 'ham4db rebuild {key} --confirm'. It saves these transactions and replaces the data. Changing only the GTIDs would leave rows that differ from the primary's."
                     : "",
         };
     }

@@ -83,7 +83,10 @@ internal sealed class TopologyOperations(
             ClusterName = cluster?.Name ?? "",
             Instance = request.Instance,
             Actor = caller.Actor,
-            Order = new OperationOrder(uid, request, cluster?.Name ?? "", caller.Actor),
+            Order = new OperationOrder(uid, request, cluster?.Name ?? "", caller.Actor)
+            {
+                ClusterAlias = cluster?.Alias ?? "",
+            },
         };
         return await runs.StartAsync(
             accepted,

@@ -9,6 +9,8 @@ internal sealed record OperationModel
 
     public string ClusterName { get; init; } = "";
 
+    public string ClusterAlias { get; init; } = "";
+
     public string Actor { get; init; } = "";
 
     public DateTimeOffset StartedAt { get; init; }

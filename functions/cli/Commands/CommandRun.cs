@@ -30,6 +30,20 @@ internal sealed record CommandRun(
             ? Api.PostAsync(path, json, cancellationToken)
             : Screen.SpinAsync(remark, () => Api.PostAsync(path, json, cancellationToken));
 
+    /// <summary>Reads a list of /api/v2 that only supplements the output.</summary>
+    public async Task<List<T>> ReadOptionalAsync<T>(string resource, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Api.ReadAsync<List<T>>(ApiClient.Path("v2", resource), cancellationToken);
+        }
+        catch (CliException exception) when (exception.ExitCode != ExitCodes.Unreachable)
+        {
+            // An older service has no such route, and a caller who is limited to some clusters may not read it.
+            return [];
+        }
+    }
+
     /// <summary>Shows an answer: as it is with <c>--json</c>, else as <paramref name="show"/> does.</summary>
     public async Task ShowAsync(ApiAnswer answer, Action<ApiAnswer> show)
     {

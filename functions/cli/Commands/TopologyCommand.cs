@@ -33,7 +33,7 @@ internal static class TopologyCommand
                         fleet => named is null ? fleet.Instances() : SnapshotFleet.Cluster(fleet.Find(named)),
                         cancellationToken
                     );
-                    await run.ShowAsync(told, answer => Show(run.Screen, answer, isOne: named is not null));
+                    await run.ShowAsync(told, answer => Show(run.Screen, answer, isOne: named is not null, []));
                     return;
                 }
 
@@ -52,9 +52,11 @@ internal static class TopologyCommand
                 string[] asked = run.Parsed.GetValue(cluster) is { } hint
                     ? ["v2", "clusters", hint]
                     : ["v2", "instances"];
-                await run.ShowAsync(await run.Api.GetAsync(ApiClient.Path(asked), cancellationToken), answer =>
-                    Show(run.Screen, answer, isOne: asked.Length == 3)
-                );
+                var isOne = asked.Length == 3;
+                var current = await run.Api.GetAsync(ApiClient.Path(asked), cancellationToken);
+                var clusters =
+                    isOne || run.AsJson ? [] : await run.ReadOptionalAsync<ClusterModel>("clusters", cancellationToken);
+                await run.ShowAsync(current, answer => Show(run.Screen, answer, isOne, clusters));
             }
         );
         command.Validators.Add(result =>
@@ -71,7 +73,7 @@ internal static class TopologyCommand
         return command;
     }
 
-    private static void Show(Screen screen, ApiAnswer answer, bool isOne)
+    private static void Show(Screen screen, ApiAnswer answer, bool isOne, List<ClusterModel> clusters)
     {
         if (isOne)
         {
@@ -86,7 +88,7 @@ internal static class TopologyCommand
         }
         else
         {
-            TopologyView.Show(screen, instances, []);
+            TopologyView.Show(screen, instances, clusters);
         }
     }
 }

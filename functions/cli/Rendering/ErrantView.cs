@@ -22,6 +22,13 @@ internal static class ErrantView
         screen.Line(
             $"[bold]{instance}[/]{(report.IsInvalidated ? " [red](diverged: it cannot rejoin)[/]" : "")} has errant transactions: [yellow]{SafeText.Markup(report.GtidSet)}[/]"
         );
+        if (report.Transactions is [var first, .., var last])
+        {
+            var bound = string.IsNullOrEmpty(report.Note) ? "" : "At least ";
+            screen.Line(
+                SafeText.Markup($"{bound}{report.Transactions.Count} transactions, {first.Gtid} to {last.Gtid}:")
+            );
+        }
         if (report.Transactions.Count > 0)
         {
             screen.Write(Transactions(report));
@@ -36,7 +43,7 @@ internal static class ErrantView
         }
         foreach (var way in report.WaysOut)
         {
-            Show(screen, way, instance);
+            Show(screen, way, instance, isAlternative: !string.IsNullOrEmpty(report.Recommendation));
         }
     }
 
@@ -62,7 +69,7 @@ internal static class ErrantView
         return table;
     }
 
-    private static void Show(Screen screen, WayOutModel way, string instance)
+    private static void Show(Screen screen, WayOutModel way, string instance, bool isAlternative)
     {
         if (way.Refusals.Count > 0)
         {
@@ -72,7 +79,13 @@ internal static class ErrantView
             return;
         }
 
-        screen.Line($"[green]ham4db {SafeText.Markup(way.Request.Kind)} {instance}[/]");
+        if (isAlternative)
+        {
+            screen.Line("[bold]Alternative, not recommended:[/]");
+        }
+        screen.Line(
+            $"[{(isAlternative ? "yellow" : "green")}]ham4db {SafeText.Markup(way.Request.Kind)} {instance}[/]"
+        );
         foreach (var step in way.Steps)
         {
             screen.Line($"  {SafeText.Markup(step.Description)}");

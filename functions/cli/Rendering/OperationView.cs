@@ -36,8 +36,9 @@ internal static class OperationView
     public static void Show(Screen screen, OperationDetailModel detail)
     {
         var operation = detail.Operation;
+        var cluster = string.IsNullOrEmpty(operation.ClusterAlias) ? operation.ClusterName : operation.ClusterAlias;
         screen.Line(
-            $"Operation [bold]{SafeText.Markup(operation.Uid)}[/] in cluster {SafeText.Markup(operation.ClusterName)}: {SafeText.Markup(What(operation))}, {Status(operation)}"
+            $"Operation [bold]{SafeText.Markup(operation.Uid)}[/] in cluster {SafeText.Markup(cluster)}: {SafeText.Markup(What(operation))}, {Status(operation)}"
         );
         screen.Line(
             SafeText.Markup(

@@ -24,7 +24,8 @@ internal static class RecoveriesView
                 "New primary",
                 "Took",
                 "Status",
-                "Acknowledged"
+                "Acknowledged",
+                "Loss"
             );
         foreach (var recovery in recoveries)
         {
@@ -36,10 +37,21 @@ internal static class RecoveriesView
                 SafeText.Markup(recovery.Successor?.ToString()),
                 recovery.Duration is { } duration ? Milliseconds.Text(duration) : "",
                 RecoveryView.Status(recovery),
-                recovery.Acknowledgement is { } ack ? SafeText.Markup($"{ack.By}: {ack.Comment}") : "no"
+                recovery.Acknowledgement is { } ack ? SafeText.Markup($"{ack.By}: {ack.Comment}") : "no",
+                Loss(recovery)
             );
         }
 
         screen.Write(table);
     }
+
+    private static string Loss(RecoveryModel recovery) =>
+        recovery.Plan?.Loss.Verdict switch
+        {
+            _ when recovery.Successor is null => "",
+            "none" => "none found",
+            "possible" => "[yellow]possible[/]",
+            "known" => "[red]DATA LOST[/]",
+            _ => "unknown",
+        };
 }

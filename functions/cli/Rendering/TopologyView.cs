@@ -13,29 +13,35 @@ internal static class TopologyView
     public static void Show(Screen screen, ClusterDetailModel detail)
     {
         var cluster = detail.Cluster;
-        var hasAlias = cluster.Alias.Length > 0 && cluster.Alias != cluster.Name;
-        screen.Line(Title(cluster.ClusterId, detail.Members, hasAlias ? cluster.Alias : null));
+        screen.Line(Title(cluster.ClusterId, detail.Members, AliasOf(cluster)));
         screen.Write(Tree([.. detail.Members], detail.State.Demoted));
     }
 
     /// <summary>Shows clusters one below the other.</summary>
     /// <param name="screen">Where.</param>
     /// <param name="instances">Their instances.</param>
-    /// <param name="demoted">What is known of primaries that lost their role.</param>
-    public static void Show(Screen screen, IReadOnlyList<InstanceModel> instances, IReadOnlyList<DemotedModel> demoted)
+    /// <param name="clusters">The clusters, for their aliases.</param>
+    public static void Show(Screen screen, IReadOnlyList<InstanceModel> instances, IReadOnlyList<ClusterModel> clusters)
     {
+        var aliases = clusters.ToLookup(cluster => cluster.ClusterId, AliasOf);
         foreach (
             var cluster in instances
                 .GroupBy(instance => instance.ClusterId)
                 .OrderBy(cluster => cluster.Key, StringComparer.Ordinal)
         )
         {
-            screen.Line(Title(cluster.Key, [.. cluster]));
-            screen.Write(Tree([.. cluster], demoted));
+            screen.Line(Title(cluster.Key, [.. cluster], aliases[cluster.Key].FirstOrDefault()));
+            screen.Write(Tree([.. cluster], []));
         }
     }
 
-    private static string Title(string clusterId, IReadOnlyList<InstanceModel> instances, string? alias = null)
+    private static string? AliasOf(ClusterModel cluster) =>
+        cluster.Alias.Length > 0 && cluster.Alias != cluster.Name ? cluster.Alias : null;
+
+    // A MariaDB position names only the last transaction, whereas a MySQL set (uuid:1-10) names all.
+    private static string Gtids(string set) => set.Contains(':') ? set : $"{set} (latest)";
+
+    private static string Title(string clusterId, IReadOnlyList<InstanceModel> instances, string? alias)
     {
         alias ??= instances.Select(i => i.Snapshot.ClusterAlias).FirstOrDefault(a => a.Length > 0);
         var troubled = instances.Count(i => i.Problems.Count > 0);
@@ -164,11 +170,11 @@ internal static class TopologyView
         }
         if (!string.IsNullOrEmpty(demoted?.ErrantGtidSet))
         {
-            yield return SafeText.Markup($"diverged: {demoted.ErrantGtidSet}", "red");
+            yield return SafeText.Markup($"diverged: {Gtids(demoted.ErrantGtidSet)}", "red");
         }
         else if (!string.IsNullOrEmpty(instance.ErrantGtidSet))
         {
-            yield return SafeText.Markup($"errant GTID {instance.ErrantGtidSet}", "red");
+            yield return SafeText.Markup($"errant GTID {Gtids(instance.ErrantGtidSet)}", "red");
         }
         if (demoted is { OwnLog.Length: > 0 })
         {

@@ -21,6 +21,8 @@ internal sealed class ManagerHost(IReadOnlyList<IDatabaseServer> servers) : IAsy
 
     public RouterProgram Router { get; } = new("haproxy", "alias=shop");
 
+    public Uri Address => new($"http://{_api}");
+
     /// <summary>Shell definitions that precede each command.</summary>
     public List<string> Profile { get; } = [];
 
@@ -35,6 +37,7 @@ internal sealed class ManagerHost(IReadOnlyList<IDatabaseServer> servers) : IAsy
             .. servers.Select((server, index) => ($"db{index + 1}:3306", $"{server.Host}:{server.Port}")),
             ("db-1.example.com:5432", $"{servers[0].Host}:{servers[0].Port}"),
             .. servers.Select((server, index) => ($"db{index + 1}", server.Host)),
+            ("10.0.0.8:3000", _api),
             ("10.0.0.8", RouterProgram.Host),
             ("-P 5000", $"-P {Router.Port}"),
             ("/etc/ham4db", Router.Folder),
@@ -56,9 +59,10 @@ internal sealed class ManagerHost(IReadOnlyList<IDatabaseServer> servers) : IAsy
         return File.WriteAllTextAsync(ConfigFile, _settings.ToJsonString(), Cancellation);
     }
 
-    /// <summary>Starts the service, and waits until it has discovered every server.</summary>
+    /// <summary>Starts or restarts the service, and waits until it has discovered every server.</summary>
     public async Task StartAsync(string environment)
     {
+        await StopAsync();
         var script = $"set -a\n{environment}\nexec dotnet '{Program}' up --config '{ConfigFile}'";
         _manager = await CompanionProcess.StartAsync(["bash", "-c", script], Path.Combine(Router.Folder, "ham4db.log"));
         await UntilAsync("ham4db status", $"1 cluster, {servers.Count} instances…");
@@ -107,13 +111,18 @@ internal sealed class ManagerHost(IReadOnlyList<IDatabaseServer> servers) : IAsy
 
     public async ValueTask DisposeAsync()
     {
+        await StopAsync();
+        await Router.DisposeAsync();
+    }
+
+    private async Task StopAsync()
+    {
         if (_manager is not null)
         {
             _manager.Kill();
             await _manager.WaitForExitAsync(CancellationToken.None);
             _manager.Dispose();
+            _manager = null;
         }
-
-        await Router.DisposeAsync();
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 
@@ -44,10 +45,11 @@ public sealed class ManualTests
         await topology.Servers[1].RestartAsync(cancellationToken: Cancellation);
         await host.UntilAsync("ham4db topology shop", "… db2:3306 replica ro lag 0 s …");
         await FollowAsync(host, "ham4db ack");
+        await RebuildWithAgentsAsync(topology, host);
 
-        // The package and rebuild tests cover these. Any other block needs a step above.
+        // The blocks that install packages need root. Any other block needs a step above.
         Assert.Equal(
-            ["apt install", "ham4db rebuild"],
+            ["apt install", "apt install"],
             _tutorial.Unread.Select(block => string.Join(' ', block.Split(' ').Take(2)))
         );
     }
@@ -147,6 +149,52 @@ public sealed class ManualTests
         await host.ExpectAsync(_tutorial.Block("configuration --check"), "… The configuration has no errors.");
         await host.StartAsync(environment);
     }
+
+    private async Task RebuildWithAgentsAsync(Topology topology, ManagerHost host)
+    {
+        await topology.Servers[0].ExecuteAsync(_tutorial.Block("CREATE USER ham4db_agent"), Cancellation);
+        await host.AddSettingsAsync($"{{{_tutorial.Block("AccessTokens")}}}");
+        var list = _tutorial.Block("ham4db agents");
+        host.Profile.Add(list.Split('\n')[0]);
+        await host.StartAsync(_tutorial.Block("PASSWORD='"));
+
+        await using var first = await StartAgentAsync(topology.Servers[0], host);
+        await using var second = await StartAgentAsync(topology.Servers[1], host);
+        await using var third = await StartAgentAsync(topology.Servers[2], host);
+        await host.UntilAsync(
+            list,
+            _tutorial.After(list).Replace("15000", $"{first.AgentPort}", StringComparison.Ordinal)
+        );
+        await host.UntilAsync(
+            "ham4db check shop",
+            "shop: pass … can call the agent of db2:3306. … can call the agent of db3:3306. … db1:3306 fences itself …"
+        );
+        await host.ExpectAsync(_tutorial.Block("ham4db rebuild"), "… Succeeded …");
+        await host.UntilAsync("ham4db topology", "shop (… db2:3306 replica ro lag 0 s …");
+        await host.ExpectAsync("ham4db stop-replica db3:3306", "… in cluster shop: …");
+        await host.ExpectAsync("ham4db recoveries shop", "… Acknowledged Loss … none found …");
+    }
+
+    // The sandbox supplies the paths, ports and service commands.
+    private Task<MySqlAgent> StartAgentAsync(DatabaseServer server, ManagerHost host) =>
+        MySqlAgent.StartAsync(server, [], settings =>
+        {
+            var text = _tutorial.Block("AdvertisedAddress").Replace("db1", server.Host, StringComparison.Ordinal);
+            var manual = JsonNode.Parse(host.Localize(text))!.AsObject();
+            manual["Server"]!["IntervalSeconds"] = 1;
+            foreach (var (name, value) in manual.Where(pair => pair.Key != "Database"))
+            {
+                settings[name] = value!.DeepClone();
+            }
+            foreach (
+                var (name, value) in manual["Database"]!
+                    .AsObject()
+                    .Where(pair => pair.Key is not ("DataFolder" or "PasswordFile"))
+            )
+            {
+                settings["Database"]![name] = value!.DeepClone();
+            }
+        });
 
     private async Task StartHAProxyAsync(Topology topology, ManagerHost host)
     {

@@ -120,7 +120,7 @@ static class CloneRules
         var snapshot = member.Snapshot;
         if (snapshot.Flavor == ServerFlavor.MariaDb)
         {
-            return $"{member.Key} is a MariaDB server, which has no clone plugin: restore it with mariadb-backup from another instance, and start replication.";
+            return $"{member.Key} is a MariaDB server, which has no clone plugin: use 'ham4db rebuild {member.Key}', which copies with mariadb-backup.";
         }
         return context.Policy.CloneObjections.TryGetValue(member.Key, out var reason) ? $"{reason}." : null;
     }

@@ -161,6 +161,6 @@ static class ErrantRules
         {
             return null;
         }
-        return $"{primary.Key} has written errant transactions in the same GTID domain as {passed} (it is at {executed}), and MariaDB's positions only go forward: an empty transaction cannot be inserted. Remove their GTIDs from {key} instead (gtid-errant-reset-master), or rebuild it.";
+        return $"{primary.Key} has written later transactions in the same GTID domain as {passed} (it is at {executed}), and MariaDB's positions only go forward: an empty transaction cannot be inserted. Remove their GTIDs from {key} instead (gtid-errant-reset-master), or rebuild it.";
     }
 }

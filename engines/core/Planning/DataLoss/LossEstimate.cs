@@ -120,6 +120,10 @@ static class LossEstimate
             : null;
     }
 
+    /// <summary>What the failure of an asynchronous primary has lost.</summary>
+    public static string Asynchronous(ClusterMember old) =>
+        $"{old.Key} replicated asynchronously: commits after {old.Snapshot.SeenAt:u} that reached no replica are lost, and their number cannot be known.";
+
     /// <summary>Zero loss is claimed only where a commit waits and somebody whom it waited for can still be asked.</summary>
     static (string Text, bool IsSafe) Unknown(CandidateAssessment candidate, DurabilityClass durability)
     {
@@ -137,10 +141,7 @@ static class LossEstimate
         }
         if (durability == DurabilityClass.Asynchronous)
         {
-            return (
-                $"{old.Key} replicated asynchronously: commits after {old.Snapshot.SeenAt:u} that reached no replica are lost, and their number cannot be known.",
-                false
-            );
+            return (Asynchronous(old), false);
         }
         if (WhyUncertain(context) is { } why)
         {

@@ -14,6 +14,8 @@ internal sealed class AgentRegistration(
     AgentReportRules rules,
     AgentDirectory directory,
     AgentWarnings warnings,
+    AgentMatching matching,
+    AgentProblemLog problems,
     FleetReader reader,
     FleetStore store,
     Discovery discovery,
@@ -23,10 +25,44 @@ internal sealed class AgentRegistration(
     ILogger<AgentRegistration> logger
 )
 {
+    private static readonly TimeSpan DiscoveryTime = TimeSpan.FromSeconds(15);
+
     /// <summary>Takes a heartbeat in. The same one again changes nothing but the time at which the agent was seen.</summary>
     /// <returns>The agent as it is known now.</returns>
     /// <exception cref="OperationException">The heartbeat says something that is not allowed, or is not to be answered now.</exception>
     public async Task<AgentRecord> RegisterAsync(
+        AgentReport report,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await AcceptAsync(report, context, cancellationToken);
+        }
+        catch (OperationException exception) when (exception.Error != OperationError.Conflict)
+        {
+            problems.Write(report.Id, $"Its registration was refused: {exception.Message}");
+            throw;
+        }
+    }
+
+    /// <summary>Logs and returns the warning about an agent that matches no server although discovery has had its time.</summary>
+    public async Task<string?> WarnIfUnmatchedAsync(AgentRecord agent, CancellationToken cancellationToken)
+    {
+        if (
+            agent.SeenAt - agent.FirstSeenAt < DiscoveryTime
+            || warnings.Unmatched(agent) is not { } warning
+            || !await matching.IsUnmatchedAsync(agent, cancellationToken)
+        )
+        {
+            return null;
+        }
+        problems.Write(agent.Report.Id, warning);
+        return warning;
+    }
+
+    private async Task<AgentRecord> AcceptAsync(
         AgentReport report,
         HttpContext context,
         CancellationToken cancellationToken
@@ -52,7 +88,12 @@ internal sealed class AgentRegistration(
         if (known?.Report != report || time.GetUtcNow() - known.SeenAt > AgentFreshness.WriteEvery)
         {
             await rules.CheckAddressAsync(report, IsFromHere(context), cancellationToken);
-            host = (await store.HostNames.FindAsync(report.Address, cancellationToken))?.Name ?? report.Address;
+            host = await matching.FindHostAsync(report, known, cancellationToken);
+        }
+        else if (await matching.IsUnmatchedAsync(known, cancellationToken))
+        {
+            // Discovery learns the server's name only after the first heartbeat.
+            host = await matching.FindHostAsync(report, known, cancellationToken);
         }
 
         var (present, before, isWritten) = await directory.HearAsync(report, host, cancellationToken);
@@ -99,7 +140,7 @@ internal sealed class AgentRegistration(
 
         if (warnings.SelfFencing(report) is { } warning)
         {
-            AgentLog.UnsafeSelfFencing(logger, report.Id, warning);
+            AgentLog.Problem(logger, report.Id, warning);
         }
     }
 

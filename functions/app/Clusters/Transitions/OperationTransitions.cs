@@ -75,6 +75,7 @@ internal static class OperationTransitions
             Uid = open.Order.Uid,
             Request = open.Order.Request,
             ClusterName = open.Order.ClusterName,
+            ClusterAlias = open.Order.ClusterAlias,
             Epoch = epoch,
             Actor = open.Order.Actor,
             StartedAt = open.At,

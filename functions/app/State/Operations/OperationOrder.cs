@@ -7,4 +7,8 @@ namespace Ham4Db.Functions.State.Operations;
 /// <param name="Request">What is to be done.</param>
 /// <param name="ClusterName">The cluster's name now.</param>
 /// <param name="Actor">Who asked.</param>
-public sealed record OperationOrder(string Uid, OperationRequest Request, string ClusterName, string Actor);
+public sealed record OperationOrder(string Uid, OperationRequest Request, string ClusterName, string Actor)
+{
+    /// <summary>The cluster's alias, for display.</summary>
+    public string ClusterAlias { get; init; } = "";
+}

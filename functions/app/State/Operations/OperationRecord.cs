@@ -14,6 +14,9 @@ public sealed record OperationRecord : StoredRecord
     /// <summary>The cluster's name when it began.</summary>
     public string ClusterName { get; init; } = "";
 
+    /// <summary>The cluster's alias when it began; empty if it was not recorded.</summary>
+    public string ClusterAlias { get; init; } = "";
+
     /// <summary>Fencing token: a step of an older epoch changes nothing.</summary>
     public long Epoch { get; init; }
 

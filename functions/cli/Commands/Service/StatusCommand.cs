@@ -30,23 +30,14 @@ internal static class StatusCommand
                     cancellationToken
                 );
                 StatusView.ShowRecoveries(run.Screen, open.Read<List<RecoveryModel>>());
-                StatusView.ShowSeeds(run.Screen, await ReadSeedsAsync(run, cancellationToken));
+                StatusView.ShowSeeds(
+                    run.Screen,
+                    await run.ReadOptionalAsync<FailedSeedModel>("failed-seeds", cancellationToken)
+                );
+                AgentsView.ShowUnmatched(
+                    run.Screen,
+                    await run.ReadOptionalAsync<AgentModel>("agents", cancellationToken)
+                );
             }
         );
-
-    private static async Task<List<FailedSeedModel>> ReadSeedsAsync(CommandRun run, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await run.Api.ReadAsync<List<FailedSeedModel>>(
-                ApiClient.Path("v2", "failed-seeds"),
-                cancellationToken
-            );
-        }
-        catch (CliException exception) when (exception.ExitCode != ExitCodes.Unreachable)
-        {
-            // An older service has no such route, and a caller who is limited to some clusters may not read it.
-            return [];
-        }
-    }
 }

@@ -1607,6 +1607,8 @@ export interface components {
             request: components["schemas"]["OperationRequest"];
             /** @description The cluster's name when it began. */
             clusterName?: string;
+            /** @description The cluster's alias when it began; empty if it was not recorded. */
+            clusterAlias?: string;
             /** @description Fencing token: a step of an older epoch changes nothing. */
             epoch?: number;
             /** @description Who asked. */

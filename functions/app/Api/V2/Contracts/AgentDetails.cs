@@ -27,7 +27,7 @@ internal sealed class AgentDetails(
                 AgentView.Of(
                     agent,
                     agent.Instance is { } key ? clusters.GetValueOrDefault(key) : null,
-                    warnings.Of(agent, besides[agent.Instance]),
+                    warnings.Of(agent, besides[agent.Instance], agent.Instance is { } own && clusters.ContainsKey(own)),
                     now
                 )
             ),

@@ -109,8 +109,9 @@ internal sealed class AgentEndpoints(
         var terms = body.Lease is null ? null : await leases.DecideAsync(report, cancellationToken);
         report = report with { LeaseWitnesses = terms?.KeptOf(body.Lease?.Witnesses ?? []) };
         var agent = await registration.RegisterAsync(report, context, cancellationToken);
+        var unmatched = await registration.WarnIfUnmatchedAsync(agent, cancellationToken);
         return TypedResults.Json(
-            new HeartbeatView(agent.Report.Id, warnings.SelfFencing(agent.Report), terms),
+            new HeartbeatView(agent.Report.Id, warnings.SelfFencing(agent.Report) ?? unmatched, terms),
             V2Json.Options
         );
     }

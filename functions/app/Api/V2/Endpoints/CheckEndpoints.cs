@@ -1,4 +1,5 @@
 using Ham4Db.Core.Health;
+using Ham4Db.Functions.Api.Agents;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
@@ -22,6 +23,7 @@ internal sealed class CheckEndpoints(
     FleetStore store,
     TopologyReader topologies,
     AccessChecks access,
+    AgentChecks agents,
     ReplicationCredentialSource credentials,
     Ham4DbOptions options
 ) : IEndpointGroup
@@ -56,6 +58,7 @@ internal sealed class CheckEndpoints(
             topology.Members.Values.Select(member => CheckMemberAsync(member, cancellationToken))
         );
         lines.AddRange(members.OfType<CheckLine>());
+        lines.AddRange(await agents.CheckAsync(topology, view.Record.Alias, cancellationToken));
         lines.AddRange(await RouterFindings.ReadAsync(store, options, record.ClusterId, cancellationToken));
         if (!string.Equals(login, "false", StringComparison.OrdinalIgnoreCase))
         {
