@@ -97,7 +97,7 @@ public static class FailureAnalysis
         row.Action switch
         {
             not FindingAction.None when OtherManagers.Of(topology) is not null => FindingAction.Detect,
-            // A failover can leave a stale primary demoted without a successor, for an operator to recover.
+            // A failover can leave a stale primary demoted without a successor.
             FindingAction.RecoverPrimary when row.Code == AnalysisCode.OutdatedPrimary => row.Action,
             FindingAction.RecoverPrimary
             or FindingAction.MakeWritable when member.IsDemoted || topology.Primary?.Key != member.Key =>

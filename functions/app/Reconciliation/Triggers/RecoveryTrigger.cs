@@ -48,8 +48,7 @@ public sealed class RecoveryTrigger(
         var requests = AutoRecoveryPolicy
             .Automatic(record.Findings, options, record.Name, record.Alias)
             .Where(c =>
-                cluster.State.Demoted.All(d => d.Key != c.Finding.Instance)
-                && !IsOwnDoing(c.Finding, topology, cluster.State)
+                !IsSettledByDemotion(c.Finding, cluster.State) && !IsOwnDoing(c.Finding, topology, cluster.State)
             )
             .Select(c => Request(c.Kind, c.Finding, record, topology) with { SilentReplicas = silent })
             .ToList();
@@ -80,6 +79,14 @@ public sealed class RecoveryTrigger(
             Log.Recovering(logger, request.Primary, cluster.Id);
         }
     }
+
+    // A demoted server may have a successor, unless its failover gave way to it and then found its data stale.
+    private static bool IsSettledByDemotion(Finding finding, ClusterState state) =>
+        state.Demoted.Any(demoted => demoted.Key == finding.Instance)
+        && !(
+            finding.Code == AnalysisCode.OutdatedPrimary
+            && state.LastRecovery?.Errors.Contains(RecoveryRecord.ReturnedStale(finding.Instance)) == true
+        );
 
     // openGauss restarts whoever hands a role over. A recovery of that would take the epoch from the work that causes it; a primary that dies during an operation still counts.
     internal static bool IsOwnDoing(Finding finding, ClusterTopology topology, ClusterState state) =>

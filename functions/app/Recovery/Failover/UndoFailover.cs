@@ -30,6 +30,23 @@ public sealed class UndoFailover(
     public async Task<UndoResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var cancellationToken = context.CancellationToken;
+        var result = await UndoAsync(input, hasResumed: false, cancellationToken);
+        if (input.Plan is null || result.MayHaveSuccessor || result.Problems.Count == 0)
+        {
+            return result;
+        }
+
+        // No manager renews the write lease of a demoted primary. Its replicas do, now that their receivers run again.
+        var hasResumed = await selfFencing.AwaitResumeAsync(input.Request.Primary, cancellationToken);
+        return hasResumed ? await UndoAsync(input, hasResumed, cancellationToken) : result;
+    }
+
+    private async Task<UndoResult> UndoAsync(
+        RecoveryStepInput input,
+        bool hasResumed,
+        CancellationToken cancellationToken
+    )
+    {
         var old = input.Request.Primary;
         var fenced = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Fence, cancellationToken);
         var stopped = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.StopReceiver, cancellationToken);
@@ -39,7 +56,10 @@ public sealed class UndoFailover(
             return new UndoResult(MayHaveSuccessor: false, []);
         }
 
-        var hasResumed = promoted.Count == 0 && await selfFencing.AwaitResumeAsync(old, cancellationToken);
+        if (input.Plan is null && promoted.Count == 0)
+        {
+            hasResumed = await selfFencing.AwaitResumeAsync(old, cancellationToken);
+        }
         await using var claim = primaryLock.Begin(input.Ticket, doubtful: [old], cancellationToken);
         try
         {
@@ -87,14 +107,7 @@ public sealed class UndoFailover(
         )
         {
             // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.
-            return new UndoResult(
-                MayHaveSuccessor: true,
-                [
-                    primary.Snapshot.IsReadOnly
-                        ? $"{old} has returned without transactions that its replicas have, and stays read-only. Force a failover."
-                        : $"{old} has returned without transactions that its replicas have, and accepts writes. Force a failover.",
-                ]
-            );
+            return new UndoResult(MayHaveSuccessor: true, [RecoveryRecord.ReturnedStale(old)]);
         }
         else if (primary.Snapshot.IsReadOnly)
         {
