@@ -192,6 +192,47 @@ public sealed class OlderCopyTests
         Assert.Equal(old.ServerNumber, await old.QueryAsync<long>("SELECT @@global.server_id", Cancelled));
     }
 
+    [Fact(
+        SkipUnless = nameof(VersionMatrixTests.RunsAll),
+        SkipType = typeof(VersionMatrixTests),
+        Skip = "Set HAM4DB_ALL_TESTS=1 to run it."
+    )]
+    public async Task One_that_makes_its_failover_give_up_is_replaced_by_the_next_failover()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = new([-1, 0, 0]) },
+            cancellationToken: Cancelled
+        );
+        var copy = await CopyAndWriteAsync(fleet);
+        var table = $"{fleet.Topology.DemoSchema}.writes";
+        // The replicas take long to apply this, which keeps the first failover waiting.
+        await fleet
+            .Server(0)
+            .ExecuteAsync(
+                $"SET binlog_format = STATEMENT; INSERT INTO {table} (id, token) VALUES (100, SLEEP(20 * @@read_only))",
+                Cancelled
+            );
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancelled);
+        fleet.Server(0).Kill();
+        await fleet.WaitForAsync("the demotion", async () => (await fleet.StateAsync()).Demoted.Count > 0);
+        copy.Restore();
+        await fleet.Server(0).RestartAsync(cancellationToken: Cancelled);
+
+        fleet.Server((await fleet.StateAsync()).Demoted[0].Successor!.Value).Kill();
+
+        await fleet.WaitForAsync(
+            "a promotion",
+            async () => (await fleet.StateAsync()).LastRecovery?.Successor is not null,
+            TimeSpan.FromMinutes(1)
+        );
+        var recovery = (await fleet.StateAsync()).LastRecovery!;
+        Assert.Equal(AnalysisCode.OutdatedPrimary, recovery.Code);
+        Assert.Equal(
+            Lost + 2,
+            await fleet.Server(recovery.Successor!.Value).QueryAsync<int>($"SELECT COUNT(*) FROM {table}", Cancelled)
+        );
+    }
+
     private static async Task<DataCopy> CopyAndWriteAsync(Fleet fleet)
     {
         await WriteAsync(fleet, from: 0, count: 1);

@@ -83,6 +83,29 @@ public sealed class PairLeaseTests
     }
 
     [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task The_primary_accepts_writes_again_if_the_candidate_fails_after_the_demotion()
+    {
+        await using var lab = await StartAsync("mariadb");
+        // The replica applies this statement until after the lease has expired, and then stops at a duplicate key.
+        await lab.QueryAsync(1, "SET sql_log_bin = 0; INSERT INTO shop.orders VALUES (0, 'own')");
+        await lab.QueryAsync(
+            0,
+            "SET binlog_format = STATEMENT; INSERT INTO shop.orders VALUES (0, SLEEP(35 * @@read_only))"
+        );
+        await lab.WaitAsync("the applier sleeps", async () =>
+            await lab.QueryAsync(1, "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'") != ""
+        );
+        lab.Servers[0].Hang();
+
+        await lab.WaitForRecoveryAsync("wait-for-apply");
+        await lab.WaitForRecoveryAsync("unfence-old-primary");
+
+        await lab.WaitAsync("the primary is writable", async () =>
+            await lab.QueryAsync(0, "SELECT @@read_only") == "0"
+        );
+    }
+
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
     public async Task A_manager_with_an_empty_store_explains_how_to_resume_the_primary()
     {
         await using var lab = await StartAsync("postgresql");

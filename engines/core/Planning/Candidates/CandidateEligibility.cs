@@ -69,7 +69,10 @@ static class CandidateEligibility
         }
         if (context.Policy.IgnoredForPromotion.Contains(member.Key))
         {
-            return (ExclusionCause.HostFilter, "PromotionIgnoreHostnameFilters exclude it.");
+            return (
+                ExclusionCause.HostFilter,
+                "PromotionIgnoreHostnameFilters exclude it, or its promotion has just failed."
+            );
         }
         if (!snapshot.LogBin)
         {

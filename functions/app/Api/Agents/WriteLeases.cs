@@ -2,8 +2,10 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.State.Agents;
 using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
@@ -61,7 +63,8 @@ internal sealed class WriteLeases(
         // The read model may lag, and no grant may follow the start of a failover.
         var state = await store.States.GetAsync(clusterId, cancellationToken);
         var recovery = state.ActiveRecovery?.Failed == primary.Key ? state.ActiveRecovery : null;
-        if (state.Demoted.Any(demoted => demoted.Matches(primary.Snapshot)))
+        var isResuming = await IsResumingAsync(recovery, cancellationToken);
+        if (!isResuming && state.Demoted.Any(demoted => demoted.Matches(primary.Snapshot)))
         {
             return recovery is null ? new(LeaseVerdict.Replaced, []) : Withheld;
         }
@@ -78,6 +81,16 @@ internal sealed class WriteLeases(
             FailsOver(topology) ? [.. ReplicasOf(topology, primary)] : [],
             options.SharesStorage() ? members : 0
         );
+    }
+
+    private async Task<bool> IsResumingAsync(RecoveryRecord? recovery, CancellationToken cancellationToken)
+    {
+        if (recovery is not { IsBeingUndone: true })
+        {
+            return false;
+        }
+        var steps = await store.Steps.ListAsync(recovery.Uid, cancellationToken);
+        return steps.Any(step => step.Step == SelfFencingWait.ResumeStep);
     }
 
     // A primary that nobody would replace gains nothing from fencing itself.

@@ -31,13 +31,12 @@ public sealed class UndoFailover(
     {
         var cancellationToken = context.CancellationToken;
         var result = await UndoAsync(input, hasResumed: false, cancellationToken);
-        if (input.Plan is null || result.MayHaveSuccessor || result.Problems.Count == 0)
+        if (result.MayHaveSuccessor || result.Problems.Count == 0)
         {
             return result;
         }
 
-        // No manager renews the write lease of a demoted primary. Its replicas do, now that their receivers run again.
-        var hasResumed = await selfFencing.AwaitResumeAsync(input.Request.Primary, cancellationToken);
+        var hasResumed = await selfFencing.ResumeDemotedAsync(input, cancellationToken);
         return hasResumed ? await UndoAsync(input, hasResumed, cancellationToken) : result;
     }
 

@@ -27,6 +27,9 @@ public sealed class SelfFencingWait(
     /// <summary>The step that waits.</summary>
     public const string Step = "wait-for-self-fencing";
 
+    /// <summary>The step that lets managers renew the lease of a demoted primary, because it has no successor.</summary>
+    public const string ResumeStep = "resume-old-primary";
+
     // In that time every process that answers agents knows that it must not, and an answer on its way has arrived.
     private static readonly TimeSpan Notice = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Spare = TimeSpan.FromSeconds(10);
@@ -97,6 +100,32 @@ public sealed class SelfFencingWait(
         return wasRequired && !fenced.IsDone
             ? StepResult.NotDone($"{fenced.Reason} DataLossPolicy is require.")
             : fenced;
+    }
+
+    /// <summary>Returns the write lease to a demoted primary. The caller must have ruled out a successor.</summary>
+    /// <returns>Whether a primary that may have been suspended answers again.</returns>
+    public async Task<bool> ResumeDemotedAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    {
+        var key = input.Request.Primary;
+        await agents.RefreshAsync(cancellationToken);
+        var state = await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken);
+        if (
+            testimony.WitnessesOf(key).Length == 0
+            || !state.Demoted.Any(d => d.Key == key && d.RecoveryUid == input.Ticket.Uid)
+        )
+        {
+            return false;
+        }
+
+        await timeline.StepAsync(
+            input.Ticket,
+            ResumeStep,
+            key,
+            $"No replica was promoted: renew the write lease of {key}.",
+            () => Task.CompletedTask,
+            cancellationToken
+        );
+        return await AwaitResumeAsync(key, cancellationToken);
     }
 
     /// <summary>Gives the agent time to resume its primary after the failover was given up.</summary>
