@@ -203,20 +203,8 @@ public sealed class OlderCopyTests
             new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = new([-1, 0, 0]) },
             cancellationToken: Cancelled
         );
-        var copy = await CopyAndWriteAsync(fleet);
         var table = $"{fleet.Topology.DemoSchema}.writes";
-        // The replicas take long to apply this, which keeps the first failover waiting.
-        await fleet
-            .Server(0)
-            .ExecuteAsync(
-                $"SET binlog_format = STATEMENT; INSERT INTO {table} (id, token) VALUES (100, SLEEP(20 * @@read_only))",
-                Cancelled
-            );
-        await Task.Delay(TimeSpan.FromSeconds(1), Cancelled);
-        fleet.Server(0).Kill();
-        await fleet.WaitForAsync("the demotion", async () => (await fleet.StateAsync()).Demoted.Count > 0);
-        copy.Restore();
-        await fleet.Server(0).RestartAsync(cancellationToken: Cancelled);
+        await ReturnDuringFailoverAsync(fleet, readOnly: true);
 
         fleet.Server((await fleet.StateAsync()).Demoted[0].Successor!.Value).Kill();
 
@@ -231,6 +219,53 @@ public sealed class OlderCopyTests
             Lost + 2,
             await fleet.Server(recovery.Successor!.Value).QueryAsync<int>($"SELECT COUNT(*) FROM {table}", Cancelled)
         );
+    }
+
+    [Fact(
+        SkipUnless = nameof(VersionMatrixTests.RunsAll),
+        SkipType = typeof(VersionMatrixTests),
+        Skip = "Set HAM4DB_ALL_TESTS=1 to run it."
+    )]
+    public async Task One_that_is_writable_during_its_failover_makes_a_loss_possible()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions
+            {
+                Flavor = ServerFlavor.MariaDb,
+                Layout = new([-1, 0, 0]),
+                SemiSync = true,
+            },
+            cancellationToken: Cancelled
+        );
+        await fleet
+            .Server(0)
+            .ExecuteAsync(
+                "SET GLOBAL rpl_semi_sync_master_timeout = 3600000, GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC",
+                Cancelled
+            );
+
+        await ReturnDuringFailoverAsync(fleet, readOnly: false);
+
+        var recovery = await fleet.WaitForRecoveryAsync();
+        Assert.Contains("was writable again", recovery.Plan!.Loss.Description, StringComparison.Ordinal);
+    }
+
+    private static async Task ReturnDuringFailoverAsync(Fleet fleet, bool readOnly)
+    {
+        var copy = await CopyAndWriteAsync(fleet);
+        var table = $"{fleet.Topology.DemoSchema}.writes";
+        // The replicas take long to apply this, which keeps the first failover waiting.
+        await fleet
+            .Server(0)
+            .ExecuteAsync(
+                $"SET binlog_format = STATEMENT; INSERT INTO {table} (id, token) VALUES (100, SLEEP(20 * @@read_only))",
+                Cancelled
+            );
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancelled);
+        fleet.Server(0).Kill();
+        await fleet.WaitForAsync("the demotion", async () => (await fleet.StateAsync()).Demoted.Count > 0);
+        copy.Restore();
+        await fleet.Server(0).RestartAsync(readOnly, Cancelled);
     }
 
     private static async Task<DataCopy> CopyAndWriteAsync(Fleet fleet)

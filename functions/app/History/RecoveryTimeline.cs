@@ -15,6 +15,9 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
     /// <summary>The step that records that a fence, which was not confirmed at the time, is confirmed now.</summary>
     public const string ConfirmFence = "confirm-fence";
 
+    /// <summary>The step that records that an old primary, which counted as fenced, was seen writable.</summary>
+    public const string ReturnedWritable = "returned-writable";
+
     /// <summary>The step that stops a replica receiving from the old primary.</summary>
     public const string StopReceiver = "stop-receiver";
 

@@ -2,6 +2,7 @@ using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -17,6 +18,7 @@ public sealed class DemotedPrimaryFencer(
     EngineRegistry engines,
     FleetStore store,
     WriteFence fence,
+    RecoveryTimeline timeline,
     DemotionReview review,
     ReturnedReplicas returned,
     StartThrottle starts,
@@ -77,8 +79,22 @@ public sealed class DemotedPrimaryFencer(
             Log.FencingFailed(logger, snapshot.Key, exception.Message);
         }
 
+        await RecordReturnAsync(demoted);
         return true;
     }
+
+    // A restart can turn semi-synchronous replication off, so the running failover can no longer rule out a loss.
+    private Task RecordReturnAsync(DemotedInstance demoted) =>
+        demoted is { IsUnfenced: false, Key.Engine: DatabaseEngine.MySql }
+        && cluster.State.ActiveRecovery?.Uid == demoted.RecoveryUid
+            ? timeline.RecordAsync(
+                new FencingToken(cluster.Id, demoted.RecoveryUid, cluster.State.Epoch),
+                RecoveryTimeline.ReturnedWritable,
+                demoted.Key,
+                $"{demoted.Key} was writable again during the failover.",
+                error: ""
+            )
+            : Task.CompletedTask;
 
     // Without another writer, a read-only server may be in the middle of a failback by hand.
     private bool NeedsCommitBlock(InstanceSnapshot snapshot) =>

@@ -1,6 +1,8 @@
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.State.Recovery;
@@ -15,6 +17,7 @@ public sealed class OldPrimaryReturn(
     EngineRegistry engines,
     AgentDirectory agents,
     TopologyReader reader,
+    RecoveryTimeline timeline,
     TimeProvider time
 )
 {
@@ -99,5 +102,15 @@ public sealed class OldPrimaryReturn(
             [] => ReturnedState.Intact,
             _ => ReturnedState.Outdated,
         };
+    }
+
+    /// <summary>Why a plan that ruled out a loss no longer does; null if its estimate stands.</summary>
+    public async Task<string?> FindDoubtAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    {
+        var plan = input.Plan!;
+        var returned = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.ReturnedWritable, cancellationToken);
+        return returned.Contains(plan.OldPrimary) && plan.Loss.Verdict == LossVerdict.None
+            ? $"{plan.OldPrimary} was writable again during the failover: acknowledged transactions may be lost."
+            : null;
     }
 }

@@ -51,7 +51,8 @@ public sealed class PromoteCandidate(
                 var xid = await PromoteAsync(input, claim, cancellationToken);
                 var repointed = await TryRepointAsync(input, context);
                 await commitLock.RunAsync(input.Ticket, input.Plan.Candidate!.Value, cancellationToken);
-                var doubt = await replay.FindDoubtAsync(input, cancellationToken);
+                var doubt = await replay.FindDoubtAsync(input, cancellationToken)
+                    ?? await oldPrimary.FindDoubtAsync(input, cancellationToken);
                 return PromotionResult.Promoted with
                 {
                     Repointed = repointed,

@@ -23,6 +23,7 @@ export const steps = {
   'step.wait-for-self-fencing': 'Wait until it has fenced itself',
   'step.unfence-old-primary': 'Undo the fencing',
   'step.resume-old-primary': 'Renew its write lease',
+  'step.returned-writable': 'The old primary was writable again',
   'step.undo-demotion': 'Undo the demotion',
   'step.stop-old-primary': 'Stop the old primary',
   'step.restart-replication': 'Restart replication',

@@ -24,6 +24,7 @@ export const stepsZhCN: Record<keyof typeof steps, string> = {
   'step.wait-for-self-fencing': '等待其自行隔离',
   'step.unfence-old-primary': '解除隔离',
   'step.resume-old-primary': '续期其写租约',
+  'step.returned-writable': '旧主库再次可写',
   'step.undo-demotion': '撤销降级',
   'step.stop-old-primary': '停止旧主库',
   'step.restart-replication': '重启复制',
