@@ -229,12 +229,7 @@ public sealed class OlderCopyTests
     public async Task One_that_is_writable_during_its_failover_makes_a_loss_possible()
     {
         await using var fleet = await Fleet.StartAsync(
-            new TopologyOptions
-            {
-                Flavor = ServerFlavor.MariaDb,
-                Layout = new([-1, 0, 0]),
-                SemiSync = true,
-            },
+            new TopologyOptions { Flavor = ServerFlavor.MariaDb, Layout = new([-1, 0, 0]) },
             cancellationToken: Cancelled
         );
         await fleet
