@@ -198,6 +198,8 @@ public sealed class RejoinTests
             new() { Layout = new TopologyLayout([-1, 0]), ExtraSettings = ["autovacuum = off"] }
         );
         const string Names = "SHOW synchronous_standby_names";
+        // Uptime comes in whole seconds, so a server that has only just started would count as restarted.
+        await Task.Delay(TimeSpan.FromSeconds(2), Cancelled);
         await fleet.TakeOverAsync(fleet.Key(1));
         Assert.NotEqual("", await fleet.Topology.Primary.QueryAsync<string>(Names, Cancelled));
         using var agent = await BesideAsync(fleet, 0);
