@@ -135,7 +135,7 @@ public static class OlderState
             ? primary.LostAtRestart.Length > 0
             : replicas.Any(r =>
                 LacksWhatHas(primary.Snapshot, r.Snapshot)
-                || (primary.LostAtRestart.Length > 0 && r.Snapshot.StartedAt < primary.Snapshot.StartedAt)
+                || (primary.LostAtRestart.Length > 0 && MayHaveStartedBefore(r.Snapshot, primary.Snapshot))
             );
 
     /// <summary>Whether a replica that answers can give back what a primary with an older state lacks.</summary>
@@ -169,6 +169,10 @@ public static class OlderState
         && own.End > (ulong)old.StartPosition.Position
             ? $"{own.Timeline}:{WalSet.Position((ulong)old.StartPosition.Position)}-{WalSet.Position(own.End)}"
             : "";
+
+    // Uptimes come in whole seconds.
+    static bool MayHaveStartedBefore(InstanceSnapshot standby, InstanceSnapshot primary) =>
+        standby.StartedAt is not null && standby.FindStart() < primary.FindStart() + TimeSpan.FromSeconds(1);
 
     static uint TimelineOf(InstanceSnapshot server) =>
         GtidSet.TryParse(server.GtidKind, server.ExecutedGtidSet, out var set) && set is WalSet wal ? wal.Timeline : 0;

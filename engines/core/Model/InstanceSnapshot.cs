@@ -203,8 +203,8 @@ public sealed record InstanceSnapshot
     /// </summary>
     public static long StandInFor(long serverNumber) => serverNumber ^ 0x80000000;
 
-    /// <summary>When the server started (UTC): later by up to a second where it tells its uptime only.</summary>
-    public DateTimeOffset FindStart() => StartedAt ?? SeenAt - TimeSpan.FromSeconds(UptimeSeconds);
+    /// <summary>When the server started, by the manager's clock, because the server's may differ. It can be a second late.</summary>
+    public DateTimeOffset FindStart() => SeenAt - TimeSpan.FromSeconds(UptimeSeconds);
 
     /// <summary>Whether the server was started after an earlier snapshot was taken.</summary>
     public bool HasRestartedSince(InstanceSnapshot earlier)

@@ -125,10 +125,9 @@ public static class RestartedPrimary
         return status is { UsesGtid: true, RetrievedGtidSet: "" } ? BinlogCoordinates.None : status.Read;
     }
 
-    // The start is derived from the uptime, so that only the manager's clock is involved.
     private static bool WasSeenBeforeStart(InstanceSnapshot standby, ClusterMember before, InstanceSnapshot now)
     {
-        var start = now.SeenAt - TimeSpan.FromSeconds(now.UptimeSeconds);
+        var start = now.FindStart();
         var wasInOutage =
             !before.IsLastCheckValid
             && standby.SeenAt <= before.LastChecked

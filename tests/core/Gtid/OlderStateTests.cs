@@ -128,4 +128,24 @@ public class OlderStateTests
 
         Assert.Equal(isLost, OlderState.HasLostTransactions(topology, fleet[1], failed));
     }
+
+    [Theory]
+    [InlineData(600, 3, true)]
+    [InlineData(10, -3, false)]
+    public void The_clock_of_a_standby_does_not_decide_whether_it_predates_a_stale_primary(
+        int uptime,
+        int hoursAhead,
+        bool isStale
+    )
+    {
+        var now = TestFleet.Now;
+        var standbyStart = now.AddHours(hoursAhead).AddSeconds(-uptime);
+        var fleet = PhysicalFleet
+            .Of(DatabaseEngine.PostgreSql)
+            .Snapshot([1], s => s with { XidMark = new XidMark(50, now) })
+            .Snapshot([1], s => s with { SeenAt = now, UptimeSeconds = 60, StartedAt = now.AddSeconds(-60) })
+            .Snapshot([2], s => s with { SeenAt = now, UptimeSeconds = uptime, StartedAt = standbyStart });
+
+        Assert.Equal(isStale, OlderState.IsSeen(fleet[1] with { LostAtRestart = "xid 50" }, [fleet[2]]));
+    }
 }

@@ -108,6 +108,7 @@ internal static class RecoveryTransitions
                     WasLossless = begin.WasLossless,
                     IsUnfenced = begin.IsUnfenced,
                     FilteredBy = plan.FilteredBy,
+                    ProcessStartedAt = state.Work?.Request?.Process?.StartedAt,
                 },
                 .. begin.FailedCandidates.Select(key => Demote(key, "")),
             ],
@@ -180,6 +181,7 @@ internal static class RecoveryTransitions
                                 {
                                     Moved = MovedBy(closed),
                                     PromotedAtXid = outcome.PromotedAtXid,
+                                    ReturnedStale = outcome.ReturnedStale && d.Key == active.Failed,
                                 }
                                 : d
                         ),

@@ -82,10 +82,8 @@ public sealed class RecoveryTrigger(
 
     // A demoted server may have a successor, unless its failover gave way to it and then found its data stale.
     private static bool IsSettledByDemotion(Finding finding, ClusterState state) =>
-        state.Demoted.Any(demoted => demoted.Key == finding.Instance)
-        && !(
-            finding.Code == AnalysisCode.OutdatedPrimary
-            && state.LastRecovery?.Errors.Contains(RecoveryRecord.ReturnedStale(finding.Instance)) == true
+        state.Demoted.Any(demoted =>
+            demoted.Key == finding.Instance && !(demoted.ReturnedStale && finding.Code == AnalysisCode.OutdatedPrimary)
         );
 
     // openGauss restarts whoever hands a role over. A recovery of that would take the epoch from the work that causes it; a primary that dies during an operation still counts.

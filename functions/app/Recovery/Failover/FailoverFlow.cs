@@ -106,6 +106,7 @@ internal sealed class FailoverFlow(RecoveryRun run, RecoveryStepInput input, Rec
         {
             Errors = [.. _outcome.Errors, .. undone.Problems],
             StaysDemoted = undone.MayHaveSuccessor || _prepared?.SucceededBy is not null,
+            ReturnedStale = undone.ReturnedStale,
         };
     }
 }

@@ -106,7 +106,9 @@ public sealed class UndoFailover(
         )
         {
             // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.
-            return new UndoResult(MayHaveSuccessor: true, [RecoveryRecord.ReturnedStale(old)]);
+            var problem =
+                $"{old} has returned without transactions that its replicas have. Another failover has to replace it.";
+            return new UndoResult(MayHaveSuccessor: true, [problem]) { ReturnedStale = true };
         }
         else if (primary.Snapshot.IsReadOnly)
         {

@@ -7,4 +7,7 @@ public sealed record UndoResult(bool MayHaveSuccessor, IReadOnlyList<string> Pro
 {
     /// <summary>Candidates that have lost their source and not become primaries, while somebody else has: they are to follow that one.</summary>
     public IReadOnlyList<InstanceKey> Stranded { get; init; } = [];
+
+    /// <summary>No replica was promoted, but the old primary has returned with stale data.</summary>
+    public bool ReturnedStale { get; init; }
 }

@@ -37,7 +37,6 @@ public sealed class RejoinOldPrimary(
 
     // Meanwhile the cluster can have no other recovery.
     private static readonly TimeSpan ShortSetBackWait = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan JustBefore = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Runs the activity within a planned takeover.</summary>
@@ -345,12 +344,7 @@ public sealed class RejoinOldPrimary(
         {
             return false;
         }
-        var clockStep = time.GetClockMark().StepSince(demotion.Clock);
-        var lost = (recovery.NoticedAt ?? recovery.StartedAt) + clockStep - JustBefore;
-        // What was restored may have a clock that is behind.
-        return recovery.Code == AnalysisCode.OutdatedPrimary
-            || mine.FindStart() >= lost
-            || mine.SeenAt - TimeSpan.FromSeconds(mine.UptimeSeconds) >= lost;
+        return OldPrimaryRestart.HasHappened(mine, demotion, recovery, time.GetClockMark());
     }
 
     // After a switchover it restarts as a standby by itself, and must not be stopped in the middle of that.

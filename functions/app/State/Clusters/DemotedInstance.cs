@@ -102,4 +102,10 @@ public sealed record DemotedInstance : StoredRecord
 
     /// <summary>A rebuild was started, so no automatic one follows.</summary>
     public bool WasRebuildTried { get; init; }
+
+    /// <summary>Its failover gave way to it, promoted no replica, and then found its data stale.</summary>
+    public bool ReturnedStale { get; init; }
+
+    /// <summary>When the process that failed had started, by the server's own clock; null if unknown.</summary>
+    public DateTimeOffset? ProcessStartedAt { get; init; }
 }

@@ -26,6 +26,9 @@ public sealed record RecoveryOutcome
     /// <summary>Though there is no new primary for sure, the old one must not be it again by itself: another instance may accept writes.</summary>
     public bool StaysDemoted { get; init; }
 
+    /// <summary>No replica was promoted, but the old primary has returned with stale data.</summary>
+    public bool ReturnedStale { get; init; }
+
     /// <summary>PostgreSQL: the successor had replayed the commit of no transaction from this ID on; null if unknown.</summary>
     public long? PromotedAtXid { get; init; }
 

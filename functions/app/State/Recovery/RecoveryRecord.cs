@@ -97,8 +97,4 @@ public sealed record RecoveryRecord : StoredRecord
     /// <summary>The sentence for a fence that is not confirmed.</summary>
     public static string Unfenced(InstanceKey key) =>
         $"{key} is not fenced and may still accept writes: it has not confirmed that it is read-only.";
-
-    /// <summary>The error of a failover that certainly promoted nobody, and whose primary returned with stale data.</summary>
-    public static string ReturnedStale(InstanceKey key) =>
-        $"{key} has returned without transactions that its replicas have. Another failover has to replace it.";
 }

@@ -437,6 +437,8 @@ export interface components {
             isSilent?: boolean;
             /** @description The epoch of the latest promotion that the manager knew of when it began the probe of Snapshot; null if that was not recorded. */
             probedAfterEpoch?: null | number;
+            /** @description The recovery that was promoting this server when a probe found it restarted read-only; null for none. */
+            restartedDuringRecovery?: null | string;
             /** @description The clock that this member's times were read from; null if that was not recorded. */
             clock?: components["schemas"]["ClockMark"] | null;
             /** @description Address. */
@@ -681,6 +683,13 @@ export interface components {
             clock?: components["schemas"]["ClockMark"] | null;
             /** @description A rebuild was started, so no automatic one follows. */
             wasRebuildTried?: boolean;
+            /** @description Its failover gave way to it, promoted no replica, and then found its data stale. */
+            returnedStale?: boolean;
+            /**
+             * Format: date-time
+             * @description When the process that failed had started, by the server's own clock; null if unknown.
+             */
+            processStartedAt?: null | string;
         };
         /** @description How many replicas should acknowledge a commit, and what happens when too few can. */
         DesiredDurability: {
