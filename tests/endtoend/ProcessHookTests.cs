@@ -64,8 +64,46 @@ public sealed class ProcessHookTests : IDisposable
         Assert.Equal(["first", "waiting", $"{fleet.Key(1).Port}"], Lines.Where(line => line != "detected"));
     }
 
+    [Fact]
+    public async Task A_new_primary_that_restarts_during_the_post_hook_is_made_writable_again()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Layout = TopologyLayout.ThreeNodes },
+            options =>
+                options with
+                {
+                    RunProcessHooks = true,
+                    ProcessesTimeoutSeconds = 120,
+                    // No regular probe may see the new primary writable before it restarts.
+                    InstancePollSeconds = 15,
+                    PostMasterFailoverProcesses =
+                    [
+                        $"{Write("waiting")}; until test -e {_folder}/go; do sleep 0.1; done",
+                    ],
+                },
+            Cancelled
+        );
+        fleet.Server(0).Kill();
+        await WaitForHookAsync(fleet, times: 1);
+        var key = (await fleet.StateAsync()).ActiveRecovery!.Plan!.Candidate;
+        var successor = fleet.Server(key == fleet.Key(1) ? 1 : 2);
+
+        await successor.StopAsync(Cancelled);
+        await successor.RestartAsync(readOnly: true, Cancelled);
+        await fleet.WaitForAsync("a probe sees the restart", async () =>
+            (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled)).Any(member =>
+                member.Key == key && member.Restarts > 0
+            )
+        );
+        await ReleaseAsync();
+
+        await fleet.WaitForAsync("the new primary is writable", async () =>
+            await successor.QueryAsync<int>("SELECT @@read_only", Cancelled) == 0
+        );
+    }
+
     private Task WaitForHookAsync(Fleet fleet, int times) =>
-        fleet.WaitForAsync("the pre-hook runs", () => Task.FromResult(Lines.Count(line => line == "waiting") == times));
+        fleet.WaitForAsync("the hook runs", () => Task.FromResult(Lines.Count(line => line == "waiting") == times));
 
     private Task ReleaseAsync() => File.WriteAllTextAsync($"{_folder}/go", "", Cancelled);
 

@@ -102,6 +102,9 @@ public sealed record ClusterMember : StoredRecord
     /// </summary>
     public long? ProbedAfterEpoch { get; init; }
 
+    /// <summary>The recovery that was promoting this server when a probe found it restarted read-only; null for none.</summary>
+    public string? RestartedDuringRecovery { get; init; }
+
     /// <summary>The clock that this member's times were read from; null if that was not recorded.</summary>
     public ClockMark? Clock { get; init; }
 

@@ -127,12 +127,17 @@ public sealed class TopologyReader(
         // A new primary can restart before its first probe as one, and has then lost what its promotion gave it.
         if (outcome.Succeeded)
         {
-            before = before with { Snapshot = Promoted(before, state) };
+            before = before with
+            {
+                Snapshot = Promoted(before, state),
+                RestartedReadOnly = before.RestartedReadOnly || LostPromotionAtRestart(before, state),
+            };
         }
 
         return Apply(before, outcome, time.GetUtcNow()) with
         {
             Clock = clock,
+            RestartedDuringRecovery = FindInterruptedRecovery(before, outcome, state),
             ProbedAfterEpoch = outcome.Succeeded ? state.LatestPromotion?.Epoch ?? 0 : member.ProbedAfterEpoch,
         };
     }
@@ -192,6 +197,25 @@ public sealed class TopologyReader(
     private static bool LostWritesAtRestart(ClusterMember before, InstanceSnapshot now) =>
         before is { IsUnseen: false, Snapshot: { IsReadOnly: false, Replication: null } }
         && now.HasRestartedSince(before.Snapshot);
+
+    // Only the end of the recovery tells whether the candidate became the primary, so the restart is kept until then.
+    private static string? FindInterruptedRecovery(ClusterMember before, ProbeOutcome outcome, ClusterState state)
+    {
+        if (outcome.Snapshot is not { } now)
+        {
+            return before.RestartedDuringRecovery;
+        }
+
+        if (now is not { IsReadOnly: true, Replication: null } || state.ActiveRecovery?.Plan?.Candidate != now.Key)
+        {
+            return null;
+        }
+
+        return HasRestarted(before, now) ? state.ActiveRecovery.Uid : before.RestartedDuringRecovery;
+    }
+
+    private static bool LostPromotionAtRestart(ClusterMember member, ClusterState state) =>
+        state.LastRecovery is { } last && last.Uid == member.RestartedDuringRecovery && last.Successor == member.Key;
 
     // The uptime cannot tell the restart of a server that had only just started, but its closed port does.
     private static bool HasRestarted(ClusterMember before, InstanceSnapshot now) =>

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
@@ -81,5 +82,56 @@ public sealed class TopologyReaderTests
             (usesSemiSync, usesSemiSync ? 2 : seen.SemiSync.WaitForReplicaCount),
             (semiSync.SourceEnabled, semiSync.WaitForReplicaCount)
         );
+    }
+
+    [Theory]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public void A_restart_during_a_recovery_counts_once_the_promotion_is_recorded(
+        bool restarts,
+        bool isPromoted,
+        bool expected
+    )
+    {
+        var fleet = new ScriptedFleet();
+        var keys = fleet.AddCluster("db");
+        var replica = fleet[keys[1]].Snapshot(fleet) with { UptimeSeconds = 100 };
+        var readOnly = replica with
+        {
+            Replication = null,
+            IsReadOnly = true,
+            SeenAt = replica.SeenAt + (10 * Second),
+            UptimeSeconds = restarts ? 5 : 110,
+        };
+        var probe = new ProbeOutcome(readOnly, null);
+        var plan = new RecoveryPlan
+        {
+            Kind = RecoveryKind.DeadPrimary,
+            ClusterId = "c",
+            OldPrimary = keys[0],
+            Candidate = keys[1],
+        };
+        var recovery = new RecoveryRecord
+        {
+            Uid = "1",
+            ClusterId = "c",
+            Failed = keys[0],
+            Plan = plan,
+        };
+        var running = new ClusterState { ActiveRecovery = recovery };
+        var ended = new ClusterState { LastRecovery = recovery with { Successor = isPromoted ? keys[1] : null } };
+
+        var first = TopologyReader.Record(
+            new ClusterMember { Snapshot = replica },
+            probe,
+            running,
+            TimeProvider.System
+        );
+        var second = TopologyReader.Record(first, probe, running, TimeProvider.System);
+        var last = TopologyReader.Record(second, probe, ended, TimeProvider.System);
+
+        Assert.False(second.RestartedReadOnly);
+        Assert.Equal(expected, last.RestartedReadOnly);
     }
 }
