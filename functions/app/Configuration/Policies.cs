@@ -95,24 +95,22 @@ public static class Policies
     }
 
     /// <summary>What may be lost in a cluster.</summary>
-    public static DataLossPolicy DataLossOf(Ham4DbOptions options, ClusterTopology topology)
-    {
-        var chosen = Choose(options.DataLossPolicyByCluster, options, topology);
-        return chosen is null ? options.DataLossPolicy : Enum.Parse<DataLossPolicy>(chosen, ignoreCase: true);
-    }
+    public static DataLossPolicy DataLossOf(Ham4DbOptions options, ClusterTopology topology) =>
+        ParseDataLoss(Choose(options.DataLossPolicyByCluster, options, topology), options);
+
+    /// <summary>What may be lost in the cluster that had these names. A demotion can change them during a recovery.</summary>
+    public static DataLossPolicy DataLossOf(Ham4DbOptions options, string name, string alias) =>
+        ParseDataLoss(Choose(options.DataLossPolicyByCluster, new ClusterNames(name, alias)), options);
+
+    private static DataLossPolicy ParseDataLoss(string? chosen, Ham4DbOptions options) =>
+        chosen is null ? options.DataLossPolicy : Enum.Parse<DataLossPolicy>(chosen, ignoreCase: true);
 
     private static string? Choose(
         IReadOnlyDictionary<string, string> byCluster,
         Ham4DbOptions options,
         ClusterTopology topology
-    )
-    {
-        if (byCluster.Count == 0)
-        {
-            return null;
-        }
+    ) => byCluster.Count == 0 ? null : Choose(byCluster, ClusterNames.Of(options, topology));
 
-        var names = ClusterNames.Of(options, topology);
-        return byCluster.FirstOrDefault(pair => names.AreChosenBy([pair.Key])).Value;
-    }
+    private static string? Choose(IReadOnlyDictionary<string, string> byCluster, ClusterNames names) =>
+        byCluster.FirstOrDefault(pair => names.AreChosenBy([pair.Key])).Value;
 }

@@ -436,6 +436,7 @@ public sealed class PrepareFailover(
         var policy = Policies.ForRecovery(options, topology);
         policy = policy with
         {
+            DataLoss = Policies.DataLossOf(options, input.Request.ClusterName, input.Request.ClusterAlias),
             IsForced = input.Request.IsForced,
             OldPrimaryRanUnseen = input.Request.Outage is { RanUnseen: true },
             IgnoredForPromotion = policy.IgnoredForPromotion.Concat(input.FailedCandidates).ToHashSet(),

@@ -20,7 +20,8 @@ public sealed class ReplayCheck(RecoveryTimeline timeline, Ham4DbOptions options
         }
 
         var doubt = Describe(input.Plan!);
-        if (options.DataLossPolicy == DataLossPolicy.Require && !input.Request.IsForced)
+        var policy = Policies.DataLossOf(options, input.Request.ClusterName, input.Request.ClusterAlias);
+        if (policy == DataLossPolicy.Require && !input.Request.IsForced)
         {
             throw new RecoverySupersededException($"{doubt} Nothing was promoted.");
         }

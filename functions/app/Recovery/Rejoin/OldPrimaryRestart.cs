@@ -1,5 +1,4 @@
 using Ham4Db.Core.Analysis;
-using Ham4Db.Core.Model;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 

@@ -18,7 +18,7 @@ internal static class FailoverCommand
         var dryRun = DryRunOption.Create();
         return ClientCommand.Create(
             "failover",
-            "Replace a failed primary now, overriding blocks, downtime and the data loss policy.",
+            "Replace a failed primary now, despite blocks, downtime or a possible data loss.",
             environment,
             [cluster, target, force, dryRun],
             async (run, cancellationToken) =>
