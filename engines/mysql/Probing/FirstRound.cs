@@ -16,8 +16,13 @@ internal sealed record FirstRound(
     bool HasStatus
 )
 {
-    /// <summary>Commits wait for more acknowledgements than there are replicas to give them; until they end, whoever asks for the binary log's state may wait with them.</summary>
-    public bool IsBinlogLocked =>
+    /// <summary>An earlier probe timed out behind the commit that is still waiting.</summary>
+    public bool HasBlockingCommit { get; init; }
+
+    /// <summary>A statement that reads the state of the binary log may wait behind unacknowledged commits.</summary>
+    public bool IsBinlogLocked => HasBlockingCommit || LacksAcknowledgers;
+
+    private bool LacksAcknowledgers =>
         SemiSyncReader.Read(Values, 0) is { SourceEnabled: true, SourceActive: true } semiSync
         && semiSync.ConnectedReplicas < semiSync.WaitForReplicaCount;
 }

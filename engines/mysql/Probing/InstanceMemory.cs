@@ -22,6 +22,9 @@ internal sealed class InstanceMemory
     /// <summary>The server has still to forget its source.</summary>
     public bool MustForgetSource { get; set; }
 
+    /// <summary>The waiting commit behind which the last read of the binary log position timed out; null for none.</summary>
+    public string? BlockingCommit { get; set; }
+
     /// <summary>Whether nobody else in this process ends what is left of a promotion.</summary>
     public bool TryBeginFinishing() => Interlocked.Exchange(ref _isFinishing, 1) == 0;
 

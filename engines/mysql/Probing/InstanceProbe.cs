@@ -57,6 +57,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
             ?? throw new InstanceUnreachableException(
                 new(ProbeFailureKind.Error, $"{key} keeps losing variables while it is probed")
             );
+        first = await AddPositionAsync(first, connection, key, memory, Left(), cancellationToken);
         if (isLearning)
         {
             connection.Facts = Learn(first.Values) with { Version = version };
@@ -131,19 +132,48 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
         {
             values.AddPairs(tables[facts is null ? 2 : 1]);
         }
-        var first = new FirstRound(
+        return new FirstRound(
             values,
             tables[mayWait ? needed - 1 : needed - 2],
             mayWait ? null : tables[needed - 1],
             tables.Count > needed ? tables[needed] : null,
             hasStatus
         );
-        return first.Binlog is null && !first.IsBinlogLocked
-            ? first with
-            {
-                Binlog = await AskPositionAsync(connection, key, left(), cancellationToken),
-            }
-            : first;
+    }
+
+    // A statement that waits for the binary log keeps its server thread after we give up. It is not repeated behind the
+    // same commit, because the probes would use up max_connections.
+    private static async Task<FirstRound> AddPositionAsync(
+        FirstRound first,
+        ServerConnection connection,
+        InstanceKey key,
+        InstanceMemory memory,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        if (first.Binlog is not null || first.IsBinlogLocked)
+        {
+            return first;
+        }
+
+        var waiting = SemiSyncReader.Read(first.Values, 0).WaitingCommit;
+        if (waiting is not null && waiting == memory.BlockingCommit)
+        {
+            return first with { HasBlockingCommit = true };
+        }
+
+        try
+        {
+            memory.BlockingCommit = null;
+            return first with { Binlog = await AskPositionAsync(connection, key, timeout, cancellationToken) };
+        }
+        catch (InstanceUnreachableException exception)
+            when (waiting is not null && exception.Failure.Kind == ProbeFailureKind.Timeout)
+        {
+            memory.BlockingCommit = waiting;
+            throw new InstanceUnreachableException(exception.Failure with { IsPartial = true }, exception);
+        }
     }
 
     private static bool HasStatus(ServerFacts? facts) => facts is null or { HasSemiSync: true } or { HasGalera: true };

@@ -28,6 +28,9 @@ internal static class ClientConnections
         AND USER NOT IN (SELECT USER FROM information_schema.PROCESSLIST WHERE {ChannelOptionReader.IsApplierThread})
         """;
 
+    /// <summary>The condition that a row of the process list waits for a semi-synchronous replica.</summary>
+    public const string AwaitsAcknowledgment = "STATE LIKE 'Waiting for semi-sync ACK%'";
+
     /// <summary>Ends them all, each on its own.</summary>
     public static async Task<EndedClients> EndAsync(
         ServerConnection connection,
@@ -35,7 +38,9 @@ internal static class ClientConnections
         CancellationToken cancellationToken
     )
     {
-        var listed = (await connection.ExecuteAsync(ListClients, timeout, cancellationToken)).Tables[0];
+        // On MariaDB, killing the client that waits for a replica lets its whole commit group succeed, so it goes last.
+        var list = $"{ListClients} ORDER BY {AwaitsAcknowledgment}";
+        var listed = (await connection.ExecuteAsync(list, timeout, cancellationToken)).Tables[0];
         List<Client> clients = [];
         for (var row = 0; row < listed.Count; row++)
         {
