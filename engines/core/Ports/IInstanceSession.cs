@@ -139,6 +139,14 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <returns>Whether there was such a connection.</returns>
     Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken);
 
+    /// <summary>The commit on a MariaDB primary that has waited longest, for at least a second; null for none.</summary>
+    Task<WaitingCommit?> FindWaitingCommitAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<WaitingCommit?>(null);
+
+    /// <summary>Lets a waiting commit succeed. The caller must have proof that a replica has received it.</summary>
+    /// <returns>False if the commit has already ended.</returns>
+    Task<bool> ReleaseCommitAsync(WaitingCommit commit, CancellationToken cancellationToken) => Task.FromResult(false);
+
     /// <summary>
     /// Puts the replica aside: its source's host gets <see cref="InstanceKey.DetachedPrefix"/> in front, so that it cannot follow anybody by accident.
     /// Port, account, TLS settings and the way it positions itself stay. Replication is left stopped; what was received and not yet applied is

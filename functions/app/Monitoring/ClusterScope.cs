@@ -28,6 +28,7 @@ public static class ClusterScope
             .AddScoped<Rejoins>()
             .AddScoped<Rebuilds>()
             .AddScoped<Reconciler>()
+            .AddScoped<LostAcknowledgments>()
             .AddScoped<HealthAnnouncer>()
             .AddScoped<PrimaryWatch>()
             .AddScoped<DetectionTrigger>()

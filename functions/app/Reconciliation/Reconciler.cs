@@ -20,6 +20,7 @@ public sealed class Reconciler(
     MonitoredCluster cluster,
     Rejoins rejoins,
     Rebuilds rebuilds,
+    LostAcknowledgments acknowledgments,
     StartThrottle starts,
     GlobalSwitchCache globalSwitch,
     Ham4DbOptions options,
@@ -39,6 +40,7 @@ public sealed class Reconciler(
             return;
         }
 
+        await ReleaseCommitsAsync(topology, cancellationToken);
         await rebuilds.RunAsync(topology, client, cancellationToken);
         var isStored = ReferenceEquals(topology.Desired, cluster.State.Desired);
         if (!isStored && starts.May("desired", StoreAgain))
@@ -67,6 +69,23 @@ public sealed class Reconciler(
         }
     }
 
+    private async Task ReleaseCommitsAsync(ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        if (
+            topology.Primary is not { } primary
+            || !LostAcknowledgments.AreSuspected(primary)
+            || ObserveOnly.Applies(options, topology)
+        )
+        {
+            return;
+        }
+
+        if (await IsAutomaticAsync(primary.Key, concernsDurability: true, topology, cancellationToken))
+        {
+            acknowledgments.Begin(primary.Key, cancellationToken);
+        }
+    }
+
     private async Task<bool> MayRepairAsync(
         Difference difference,
         ClusterTopology topology,
@@ -87,19 +106,28 @@ public sealed class Reconciler(
             return false;
         }
 
+        var concernsDurability = difference.Kind is DifferenceKind.Durability or DifferenceKind.NotAcknowledging;
+        return await IsAutomaticAsync(difference.Instance, concernsDurability, topology, cancellationToken);
+    }
+
+    private async Task<bool> IsAutomaticAsync(
+        InstanceKey key,
+        bool concernsDurability,
+        ClusterTopology topology,
+        CancellationToken cancellationToken
+    )
+    {
         var everywhere = await globalSwitch.ReadAsync(cancellationToken);
         if (everywhere.AreRecoveriesDisabled || cluster.State.AreRecoveriesDisabled)
         {
             return false;
         }
 
-        var concernsDurability = difference.Kind is DifferenceKind.Durability or DifferenceKind.NotAcknowledging;
         if (concernsDurability && topology.Desired.Durability.IsRequested)
         {
             return true;
         }
 
-        var key = difference.Instance;
         return ClusterNames.Of(options, topology).AreChosenBy(options.RecoverMasterClusterFilters)
             && !HostFilters.Matches(options.RecoveryIgnoreHostnameFilters, key.Host, key.Port);
     }

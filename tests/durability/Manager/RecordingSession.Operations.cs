@@ -54,6 +54,12 @@ internal sealed partial class RecordingSession
             session.Binlog.ReplaceGtidHistoryAsync(gtidSet, cancellationToken)
         );
 
+    public Task<WaitingCommit?> FindWaitingCommitAsync(CancellationToken cancellationToken) =>
+        session.FindWaitingCommitAsync(cancellationToken);
+
+    public Task<bool> ReleaseCommitAsync(WaitingCommit commit, CancellationToken cancellationToken) =>
+        session.ReleaseCommitAsync(commit, cancellationToken);
+
     public Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken) =>
         breakpoints.AroundAsync(Key, "server kill query", () =>
             session.KillQueryAsync(connectionId, cancellationToken)
