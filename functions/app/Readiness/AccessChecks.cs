@@ -113,6 +113,22 @@ public sealed class AccessChecks(EngineRegistry engines)
         // The replicas do log in to the primary. A refusal there may only mean that the account is limited to their
         // hosts, and more failed logins could lock it.
         var first = await LogInAsync(access, primary, credentials, cancellationToken);
+        var lacksPassword = primary.Engine == DatabaseEngine.PostgreSql && credentials.Password.Length == 0;
+        if (first.Status != CheckStatus.Pass && lacksPassword)
+        {
+            // The standbys may use a password file, which the manager cannot read.
+            return
+            [
+                first with
+                {
+                    Status = CheckStatus.Warn,
+                    Description =
+                        $"The replication login to {primary} is unverified, because no password is configured.",
+                    Fix = "Set PostgreSQLReplicationUser and PostgreSQLReplicationPassword.",
+                },
+            ];
+        }
+
         if (first.Status != CheckStatus.Pass)
         {
             var doubt = "The password is wrong, or the account does not allow the manager's host.";

@@ -2,6 +2,7 @@ using Ham4Db.Core.Health;
 using Ham4Db.Functions.Api.Agents;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Readiness;
@@ -25,6 +26,7 @@ internal sealed class CheckEndpoints(
     AccessChecks access,
     AgentChecks agents,
     ReplicationCredentialSource credentials,
+    AllowList allowed,
     Ham4DbOptions options
 ) : IEndpointGroup
 {
@@ -51,6 +53,7 @@ internal sealed class CheckEndpoints(
         List<CheckLine> lines =
         [
             .. FailoverReadiness.Check(topology, Policies.ForRecovery(options, topology), gate, hold),
+            .. DisallowedStandbys.Check(topology, allowed, options),
             .. HookCatalog.Check(options),
             .. view.Record.FailedChecks.Where(line => line.Topic == CheckTopic.Disk),
         ];
