@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ham4Db.Topologies;
+using Ham4Db.Topologies.PostgreSql;
 using Ham4Db.Topologies.Routing;
 
 namespace Ham4Db.Managers.Tests.Manual;
@@ -28,14 +29,15 @@ internal sealed class ManagerHost(IReadOnlyList<IDatabaseServer> servers) : IAsy
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
+    private int DefaultPort => servers[0] is PostgreSqlNode ? 5432 : 3306;
+
     private string ConfigFile => Path.Combine(Router.Folder, "ham4db.conf.json");
 
     private IEnumerable<(string Manual, string Local)> Names =>
         [
             ("MASTER_PORT=3306", $"MASTER_PORT={servers[0].Port}"),
             ("SOURCE_PORT=3306", $"SOURCE_PORT={servers[0].Port}"),
-            .. servers.Select((server, index) => ($"db{index + 1}:3306", $"{server.Host}:{server.Port}")),
-            ("db-1.example.com:5432", $"{servers[0].Host}:{servers[0].Port}"),
+            .. servers.Select((server, index) => ($"db{index + 1}:{DefaultPort}", $"{server.Host}:{server.Port}")),
             .. servers.Select((server, index) => ($"db{index + 1}", server.Host)),
             ("10.0.0.8:3000", _api),
             ("10.0.0.8", RouterProgram.Host),
@@ -59,13 +61,13 @@ internal sealed class ManagerHost(IReadOnlyList<IDatabaseServer> servers) : IAsy
         return File.WriteAllTextAsync(ConfigFile, _settings.ToJsonString(), Cancellation);
     }
 
-    /// <summary>Starts or restarts the service, and waits until it has discovered every server.</summary>
-    public async Task StartAsync(string environment)
+    /// <summary>Starts or restarts the service, and waits until it has discovered every server, or that many.</summary>
+    public async Task StartAsync(string environment, int? instances = null)
     {
         await StopAsync();
         var script = $"set -a\n{environment}\nexec dotnet '{Program}' up --config '{ConfigFile}'";
         _manager = await CompanionProcess.StartAsync(["bash", "-c", script], Path.Combine(Router.Folder, "ham4db.log"));
-        await UntilAsync("ham4db status", $"1 cluster, {servers.Count} instances…");
+        await UntilAsync("ham4db status", $"1 cluster, {instances ?? servers.Count} instance…");
     }
 
     /// <summary>Runs commands that must succeed, and returns their standard output.</summary>

@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
 using Ham4Db.Topologies;
-using Ham4Db.Topologies.PostgreSql;
 
 namespace Ham4Db.Managers.Tests.Manual;
 
-/// <summary>Follows the tutorial and the database pages on real servers, with the blocks that those pages show.</summary>
+/// <summary>Follows the tutorial and the MySQL page on real servers, with the blocks that those pages show.</summary>
 public sealed class ManualTests
 {
     private const string Long = "Set HAM4DB_ALL_TESTS=1 to run it.";
@@ -64,32 +63,6 @@ public sealed class ManualTests
         await topology.Primary.ExecuteAsync($"SET GLOBAL {semiSync} = ON", Cancellation);
         await StartManagerAsync(host);
         await FailOverAsync(host, topology.Primary.Kill);
-    }
-
-    [Fact(SkipUnless = nameof(RunsAll), Skip = Long)]
-    public async Task The_PostgreSQL_page_prepares_a_cluster_that_fails_over()
-    {
-        var page = new ManualPage("postgresql.md");
-        var options = new PostgreSqlTopologyOptions { Layout = TopologyLayout.ThreeNodes, SeparateAddresses = true };
-        await using var topology = await PostgreSqlTopology.StartAsync(options, Cancellation);
-        await using var host = new ManagerHost(topology.Nodes);
-        await topology.Primary.ExecuteAsync(Read("CREATE ROLE"), Cancellation);
-        foreach (var standby in topology.Nodes.Skip(1))
-        {
-            // On loopback, the source address of a connection does not identify the standby.
-            var source = await standby.QueryAsync<string>("SHOW primary_conninfo", Cancellation);
-            var named = $"{source} application_name={standby.Host}:{standby.Port}";
-            await standby.ExecuteAsync($"ALTER SYSTEM SET primary_conninfo = $${named}$$", Cancellation);
-            await standby.ExecuteAsync("SELECT pg_reload_conf()", Cancellation);
-        }
-
-        await host.AddSettingsAsync($"{{{Read("DiscoverySeeds")}}}");
-        await host.StartAsync("PG_PASSWORD=secret");
-        await FailOverAsync(host, topology.Primary.Kill);
-        Assert.Empty(page.Unread);
-
-        // The sandbox's superuser already has the name ham4db.
-        string Read(string text) => page.Block(text).Replace("ham4db", "manager", StringComparison.Ordinal);
     }
 
     private static async Task FailOverAsync(ManagerHost host, Action killPrimary)
