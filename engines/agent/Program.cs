@@ -1,6 +1,8 @@
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
 
 var check = args is ["--check", ..];
 var rest = check ? args[1..] : args;
@@ -29,6 +31,22 @@ catch (ConfigurationException e)
 {
     Console.Error.WriteLine(e.Message);
     return 2;
+}
+
+if (
+    options.Database.Engine == Engine.Postgresql
+    && PostgreSqlTools.FindMissing(options.Database.BinFolder) is [_, ..] missing
+)
+{
+    Console.Error.WriteLine(
+        $"These PostgreSQL programs were not found: {string.Join(", ", missing)}. Set Database:BinFolder to their directory."
+    );
+
+    // The agent still starts, because it can fence the server without them.
+    if (check)
+    {
+        return 2;
+    }
 }
 
 if (check)

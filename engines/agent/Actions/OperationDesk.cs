@@ -28,9 +28,14 @@ internal sealed class OperationDesk
         _store = store;
         _time = time;
         _state = store.LoadState();
+        List<string> failedStarts = [];
         foreach (var stored in store.LoadOperations())
         {
             var operation = Operation.Parser.ParseJson(stored.Operation);
+            if (operation is { Action: Protocol.Action.Start, Status: OperationStatus.OperationFailed })
+            {
+                failedStarts.Add(operation.OperationId);
+            }
             if (operation.Status != OperationStatus.OperationRunning)
             {
                 continue;
@@ -53,7 +58,8 @@ internal sealed class OperationDesk
             );
         }
 
-        store.Trim();
+        // A manager retries a start indefinitely, and still needs the record of the build before it.
+        store.Trim(expendable: failedStarts);
         Rehearse();
     }
 

@@ -76,12 +76,15 @@ internal sealed class StateStore
             .OfType<StoredOperation>();
 
     /// <summary>Forgets the oldest beyond a number that no caller comes back to.</summary>
-    public void Trim()
+    /// <param name="expendable">The IDs of the operations to forget first.</param>
+    public void Trim(IEnumerable<string> expendable)
     {
+        var names = expendable.Select(id => Path.GetFileName(PathOf(id))).ToHashSet(StringComparer.Ordinal);
         foreach (
             var file in new DirectoryInfo(_operations)
                 .GetFiles("*.json")
-                .OrderByDescending(file => file.LastWriteTimeUtc)
+                .OrderBy(file => names.Contains(file.Name))
+                .ThenByDescending(file => file.LastWriteTimeUtc)
                 .Skip(MostOperations)
         )
         {

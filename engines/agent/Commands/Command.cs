@@ -12,6 +12,9 @@ internal sealed record Command(string Program, IReadOnlyList<string> Arguments, 
     /// <summary>It leaves nothing behind that could hold its output open: all of it is read, however long that takes after its end.</summary>
     public bool StartsNothing { get; init; }
 
+    /// <summary>The setting to check if the program cannot be run; null for none.</summary>
+    public string? Setting { get; init; }
+
     /// <summary>Variables that are added to the agent's environment.</summary>
     public IEnumerable<KeyValuePair<string, string>> Variables { get; init; } = [];
 

@@ -40,7 +40,8 @@ internal sealed class CommandRunner
         }
         catch (Win32Exception e)
         {
-            return new(-1, "", $"'{command.Program}' cannot be run: {e.Message}", TimedOut: false);
+            var remedy = command.Setting is { } setting ? $" (check the agent's {setting})" : "";
+            return new(-1, "", $"'{command.Program}' cannot be run{remedy}: {e.Message}", TimedOut: false);
         }
 
         command.OnProcess?.Invoke(process.Id);

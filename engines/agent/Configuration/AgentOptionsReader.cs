@@ -1,3 +1,4 @@
+using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.OpenGaussAgent.Configuration;
@@ -92,14 +93,18 @@ internal static class AgentOptionsReader
             ("mysql", Engine.Mysql),
             ("mariadb", Engine.Mysql)
         );
+        var dataFolder = reader
+            .Text("Database:DataFolder", Environment.GetEnvironmentVariable("PGDATA") ?? "")
+            .TrimEnd('/');
         return new()
         {
             Engine = engine,
             MySql = engine == Engine.Mysql ? ReadMySql(reader, stateFolder) : preset.MySql,
-            DataFolder = reader
-                .Text("Database:DataFolder", Environment.GetEnvironmentVariable("PGDATA") ?? "")
-                .TrimEnd('/'),
-            BinFolder = reader.Text("Database:BinFolder"),
+            DataFolder = dataFolder,
+            BinFolder = reader.Text(
+                "Database:BinFolder",
+                engine == Engine.Postgresql ? PostgreSqlTools.FindFolder(dataFolder) : ""
+            ),
             Port = reader.Number("Database:Port", engine == Engine.Mysql ? 3306 : 5432, 1, 65535),
             SocketFolder = reader.Text("Database:SocketFolder"),
             ManagerUser = reader.Text("Database:ManagerUser"),

@@ -14,9 +14,12 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
     public DatabasePrograms With(IEnumerable<KeyValuePair<string, string>> variables) =>
         Environment.IsPrivilegedProcess ? this : new(options, runner) { Variables = variables };
 
-    public bool Has(string program) =>
-        options.BinFolder.Length > 0
-            ? File.Exists(Path.Combine(options.BinFolder, program))
+    public bool Has(string program) => IsIn(options.BinFolder, program);
+
+    /// <summary>Whether a program is in a directory. An empty name stands for the PATH.</summary>
+    public static bool IsIn(string binFolder, string program) =>
+        binFolder.Length > 0
+            ? File.Exists(Path.Combine(binFolder, program))
             : (Environment.GetEnvironmentVariable("PATH") ?? "")
                 .Split(':', StringSplitOptions.RemoveEmptyEntries)
                 .Any(folder => File.Exists(Path.Combine(folder, program)));
@@ -26,7 +29,7 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
         string program,
         IReadOnlyList<string> arguments,
         CancellationToken cancellationToken
-    ) => runner.RunAsync(new(PathOf(program), arguments, options.QueryTimeout), cancellationToken);
+    ) => runner.RunAsync(CommandFor(program, arguments, options.QueryTimeout), cancellationToken);
 
     /// <summary>A step of an action.</summary>
     /// <exception cref="ActionFailedException">It failed.</exception>
@@ -73,7 +76,11 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
         CancellationToken cancellationToken
     ) =>
         runner.RunAsync(
-            new(PathOf(program), arguments, timeout) { OnLine = onLine, StartsNothing = true },
+            CommandFor(program, arguments, timeout) with
+            {
+                OnLine = onLine,
+                StartsNothing = true,
+            },
             cancellationToken
         );
 
@@ -86,7 +93,7 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
         CancellationToken cancellationToken
     ) =>
         runner.RunAsync(
-            new(PathOf(program), arguments, timeout)
+            CommandFor(program, arguments, timeout) with
             {
                 EndsChildren = endsChildren,
                 Variables = Variables,
@@ -96,7 +103,10 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
             cancellationToken
         );
 
-    public string PathOf(string program) =>
+    public Command CommandFor(string program, IReadOnlyList<string> arguments, TimeSpan timeout) =>
+        new(PathOf(program), arguments, timeout) { Setting = "Database:BinFolder" };
+
+    private string PathOf(string program) =>
         options.BinFolder.Length > 0 ? Path.Combine(options.BinFolder, program) : program;
 
     // "12345/67890 kB (18%), 0/1 tablespace" and the like.

@@ -64,7 +64,7 @@ internal sealed class BackupDonor(
             $"--datadir={database.DataFolder}",
             $"--target-dir={scratch}",
         ];
-        var backup = new Command(programs.PathOf("mariadb-backup"), arguments, database.BuildTimeout)
+        var backup = programs.CommandFor("mariadb-backup", arguments, database.BuildTimeout) with
         {
             Variables = [new("MYSQL_PWD", database.MySql.Password)],
             ReadOutput = (output, token) => BulkCopy.RunAsync(output, context.Response.Body, token),

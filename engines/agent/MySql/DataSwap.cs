@@ -21,8 +21,8 @@ internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, Rebui
 
     public void Install()
     {
-        Once("emptied", (folder, aside) => Folders.MoveInto(aside, FilesIn(folder)));
-        Folders.MoveInto(options.DataFolder, Folders.Entries(Copy).Where(path => !IsOwn(path)));
+        Once("emptied", (folder, aside) => MoveInto(aside, FilesIn(folder)));
+        MoveInto(options.DataFolder, Folders.Entries(Copy).Where(path => !IsOwn(path)));
         DurableFile.SyncFileSystem(options.DataFolder);
     }
 
@@ -31,9 +31,9 @@ internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, Rebui
         // Before this mark, whatever is in place is old data.
         if (journal.Has(order, "emptied"))
         {
-            Once("rejected", (folder, aside) => Folders.MoveInto(aside + ".rejected", FilesIn(folder)));
+            Once("rejected", (folder, aside) => MoveInto(aside + ".rejected", FilesIn(folder)));
         }
-        Once("restored", (folder, aside) => Folders.MoveInto(folder, Folders.Entries(aside)));
+        Once("restored", (folder, aside) => MoveInto(folder, Folders.Entries(aside)));
         foreach (var aside in OldFolders)
         {
             Directory.Delete(aside);
@@ -41,6 +41,21 @@ internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, Rebui
         foreach (var (_, aside) in Places)
         {
             Folders.Delete(aside + ".rejected");
+        }
+    }
+
+    internal static void MoveInto(string folder, IEnumerable<string> entries)
+    {
+        try
+        {
+            Folders.MoveInto(folder, entries);
+        }
+        catch (IOException e)
+        {
+            throw new IOException(
+                $"{e.Message} Check that Database:WorkFolder and the data share a mount that is not an overlay.",
+                e
+            );
         }
     }
 

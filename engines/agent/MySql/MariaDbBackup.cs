@@ -35,7 +35,7 @@ internal sealed class MariaDbBackup(
             );
         }
         Folders.CreatePrivate(folder);
-        var extract = new Command(programs.PathOf("mbstream"), ["-x", "-C", folder], options.BuildTimeout)
+        var extract = programs.CommandFor("mbstream", ["-x", "-C", folder], options.BuildTimeout) with
         {
             WriteInput = (input, token) => DownloadAsync(request.Rebuild, input, token),
         };
@@ -49,7 +49,7 @@ internal sealed class MariaDbBackup(
         // The file has to be read first, because some versions rewrite it without the GTID.
         var position = ReadPosition(folder);
         await RunAsync(
-            new(programs.PathOf("mariadb-backup"), ["--prepare", $"--target-dir={folder}"], options.BuildTimeout),
+            programs.CommandFor("mariadb-backup", ["--prepare", $"--target-dir={folder}"], options.BuildTimeout),
             progress,
             cancellationToken
         );

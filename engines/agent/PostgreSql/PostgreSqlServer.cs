@@ -79,12 +79,14 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
                 .With(_configuration.ReadVariables())
                 .DoAsync(command.Program, command.Arguments, progress, cancellationToken);
         }
-        catch (ActionFailedException e) when (e.Result is { TimedOut: false } result && log.FindCause() is { } cause)
+        catch (ActionFailedException e)
+            when (e.Result is { TimedOut: false } result && log.FindCause(result.Error) is { } cause)
         {
             throw new ActionFailedException(
                 command.Program,
                 result with
                 {
+                    // Managers recognize a failed start by these words of pg_ctl.
                     Error = $"could not start server: {cause}",
                 }
             );

@@ -13,9 +13,12 @@ internal sealed partial class StartLog(DatabaseOptions options)
         .ToDictionary(log => log.FullName, log => log.Length);
 
     /// <summary>The last new FATAL or PANIC message with its DETAIL; null if there is none.</summary>
-    public string? FindCause() =>
+    /// <param name="printed">The start command's output. pg_ctlcluster uses its own log, and quotes it there.</param>
+    public string? FindCause(string printed) =>
         FindLogs(options)
-            .SelectMany(log => CausePattern.Matches(Read(log.FullName, _lengths.GetValueOrDefault(log.FullName))))
+            .Select(log => Read(log.FullName, _lengths.GetValueOrDefault(log.FullName)))
+            .Prepend(printed)
+            .SelectMany(text => CausePattern.Matches(text))
             .Select(match => $"{match.Groups[1]} {match.Groups[2]}".TrimEnd())
             .LastOrDefault();
 

@@ -23,7 +23,15 @@ internal static class Folders
         foreach (var entry in entries)
         {
             CreatePrivate(folder);
-            Directory.Move(entry, Path.Combine(folder, Path.GetFileName(entry)));
+            var target = Path.Combine(folder, Path.GetFileName(entry));
+            try
+            {
+                Directory.Move(entry, target);
+            }
+            catch (IOException e)
+            {
+                throw new IOException($"Cannot move {entry} to {target}: {e.Message.TrimEnd('.')}.", e);
+            }
         }
     }
 

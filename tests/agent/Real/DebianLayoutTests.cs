@@ -70,6 +70,23 @@ public sealed class DebianLayoutTests
         );
     }
 
+    [Fact]
+    public async Task A_failed_start_leads_with_the_cause_from_the_log_of_pg_ctlcluster()
+    {
+        Assert.SkipUnless(File.Exists(CreateCluster), "This takes Debian's postgresql-common.");
+        await using var topology = await PostgreSqlTopology.StartAsync(new() { Layout = new([-1]) }, Token);
+        var node = topology.Primary;
+        await node.StopAsync(Token);
+        await File.AppendAllTextAsync(await MakeClusterAsync(node), "ssl = on\nssl_cert_file = 'absent.crt'\n", Token);
+        var options = NodeAgents.OptionsFor(topology, node);
+        var database = options.Database with { LogFile = Path.Combine(node.Folder, "unused.log") };
+        await using var agent = await RunningAgent.StartAsync(options with { Database = database });
+
+        var restart = await agent.ActAsync(new() { Action = Action.Restart });
+
+        Assert.Matches("^.{0,80}could not start server: FATAL: .*absent.crt", restart.Message);
+    }
+
     // Debian's own program takes over what is there, and puts the configuration where its others look for it.
     private static async Task<string> MakeClusterAsync(PostgreSqlNode node)
     {
