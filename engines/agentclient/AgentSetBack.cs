@@ -15,6 +15,9 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
 {
     private const int MostBuilds = 1000;
 
+    // These are pg_ctl's words. Agents run it in the C locale.
+    private const string StartFailure = "could not start server";
+
     private static readonly TimeSpan LookTime = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(60);
 
@@ -66,9 +69,14 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         var isUnderWay =
             instance.HalfBuilt || status is OperationStatus.OperationRunning or OperationStatus.OperationInterrupted;
         var isStopped = instance.Fenced && (!instance.Process.Alive || instance.WalEnd is not null);
-        return new SetBackState(isStopped, isUnderWay, IsStandby(instance), failures)
+        return new SetBackState(isStopped, isUnderWay, IsStandby(instance), failures.Count)
         {
             RejoinsWhileDown = engine == Engine.Opengauss || instance.CanDemote,
+            FailedToStart =
+                engine == Engine.Postgresql
+                && failures is [.., var last]
+                && last.Contains(StartFailure, StringComparison.Ordinal)
+                && !instance.Process.Alive,
         };
     }
 
@@ -82,6 +90,10 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
             StopTime,
             cancellationToken
         );
+
+    /// <inheritdoc/>
+    public Task StartAsync(InstanceKey key, SetBackOrder order, TimeSpan limit, CancellationToken cancellationToken) =>
+        ActAsync(key, order, new() { Action = Action.Start, Role = Role.Standby }, limit, cancellationToken);
 
     /// <inheritdoc/>
     public abstract Task<OwnTransactions> ReadOwnAsync(
@@ -162,21 +174,21 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
     protected AgentAddress AgentOf(InstanceKey key) => directory.Require(key);
 
     // What has failed is told again for ever, so that another attempt has another id. One that runs or was interrupted is gone on with.
-    private async Task<(string Id, OperationStatus Status, int Failures)> FindBuildAsync(
+    private async Task<(string Id, OperationStatus Status, List<string> Failures)> FindBuildAsync(
         AgentAddress agent,
         SetBackOrder order,
         CancellationToken cancellationToken
     )
     {
-        var failures = 0;
+        List<string> failures = [];
         for (var n = 1; n <= MostBuilds; n++)
         {
             var id = string.Create(CultureInfo.InvariantCulture, $"{order.Uid}-build-{n}");
-            var status = (await client.FindAsync(agent, id, LookTime, cancellationToken))?.Status
-                ?? OperationStatus.OperationUnspecified;
+            var build = await client.FindAsync(agent, id, LookTime, cancellationToken);
+            var status = build?.Status ?? OperationStatus.OperationUnspecified;
             if (status is OperationStatus.OperationFailed)
             {
-                failures++;
+                failures.Add(build!.Message);
             }
             else if (status is not OperationStatus.OperationSucceeded)
             {

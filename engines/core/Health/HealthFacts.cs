@@ -37,6 +37,9 @@ public sealed record HealthFacts(ClusterTopology Topology, IReadOnlyList<Finding
     /// <summary>After that failover, applications could not commit.</summary>
     public bool FailoverBlocksCommits { get; init; }
 
+    /// <summary>Why the last rejoin failed, for each former primary that its agent has stopped.</summary>
+    public IReadOnlyList<(InstanceKey Key, string Problem)> FailedRejoins { get; init; } = [];
+
     /// <summary>The differences from the desired state.</summary>
     public IReadOnlyList<Difference> Differences { get; init; } = [];
 }

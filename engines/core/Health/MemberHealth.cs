@@ -37,7 +37,7 @@ internal static class MemberHealth
             HealthCode.FormerPrimaryNotRejoined,
             HealthState.Degraded,
             (_, member) => !IsExcused(member) && member.IsDemoted,
-            names => $"The former primary {names} has not rejoined the cluster.",
+            NotRejoined,
             Topology
         ),
         new(
@@ -82,6 +82,20 @@ internal static class MemberHealth
     {
         var names = string.Join(", ", members.Take(MostNamed).Select(member => member.Key));
         var more = members.Count > MostNamed ? $" (+{members.Count - MostNamed})" : "";
+        if (
+            rule.Code is HealthCode.FormerPrimaryDown or HealthCode.FormerPrimaryNotRejoined
+            && facts.FailedRejoins.FirstOrDefault(failed => members.Exists(member => member.Key == failed.Key))
+                is (var key, { } problem)
+        )
+        {
+            return new(
+                rule.Code,
+                rule.State,
+                $"{NotRejoined(names + more)} The rejoin is retried automatically. {problem}",
+                $"ham4db rejoin {key}"
+            );
+        }
+
         return new(rule.Code, rule.State, rule.Describe(names + more), rule.Command(facts, members[0]));
     }
 
@@ -108,6 +122,8 @@ internal static class MemberHealth
             && !followsFormerPrimary
             && !ReplicationPath.IsInterrupted(topology, member);
     }
+
+    private static string NotRejoined(string names) => $"The former primary {names} has not rejoined the cluster.";
 
     private static string Topology(HealthFacts facts, ClusterMember _) => $"ham4db topology {facts.Topology.ClusterId}";
 

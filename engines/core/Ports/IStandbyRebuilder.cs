@@ -26,6 +26,9 @@ public interface IStandbyRebuilder
     /// <summary>Stops it hard, and keeps it from being a primary whoever starts it.</summary>
     Task StopAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken);
 
+    /// <summary>Starts it as a standby with the data that it has.</summary>
+    Task StartAsync(InstanceKey key, SetBackOrder order, TimeSpan limit, CancellationToken cancellationToken);
+
     /// <summary>What it has and its successor never got, read while it is down.</summary>
     /// <param name="old">What was last known of it.</param>
     /// <param name="successor">Its successor, seen after that.</param>

@@ -9,4 +9,7 @@ public sealed record SetBackState(bool IsStopped, bool IsUnderWay, bool IsStandb
 {
     /// <summary>Its agent can rejoin it while it is down. An older PostgreSQL agent needs it to be started first.</summary>
     public bool RejoinsWhileDown { get; init; }
+
+    /// <summary>It is down, and this order's last failure was the start of the server on its prepared data.</summary>
+    public bool FailedToStart { get; init; }
 }

@@ -29,6 +29,12 @@ internal static class StoredHealth
                 Hold = HoldOf(view, global),
                 FailoverBlocksCommits = view.Record.Outlook?.BlocksCommits == true,
                 Differences = Differences.Find(view.Topology, view.Rules.Recovery),
+                FailedRejoins =
+                [
+                    .. view
+                        .State.Demoted.Where(d => d is { IsBegun: true, Problem.Length: > 0 })
+                        .Select(d => (d.Key, d.Problem)),
+                ],
                 FailedChecks = [.. view.Record.FailedChecks, .. HookCatalog.Check(view.Options)],
             }
         );

@@ -192,6 +192,41 @@ public sealed class RejoinTests
     }
 
     [Fact]
+    public async Task A_failed_start_after_a_switchover_is_reported_with_its_cause_and_retried()
+    {
+        await using var fleet = await StartAsync(Two with { UseSlots = true });
+        var old = fleet.Topology.Primary;
+        var pgCtl = Path.Combine(fleet.Topology.BinFolder, "pg_ctl");
+        var fault = Path.Combine(old.Folder, "fault");
+        var script = (await File.ReadAllLinesAsync(pgCtl, Cancelled)).ToList();
+        script.Insert(
+            1,
+            $"""[ "$1" = start ] && [ -e '{fault}' ] && set -- "$@" -o '-c shared_preload_libraries=absent'"""
+        );
+        await File.WriteAllLinesAsync(pgCtl, script, Cancelled);
+        await File.WriteAllTextAsync(fault, "", Cancelled);
+        using var agent = await BesideAsync(fleet, 0);
+        using var http = new HttpClient { BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}") };
+
+        await fleet.TakeOverAsync(fleet.Key(1));
+        var health = "";
+        await fleet.WaitForAsync("the start was retried", async () =>
+        {
+            health = await http.GetStringAsync($"/api/postgresql/v2/clusters/{fleet.ClusterId}", Cancelled);
+            return health.Contains("failed to run Start", StringComparison.Ordinal);
+        });
+        Assert.Matches("retried automatically.*FATAL.*absent", health);
+        Assert.False((await fleet.StateAsync()).Demoted.Single().AwaitsDecision);
+
+        // A base backup or a rewind would remove this file.
+        var kept = Path.Combine(old.DataFolder, "kept");
+        await File.WriteAllTextAsync(kept, "", Cancelled);
+        File.Delete(fault);
+        await WaitForRejoinAsync(fleet);
+        Assert.True(File.Exists(kept));
+    }
+
+    [Fact]
     public async Task A_rejoin_lifts_the_commit_block()
     {
         await using var fleet = await StartAsync(

@@ -72,7 +72,17 @@ public sealed class RejoinByRebuild(
             {
                 throw new InstanceOperationException($"{successor.Key} is not running as a primary.");
             }
-            if (state is { IsStandby: true, IsUnderWay: false } && !isApproved)
+            if (
+                state is { IsStandby: true, IsUnderWay: false, FailedToStart: true, Failures: < MostFailures }
+                && !isApproved
+            )
+            {
+                // Only the start is retried until it works, because every build could take a base backup.
+                // The build below then restores the slot and waits for the stream.
+                await EnsureInChargeAsync(ticket, cancellationToken);
+                await setBack.StartAsync(key, order, limit, cancellationToken);
+            }
+            else if (state is { IsStandby: true, IsUnderWay: false } && !isApproved)
             {
                 var cannotFollow = state.Failures > 0 || (!isDown && errant.Length > 0);
                 return cannotFollow
