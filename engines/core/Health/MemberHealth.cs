@@ -30,7 +30,8 @@ internal static class MemberHealth
             HealthCode.FormerPrimaryDown,
             HealthState.Degraded,
             (_, member) => !IsExcused(member) && member is { IsDemoted: true, IsLastCheckValid: false },
-            names => $"The former primary {names} is down. Start it, or forget it if it is permanently gone.",
+            names =>
+                $"The former primary {names} is down. Start it unless its agent is rejoining it, or forget it if it is permanently gone.",
             Topology
         ),
         new(

@@ -40,6 +40,7 @@ internal sealed class ManagerHost(IReadOnlyList<IDatabaseServer> servers) : IAsy
             .. servers.Select((server, index) => ($"db{index + 1}:{DefaultPort}", $"{server.Host}:{server.Port}")),
             .. servers.Select((server, index) => ($"db{index + 1}", server.Host)),
             ("10.0.0.8:3000", _api),
+            ("10.0.0.8:5000", $"{RouterProgram.Host}:{Router.Port}"),
             ("10.0.0.8", RouterProgram.Host),
             ("-P 5000", $"-P {Router.Port}"),
             ("/etc/ham4db", Router.Folder),

@@ -45,10 +45,15 @@ public sealed class PostgreSqlRecipeTests : IDisposable
 
         await host.UntilAsync("ham4db agents", "… live … live … live …");
         await host.UntilAsync("ham4db check shop", "shop: pass …");
-        topology.Primary.Kill();
-        await host.UntilAsync("ham4db status", "… db1:5432 -> …, succeeded…");
-        await host.UntilAsync("ham4db topology shop", "… db1:5432 (db1) replica ro lag 0 s …");
+        await ConnectThroughHAProxyAsync(topology, host);
 
+        await host.RunAsync("ham4db switchover shop --to db2:5432");
+        await host.ExpectAsync("order", "db2");
+
+        topology.Nodes[1].Kill();
+        await host.UntilAsync("ham4db status", "… db2:5432 -> …, succeeded…");
+        await host.UntilAsync("order", "db…");
+        await host.UntilAsync("ham4db topology shop", "… db2:5432 (db2) replica ro lag 0 s …");
         Assert.StartsWith("apt install", Assert.Single(_page.Unread), StringComparison.Ordinal);
     }
 
@@ -131,6 +136,17 @@ public sealed class PostgreSqlRecipeTests : IDisposable
             );
             await node.StartAsync(Cancellation);
         }
+    }
+
+    private async Task ConnectThroughHAProxyAsync(PostgreSqlTopology topology, ManagerHost host)
+    {
+        await topology.Primary.ExecuteAsync(Read("CREATE ROLE shop"), Cancellation);
+        await host.Router.StartAsync(topology.Nodes, progress: null, Cancellation);
+        await host.AddSettingsAsync(host.Router.Settings);
+        await host.RunAsync("ham4db configuration reload");
+        host.Profile.Add($"PATH={topology.BinFolder}:$PATH");
+        host.Profile.Add(host.Localize(Read("order()")));
+        await host.UntilAsync("order", "db1");
     }
 
     private async Task StartAgentAsync(PostgreSqlTopology topology, PostgreSqlNode node, ManagerHost host)

@@ -152,7 +152,7 @@ public sealed class RejoinByRebuild(
                 ticket,
                 "rejoin-old-primary",
                 key,
-                $"Rewind {key} to be a standby of {successor.Key}.",
+                $"Make {key} a standby of {successor.Key}, with a rewind if necessary.",
                 async () =>
                 {
                     foreach (
