@@ -87,6 +87,7 @@ internal sealed class ScriptedServer(InstanceKey key, int number)
             Key = Key,
             SeenAt = DateTimeOffset.UtcNow,
             StartedAt = StartedAt,
+            UptimeSeconds = StartedAt is { } start ? (long)(DateTimeOffset.UtcNow - start).TotalSeconds : 0,
             ServerId = ServerId,
             ServerNumber = number,
             ReportedHost = ReportedHost,

@@ -128,7 +128,7 @@ public sealed class PostgreSqlRecipeTests : IDisposable
                 await host.RunAsync(ReadFor(topology, node, "pg_basebackup"));
             }
 
-            await File.WriteAllLinesAsync(file, [settings, ReadFor(topology, node, "cluster_name")], Cancellation);
+            await File.WriteAllLinesAsync(file, [settings, ReadFor(topology, node, "listen_addresses")], Cancellation);
             await File.WriteAllLinesAsync(
                 Path.Combine(node.DataFolder, "pg_hba.conf"),
                 [ReadFor(topology, node, "scram-sha-256"), "host all ham4db 127.0.0.0/24 scram-sha-256"],
