@@ -58,8 +58,9 @@ public sealed class ChannelTests
         var reset = flavor == ServerFlavor.MariaDb ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS";
         await provider.Primary.ExecuteAsync($"{reset}; CREATE DATABASE feed1", Cancelled);
 
-        // On MySQL, an event that arrives while the cluster's channel is stopped breaks this channel.
+        // An event that arrives while the cluster's channel is stopped breaks this channel.
         var follow = Follow(fleet, "feed", provider.Primary)
+            .Replace("MASTER_USE", "MASTER_HEARTBEAT_PERIOD=0.02, MASTER_USE", StringComparison.Ordinal)
             .Replace("SOURCE_AUTO", "SOURCE_HEARTBEAT_PERIOD=0.02, SOURCE_AUTO", StringComparison.Ordinal);
         await fleet.Server(2).ExecuteAsync(follow, Cancelled);
         await WaitForSchemaAsync(fleet, server: 2, "feed1");

@@ -9,6 +9,7 @@ namespace Ham4Db.Engines.MySql.Sessions;
 internal sealed partial class MySqlSession
 {
     private const int RelayLogWriteFailure = 13122;
+    private const int MariaDbRelayLogWriteFailure = 1595;
 
     private static readonly string[] PrimaryKeyChecks = ["STREAM", "ON", "OFF", "GENERATE"];
 
@@ -35,25 +36,30 @@ internal sealed partial class MySqlSession
     private async Task<List<ReplicationStatus>> ReadChannelsAsync(CancellationToken cancellationToken) =>
         ChannelReader.Read((await RunAsync("reading replication", Dialect.ChannelStatus, cancellationToken)).Tables[0]);
 
-    // MySQL has one semi-synchronous state for all channels. While ours is stopped, the others cannot read their events.
+    // All channels share one semi-synchronous state. While ours is stopped, the others cannot read their events.
     private async Task ResumeOtherChannelsAsync(CancellationToken cancellationToken)
     {
-        if (!_hasSeveralChannels || Dialect.IsMariaDb)
+        if (!_hasSeveralChannels)
         {
             return;
         }
 
         var channels = await ReadChannelsAsync(cancellationToken);
-        foreach (
-            var broken in channels.Where(other =>
-                other.Channel != _channel && other.ReceiverErrorNumber == RelayLogWriteFailure
-            )
-        )
+        foreach (var broken in channels.Where(other => other.Channel != _channel && IsResumable(other)))
         {
-            var dialect = Dialect with { ForChannel = $" FOR CHANNEL {SqlText.Quote(broken.Channel)}" };
-            await RunAsync("restarting the receiver of another channel", dialect.StartReceiver, cancellationToken);
+            var name = SqlText.Quote(broken.Channel);
+            var start = Dialect.IsMariaDb
+                ? $"START SLAVE {name} IO_THREAD"
+                : (Dialect with { ForChannel = $" FOR CHANNEL {name}" }).StartReceiver;
+            await RunAsync("restarting the receiver of another channel", start, cancellationToken);
         }
     }
+
+    // MariaDB discards the relay log if a receiver starts while its applier is stopped.
+    private bool IsResumable(ReplicationStatus channel) =>
+        Dialect.IsMariaDb
+            ? channel is { ReceiverErrorNumber: MariaDbRelayLogWriteFailure, Applier: ReplicationThreadState.Running }
+            : channel.ReceiverErrorNumber == RelayLogWriteFailure;
 
     /// <summary>Makes the session's statements address a channel.</summary>
     private async Task UseChannelAsync(string name, CancellationToken cancellationToken)
