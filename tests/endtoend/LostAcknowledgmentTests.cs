@@ -41,6 +41,32 @@ public sealed class LostAcknowledgmentTests
         await commits[0];
     }
 
+    [Fact]
+    public async Task A_commit_that_a_connected_replica_lacks_keeps_waiting()
+    {
+        await using var fleet = await StartAsync();
+        var replica = fleet.Server(1);
+
+        // A full relay log stalls the receiver, which still reports that it is connected.
+        await replica.AddSettingsAsync(["relay-log-space-limit=65536"], Cancelled);
+        await replica.StopAsync(Cancelled);
+        await replica.RestartAsync(readOnly: true, Cancelled);
+        await replica.ExecuteAsync("START SLAVE", Cancelled);
+        await ReconnectAsync(replica, acknowledges: true);
+        var table = $"{fleet.Topology.DemoSchema}.large";
+        await fleet.Server(0).ExecuteAsync($"CREATE TABLE {table} (data MEDIUMTEXT)", Cancelled);
+        await replica.ExecuteAsync("STOP SLAVE SQL_THREAD", Cancelled);
+
+        var commit = fleet.Server(0).ExecuteAsync($"INSERT INTO {table} VALUES (REPEAT('x', 200000))", Cancelled);
+        await Task.Delay(TimeSpan.FromSeconds(6), Cancelled);
+
+        var status = await replica.QueryRowsAsync("SHOW SLAVE STATUS", Cancelled);
+        Assert.Equal("Yes", status[0]["Slave_IO_Running"]);
+        Assert.False(commit.IsCompleted);
+        await fleet.Server(2).ExecuteAsync("START SLAVE", Cancelled);
+        await commit;
+    }
+
     private static async Task<Fleet> StartAsync()
     {
         var fleet = await Fleet.StartAsync(

@@ -46,9 +46,9 @@ public sealed class HostSetupTests : IDisposable
     [Fact]
     public void A_failed_move_names_both_paths_and_the_setting()
     {
-        var error = Assert.Throws<IOException>(() => DataSwap.MoveInto($"{_folder}/work", [$"{_folder}/shop"]));
+        var error = Assert.Throws<IOException>(() => DataSwap.MoveInto($"{_folder}/aside", [$"{_folder}/shop"]));
 
-        Assert.Matches("/shop to .*/work/shop.*Database:WorkFolder", error.Message);
+        Assert.Matches("/shop to .*/aside/shop.*Database:WorkFolder", error.Message);
     }
 
     [Fact]
