@@ -20,12 +20,8 @@ public sealed class AfterRestartTests
             cancellationToken: Cancelled
         );
 
-        // Uptime comes in whole seconds, so the restart of a server that has only just started cannot be seen.
-        await Task.Delay(TimeSpan.FromSeconds(4), Cancelled);
-        var aged = DateTimeOffset.UtcNow;
-        await fleet.WaitForAsync("the cluster is probed again", async () =>
-            (await fleet.Store.Clusters.GetHeartbeatAsync(fleet.ClusterId, Cancelled))?.At > aged
-        );
+        // Start times come in whole seconds, so two starts within one second look the same.
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancelled);
         Assert.Equal("OK", (await fleet.CallAsync("begin-downtime/#0/me/upgrade/10m")).Code);
         await fleet.Server(0).StopAsync(Cancelled);
         await fleet.Server(0).RestartAsync(readOnly: true, Cancelled);

@@ -21,13 +21,8 @@ public sealed class DesiredStateTests
         await using var fleet = await Fleet.StartAsync(ThreeServers, Quickly, Cancelled);
         await fleet.WaitForDesiredAsync("both replicas are in it", desired => desired.Members.Count == 2);
         var replica = fleet.Server(1);
-        // The uptime has whole seconds, which cannot tell two starts in quick succession apart.
-        await fleet.WaitForAsync("the replica has run for a while", () =>
-            replica.QueryAsync<bool>(
-                "SELECT variable_value >= 5 FROM information_schema.global_status WHERE variable_name = 'Uptime'",
-                Cancelled
-            )
-        );
+        // Start times come in whole seconds, so two starts within one second look the same.
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancelled);
         await replica.AddSettingsAsync(["rpl-semi-sync-slave-enabled=OFF"], Cancelled);
 
         await replica.RestartAsync(readOnly: false, Cancelled);

@@ -83,6 +83,8 @@ public sealed class ProcessHookTests : IDisposable
                 },
             Cancelled
         );
+        // Start times come in whole seconds, so two starts within one second look the same.
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancelled);
         fleet.Server(0).Kill();
         await WaitForHookAsync(fleet, times: 1);
         var key = (await fleet.StateAsync()).ActiveRecovery!.Plan!.Candidate;

@@ -8,6 +8,7 @@ namespace Ham4Db.Simulation;
 internal sealed partial class Statement
 {
     private const string UptimeSeconds = "864000";
+    private const string StartTime = "1700000000";
 
     private static readonly ConcurrentDictionary<string, Statement[]> Known = new(StringComparer.Ordinal);
 
@@ -73,6 +74,10 @@ internal sealed partial class Statement
         if (Pattern(text, "SHOW GLOBAL STATUS") && text.Contains("'Uptime'", StringComparison.Ordinal))
         {
             return _ => Answer.Row(["Variable_name", "Value"], ["Uptime", UptimeSeconds]);
+        }
+        if (Pattern(text, "SELECT UNIX_TIMESTAMP() - "))
+        {
+            return _ => Answer.Row(["started"], [StartTime]);
         }
         if (Pattern(text, "SHOW GLOBAL"))
         {

@@ -2,9 +2,9 @@ using Ham4Db.Core.Model;
 
 namespace Ham4Db.Core.Gtid;
 
-/// <summary>The process of a PostgreSQL primary, as it was known when its failover was decided.</summary>
+/// <summary>The process of a primary, as it was known when its failover was decided.</summary>
 /// <param name="StartedAt">When it had started, by its own clock.</param>
-/// <param name="Sent">The furthest WAL position that a standby had received from it.</param>
+/// <param name="Sent">PostgreSQL: the furthest WAL position that a standby had received from it.</param>
 public sealed record FailedProcess(DateTimeOffset StartedAt, long Sent)
 {
     /// <summary>Describes a primary; null if it does not report when it started.</summary>

@@ -33,6 +33,7 @@ internal static class DialectTable
                 ChangesApplierAlone = true,
                 ForChannel = " FOR CHANNEL ''",
                 StatementLimit = "max_execution_time",
+                StatusTable = "performance_schema.global_status",
                 GtidWait = GtidWaitFunction.WaitForExecutedGtidSet,
             },
         row => row with { Name = "MySQL 8.0", Since = new(8, 0, 4), HasGroupMembers = true, HasGetPublicKey = true },

@@ -49,6 +49,16 @@ internal sealed record MySqlDialect
     /// <summary>Variable that says whether replicated changes are logged.</summary>
     public required string LogReplicaUpdates { get; init; }
 
+    /// <summary>Table with the global status variables.</summary>
+    public string StatusTable { get; init; } = "information_schema.GLOBAL_STATUS";
+
+    /// <summary>
+    /// Statement that returns the Unix time at which the server started. Both terms use the start time of the statement,
+    /// so the result is the same for the life of the process.
+    /// </summary>
+    public string StartTime =>
+        $"SELECT UNIX_TIMESTAMP() - CAST(VARIABLE_VALUE AS SIGNED) FROM {StatusTable} WHERE VARIABLE_NAME = 'Uptime'";
+
     /// <summary>Statement that lists all replication channels.</summary>
     public required string ChannelStatus { get; init; }
 

@@ -250,6 +250,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
     private static ServerFacts Complete(ServerFacts facts, IReadOnlyDictionary<Question, ResultTable> answers) =>
         facts with
         {
+            StartedAt = ReadStart(answers.GetValueOrDefault(Question.StartTime)),
             PurgedGtidSet = answers.TryGetValue(Question.OldestBinlog, out var events)
                 ? SnapshotBuilder.PurgedBefore(events)
                 : "",
@@ -259,4 +260,10 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
             ),
             CanReadCredentials = answers.TryGetValue(Question.CredentialsReadable, out var rows) && rows.Count > 0,
         };
+
+    private static DateTimeOffset? ReadStart(ResultTable? answer)
+    {
+        var seconds = answer is { Count: > 0 } ? ServerValues.ParseNumber(answer.At(0, 0) ?? "") : null;
+        return seconds is > 0 and <= uint.MaxValue ? DateTimeOffset.FromUnixTimeSeconds(seconds.Value) : null;
+    }
 }

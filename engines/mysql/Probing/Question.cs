@@ -42,6 +42,9 @@ internal enum Question
     /// <summary>State of semi-synchronous replication and Galera, when the first round trip showed that it matters.</summary>
     Status,
 
+    /// <summary>When the server process started.</summary>
+    StartTime,
+
     /// <summary>First events of the oldest binary log.</summary>
     OldestBinlog,
 

@@ -107,6 +107,7 @@ internal sealed class SecondRound(MySqlEngineOptions options, InstanceKey key, I
                 !first.HasStatus
                     && SemiSyncReader.Read(values, 0) is { SourceEnabled: true } or { ReplicaEnabled: true }
             ),
+            (Question.StartTime, connection.Dialect.StartTime, isLearning),
             (
                 Question.OldestBinlog,
                 ProbeStatements.OldestBinlogEvents,

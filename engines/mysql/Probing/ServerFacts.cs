@@ -26,6 +26,9 @@ internal sealed record ServerFacts
     /// <summary>Seconds since the server started, at <see cref="LearnedAt"/>.</summary>
     public long UptimeSeconds { get; init; }
 
+    /// <inheritdoc cref="InstanceSnapshot.StartedAt"/>
+    public DateTimeOffset? StartedAt { get; init; }
+
     /// <summary>Either side of semi-synchronous replication is on, so that its state is worth asking for.</summary>
     public bool HasSemiSync { get; init; }
 

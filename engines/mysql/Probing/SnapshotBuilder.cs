@@ -48,6 +48,7 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
             Flavor = ServerVersion.Parse(values.Text("version"), values.Text("version_comment")).Flavor,
             Version = values.Text("version"),
             VersionComment = values.Text("version_comment"),
+            StartedAt = facts.StartedAt,
             UptimeSeconds = facts.UptimeSeconds + (long)(now - facts.LearnedAt).TotalSeconds,
             IsReadOnly = values.Flag("read_only"),
             IsSuperReadOnly = values.Flag("super_read_only") || values.Text("read_only") == "NO_LOCK_NO_ADMIN",

@@ -172,6 +172,29 @@ public sealed class ProbeTests
         Assert.True(proxy.RoundTrips is >= 1 and <= 3, $"{proxy.RoundTrips} round trips");
     }
 
+    [Theory]
+    [InlineData(Flavor.MariaDb)]
+    [InlineData(Flavor.MySql)]
+    public async Task The_start_time_tells_a_quick_restart_from_a_log_rotation(Flavor flavor)
+    {
+        await using var lab = await Lab.StartAsync(flavor);
+        await lab.Replica.RestartAsync(cancellationToken: Token);
+        var young = await lab.ProbeAsync(lab.Replica);
+        await lab.Replica.ExecuteAsync("FLUSH LOCAL BINARY LOGS", Token);
+        await Task.Delay(Lab.Second, Token);
+        using var otherManager = lab.NewEngine(lab.Options);
+        var rotated = (await otherManager.ProbeAsync(young.Key, Lab.Second * 5, Token)).Snapshot!;
+
+        await lab.Replica.RestartAsync(cancellationToken: Token);
+        var restarted = await lab.ProbeAsync(lab.Replica);
+
+        Assert.NotNull(young.StartedAt);
+        Assert.Equal(young.StartedAt, rotated.StartedAt);
+        Assert.False(rotated.HasRestartedSince(young));
+        Assert.True(restarted.StartedAt > young.StartedAt);
+        Assert.True(restarted.HasRestartedSince(rotated));
+    }
+
     [Fact]
     public async Task Queries_and_patterns_fill_the_snapshot_and_a_query_is_stronger()
     {

@@ -39,6 +39,12 @@ internal sealed record FakeVersion
         : Version.StartsWith("5.6", StringComparison.Ordinal) ? ""
         : "max_execution_time";
 
+    /// <summary>Table with the global status variables; MySQL 5.7 moved it.</summary>
+    public string StatusTable =>
+        IsMariaDb || Version.StartsWith("5.6", StringComparison.Ordinal)
+            ? "information_schema.GLOBAL_STATUS"
+            : "performance_schema.global_status";
+
     /// <summary>Greeting: MariaDB before 11 pretends to be an old MySQL for the sake of old replicas.</summary>
     public string Greeting =>
         IsMariaDb && Version.StartsWith("10.", StringComparison.Ordinal) ? "5.5.5-" + Version : Version;

@@ -156,6 +156,9 @@ internal sealed partial class VersionServer : IAsyncDisposable
                     ["", "", "", "0", "STREAM"],
                 ]
             ),
+            _ when statement.Contains($"FROM {_version.StatusTable} ", StringComparison.Ordinal) => FakeAnswer.Cell(
+                "1700000000"
+            ),
             _ when statement.Contains("GET_LOCK(", StringComparison.Ordinal) => FakeAnswer.Cell("1"),
             _ when statement.StartsWith("SELECT GTID_SUBSET(", StringComparison.Ordinal) && !_version.IsMariaDb =>
                 FakeAnswer.Cell("1"),
