@@ -30,7 +30,7 @@ public sealed partial record Ham4DbOptions
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PostMasterFailoverProcesses { get; init; } = [];
 
-    /// <summary>Commands run after a lost source's replicas have moved.</summary>
+    /// <summary>Commands run after a failed intermediate primary's replicas have moved.</summary>
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> PostIntermediateMasterFailoverProcesses { get; init; } = [];
 
