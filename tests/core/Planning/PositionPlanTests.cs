@@ -70,6 +70,42 @@ public class PositionPlanTests
         Assert.Contains("testhost:5", plan.Blockers[0].Reason);
     }
 
+    [Theory]
+    [InlineData("caught-up", "none")]
+    [InlineData("not-received", BlockerCode.NoGtid)]
+    [InlineData("source-still-applies", BlockerCode.NoGtid)]
+    [InlineData("sibling-of-source-ahead", BlockerCode.NoGtid)]
+    public void An_indirect_replica_is_promoted_only_with_all_that_reachable_replicas_have(
+        string state,
+        string blockers
+    )
+    {
+        var earlier = new BinlogCoordinates("bin.1000000", 400);
+        var fleet = OnlyIndirectCandidate();
+        fleet = state switch
+        {
+            "not-received" => Received(fleet, new("own.000001", 4), 5),
+            "source-still-applies" => fleet.Replication([4], r => r with { Executed = earlier }),
+            "sibling-of-source-ahead" => Received(fleet, earlier, 4),
+            _ => fleet,
+        };
+
+        var plan = Plan(fleet.Dead(1));
+
+        Assert.Equal(("5", blockers), (PlanText.Candidate(plan), PlanText.Blockers(plan)));
+        Assert.True(Plan(fleet, new RecoveryPolicy { DataLoss = DataLossPolicy.None }).IsExecutable);
+    }
+
+    [Fact]
+    public void While_the_primary_runs_an_indirect_replica_is_behind_only_if_it_does_not_receive()
+    {
+        var fleet = Received(OnlyIndirectCandidate(), new("own.000001", 4), 5);
+        Assert.Equal("none", PlanText.Blockers(Plan(fleet)));
+
+        var blocker = Assert.Single(Plan(fleet.NoReceiver(5)).Blockers);
+        Assert.StartsWith("testhost:5 may lack transactions that testhost:4 has", blocker.Reason);
+    }
+
     [Fact]
     public void One_replica_alone_needs_neither()
     {
@@ -211,6 +247,12 @@ public class PositionPlanTests
         return fleet
             .Snapshot([2, 3, 4, 5], s => s with { IsReadOnly = true, UsesPseudoGtid = false })
             .Snapshot([1], s => s with { UsesPseudoGtid = false });
+    }
+
+    static TestFleet OnlyIndirectCandidate()
+    {
+        var fleet = Pseudo(Fleet()).Rule(PromotionRule.MustNot, 2, 3, 4);
+        return Received(fleet, fleet[4].Snapshot.BinlogPosition, 5);
     }
 
     static TestFleet Pseudo(TestFleet fleet) => fleet.Snapshot([1, 2, 3, 4, 5], s => s with { UsesPseudoGtid = true });

@@ -68,13 +68,20 @@ static class PolicyObjections
         }
     }
 
-    /// <summary>Who does not lose data but has no place to go on at. That is for a person to put up with, or not to let it come to.</summary>
+    /// <summary>Without GTIDs: the candidate cannot fetch what a reachable replica has, or a replica cannot find its position.</summary>
     static IEnumerable<PlanBlocker> Position(CandidateAssessment candidate)
     {
         var (context, member) = (candidate.Context, candidate.Member);
         if (!candidate.UsesPositions || context.Policy.DataLoss == DataLossPolicy.None)
         {
             yield break;
+        }
+        if (UpstreamPositions.FindAhead(context, member) is { } ahead)
+        {
+            yield return new(
+                BlockerCode.NoGtid,
+                $"{candidate.Key} may lack transactions that {ahead.Key} has, and without GTIDs an indirect replica cannot fetch them in a failover. Let it catch up, or make {ahead.Key} eligible; DataLossPolicy none accepts the loss."
+            );
         }
         var unplaced = context
             .Orphans.Where(m =>
