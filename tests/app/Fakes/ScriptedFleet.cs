@@ -80,6 +80,12 @@ internal sealed class ScriptedFleet : IDatabaseEngine
     public async Task<LivenessOutcome> PingAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
     {
         await Pinging(key);
+        if (Find(key)?.PingTime > timeout)
+        {
+            var failure = new ProbeFailure(ProbeFailureKind.Timeout, $"{key} did not respond in time.");
+            return new LivenessOutcome(IsAlive: false, null, failure);
+        }
+
         return Find(key) is { IsAlive: true } server
             ? new LivenessOutcome(IsAlive: true, !server.IsReadOnly, null)
             : new LivenessOutcome(IsAlive: false, null, Refused(key));

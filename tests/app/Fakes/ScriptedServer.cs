@@ -20,6 +20,9 @@ internal sealed class ScriptedServer(InstanceKey key, int number)
 
     public bool IsAlive { get; set; } = true;
 
+    /// <summary>A ping with a shorter timeout than this times out.</summary>
+    public TimeSpan PingTime { get; set; }
+
     public ServerFlavor Flavor { get; set; } = ServerFlavor.MySql;
 
     public bool IsReadOnly { get; set; }

@@ -59,8 +59,10 @@ public sealed class OldPrimaryReturn(
         var timeout = Evidence.Patience(seenBy, FailoverTimeouts.DeadPrimary);
         var answer = await engines.For(old).PingAsync(old, timeout, cancellationToken);
 
-        // A server that refused connections and no longer does may be back, and a login takes longer than a ping.
-        var mayBeBack = request.Outage is { IsProcessDown: true } && answer.Failure?.Kind == ProbeFailureKind.Timeout;
+        // A login takes longer than a ping, so a short timeout proves nothing about a server that may be back.
+        var mayBeBack =
+            answer.Failure?.Kind == ProbeFailureKind.Timeout
+            && (request.Outage is { IsProcessDown: true } || await HasRespondedAsync(request, cancellationToken));
         return mayBeBack ? await engines.For(old).PingAsync(old, Evidence.Patient, cancellationToken) : answer;
     }
 
@@ -112,5 +114,12 @@ public sealed class OldPrimaryReturn(
         return returned.Contains(plan.OldPrimary) && plan.Loss.Verdict == LossVerdict.None
             ? $"{plan.OldPrimary} was writable again during the failover: acknowledged transactions may be lost."
             : null;
+    }
+
+    /// <summary>Whether the monitor's latest probe of the old primary succeeded.</summary>
+    private async Task<bool> HasRespondedAsync(RecoveryRequest request, CancellationToken cancellationToken)
+    {
+        var topology = await reader.ReadAsync(request.ClusterId, cancellationToken);
+        return topology.Members.GetValueOrDefault(request.Primary) is { IsLastCheckValid: true };
     }
 }
