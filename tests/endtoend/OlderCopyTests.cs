@@ -151,6 +151,40 @@ public sealed class OlderCopyTests
         );
     }
 
+    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    public async Task By_Pseudo_GTID_a_write_after_its_restart_is_not_taken_for_one_that_it_lost(ServerFlavor flavor)
+    {
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions
+            {
+                Flavor = flavor,
+                Layout = TopologyLayout.ThreeNodes,
+                UseGtid = false,
+            },
+            options => options with { AutoPseudoGTID = true },
+            Cancelled
+        );
+        await fleet.WaitForAsync("there is an entry", async () =>
+            (await fleet.CallAsync("last-pseudo-gtid/#0")).Code == "OK"
+        );
+        var copy = await CopyAndWriteAsync(fleet);
+        fleet.Server(0).Kill();
+        copy.Restore();
+        await fleet.AssertSucceededAsync(await fleet.WaitForRecoveryAsync());
+
+        // Its events look like those of the first lost row.
+        await fleet.RestartHostAsync(whileStopped: async () =>
+        {
+            await fleet.Server(0).RestartAsync(readOnly: false, Cancelled);
+            await WriteAsync(fleet, from: 100, count: 1);
+        });
+
+        await AssertKeptOutAsync(fleet);
+        await fleet.WaitForAsync("the loss is corrected", async () =>
+            (await fleet.StateAsync()).LastRecovery?.Plan?.Loss.Correction == "At least 1 transaction"
+        );
+    }
+
     /// <summary>Meanwhile it goes by another server_id, and has that still when the manager dies.</summary>
     [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task One_whose_manager_died_while_it_fetched_what_it_had_lost_gets_that_and_its_server_id_back(

@@ -27,39 +27,43 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
     )
     {
         var known = await place.FindAsync(uid, old.Key, cancellationToken);
+        var snapshot = await old.ProbeAsync(cancellationToken);
+
+        // If it has followed an earlier successor, the changes after the known position are not its own.
         if (
             known is not null
-            && known.Second == primary
+            && (known.Second == primary || !snapshot.IsReplica)
             && (!hasRestarted || await BeganAnotherLogAsync(old, known.FirstPosition, cancellationToken))
             && await CountOwnAsync(old, known.FirstPosition, int.MaxValue, cancellationToken) is { } own
         )
         {
-            if (own == 0)
+            if (own > 0)
+            {
+                var range = $"from {known.FirstPosition} to {snapshot.BinlogPosition}";
+                return (null, false, $"{own} changes in its binary log {range}", Amount(own));
+            }
+
+            if (known.Second == primary)
             {
                 return (known.SecondPosition, false, "", "");
             }
-            var end = (await old.ProbeAsync(cancellationToken)).BinlogPosition;
-            return (null, false, $"{own} changes in its binary log from {known.FirstPosition} to {end}", Amount(own));
         }
 
-        // The role has gone on to another since, or its log is shorter than what the successor got of it.
+        // Matching cannot see the rows in an event, so it would take this server's own writes for the successor's.
+        var written = hasRestarted ? await CountSinceStartAsync(old, int.MaxValue, cancellationToken) : null;
+        if (written is > 0)
+        {
+            var lost = $"At least {Amount(written.Value)}";
+            return (null, false, $"{written} changes that it logged after its restart", lost);
+        }
+
+        // The role has moved again since, or its log is shorter than what the successor received of it.
         try
         {
             return ((await matching.MatchAsync(old, primary, cancellationToken)).Position, true, "", "");
         }
         catch (InstanceOperationException exception)
         {
-            var written = hasRestarted ? await CountSinceStartAsync(old, int.MaxValue, cancellationToken) : null;
-            if (written is > 0)
-            {
-                return (
-                    null,
-                    false,
-                    $"{written} changes that it logged after its restart",
-                    $"At least {Amount(written.Value)}"
-                );
-            }
-
             return (
                 null,
                 false,
