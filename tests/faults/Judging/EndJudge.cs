@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Net.Sockets;
 using Ham4Db.Faults.Tests.Drawing;
 using Ham4Db.Faults.Tests.Faults;
 using Ham4Db.Faults.Tests.Manager;
@@ -171,9 +172,9 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
             {
                 contents[server.Host] = await Contents.ReadAsync(server, Fleet, CancellationToken.None);
             }
-            catch (DbException)
+            catch (Exception exception) when (exception is DbException or SocketException)
             {
-                // An agent has stopped it, or is rebuilding it.
+                // A fence has killed the connection, or an agent has stopped the server or is rebuilding it.
             }
         }
         return contents;

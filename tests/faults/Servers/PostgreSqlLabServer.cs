@@ -26,7 +26,17 @@ internal sealed class PostgreSqlLabServer(int index, PostgreSqlNode node) : LabS
         return new Sight(Enum.Parse<ServerStatus>(answer[0]), answer[1]);
     }
 
-    protected override Task ShutDownAsync() => Node.StopAsync();
+    protected override async Task ShutDownAsync()
+    {
+        try
+        {
+            await Node.StopAsync();
+        }
+        catch (TopologyException) when (!Node.IsRunning)
+        {
+            // pg_ctl fails if the agent's fence kills the server during the shutdown.
+        }
+    }
 
     // An agent may have been quicker.
     protected override Task LaunchAsync(bool isWritable) => Node.IsRunning ? Task.CompletedTask : Node.StartAsync();
