@@ -30,7 +30,7 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
         {
             instance.Notes.Add(e.Message);
             instance.LoginProblem = MySqlServer.IsLoginRefused(e)
-                ? $"{e.Message}. Check Database:ManagerUser and Database:PasswordFile."
+                ? $"{e.Message}. Check Database:ManagerUser and Database:PasswordFile, and that the account exists on this server."
                 : "";
         }
         catch (IOException e)

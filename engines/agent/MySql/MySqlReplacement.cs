@@ -39,12 +39,13 @@ internal sealed class MySqlReplacement(
     {
         layout.EnsureSupported();
         Folders.CreatePrivate(options.MySql.WorkFolder);
-        if (DurableFile.DeviceOf(options.MySql.WorkFolder) != DurableFile.DeviceOf(options.DataFolder))
+        if (!DurableFile.ShareMount(options.MySql.WorkFolder, options.DataFolder))
         {
             throw new ActionFailedException(
-                "Set Database:WorkFolder to a directory on the file system of the data directory."
+                "Set Database:WorkFolder to a directory on the mount of the data directory. Sandbox options in the agent's systemd unit can make it a separate mount."
             );
         }
+        await server.EnsureStaysStoppedAsync(cancellationToken);
         var folder = SwapOf(request).Copy;
         await method.AbortAsync(cancellationToken);
         Folders.Delete(folder);

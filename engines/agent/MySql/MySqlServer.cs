@@ -42,6 +42,29 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
         await WaitAsync("is still running", () => Task.FromResult(!IsRunning), cancellationToken);
     }
 
+    /// <summary>Refuses if any client could make systemd start the server while its files are being replaced.</summary>
+    /// <exception cref="ActionFailedException">The server's socket unit is active.</exception>
+    public async Task EnsureStaysStoppedAsync(CancellationToken cancellationToken)
+    {
+        if (
+            options.MySql.StopCommand is not [var program, .., "stop", var unit]
+            || Path.GetFileName(program) != "systemctl"
+        )
+        {
+            return;
+        }
+
+        var socket = $"{unit.Replace(".service", "", StringComparison.Ordinal)}.socket";
+        var command = new Command(program, ["is-active", "--quiet", socket], options.QueryTimeout);
+        var result = await runner.RunAsync(command, cancellationToken);
+        if (result.Succeeded)
+        {
+            throw new ActionFailedException(
+                $"{socket} would start the server during the rebuild. Run 'systemctl disable --now {socket}', and restart the server."
+            );
+        }
+    }
+
     /// <summary>Kills the server, and keeps its service manager from restarting it.</summary>
     public async Task KillAsync(int pid, CancellationToken cancellationToken)
     {

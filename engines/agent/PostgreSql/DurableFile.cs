@@ -68,6 +68,19 @@ internal static partial class DurableFile
         return (status[34], status[35]);
     }
 
+    /// <summary>Whether a file can be renamed from one absolute path to the other. A bind mount prevents that too.</summary>
+    public static bool ShareMount(string one, string other) =>
+        DeviceOf(one) == DeviceOf(other) && MountOf(one) == MountOf(other);
+
+    // Kernels before Linux 5.8 leave the ID at zero.
+    private static uint MountOf(string path)
+    {
+        const uint MountId = 0x1000;
+        var status = new uint[64];
+        _ = ReadStatus(directory: 0, path, flags: 0, MountId, status);
+        return status[36];
+    }
+
     // The server could not read a private file of root. Unlike stat, statx has one layout on all architectures.
     private static void GiveToOwnerOf(string folder, SafeFileHandle file)
     {

@@ -3,6 +3,7 @@ using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
 
 namespace Ham4Db.OpenGaussAgent.Tests.Configuration;
 
@@ -49,6 +50,51 @@ public sealed class HostSetupTests : IDisposable
         var error = Assert.Throws<IOException>(() => DataSwap.MoveInto($"{_folder}/aside", [$"{_folder}/shop"]));
 
         Assert.Matches("/shop to .*/aside/shop.*Database:WorkFolder", error.Message);
+    }
+
+    [Fact]
+    public async Task A_bind_mount_of_the_same_file_system_is_a_separate_mount()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "Only root can mount.");
+        var work = Directory.CreateDirectory($"{_folder}/work").FullName;
+        Assert.True(DurableFile.ShareMount(work, _folder));
+
+        await RunAsync("mount", "--bind", work, work);
+        try
+        {
+            Assert.False(DurableFile.ShareMount(work, _folder));
+        }
+        finally
+        {
+            await RunAsync("umount", work);
+        }
+
+        static async Task RunAsync(string program, params string[] arguments)
+        {
+            using var process = Process.Start(program, arguments);
+            await process.WaitForExitAsync(CancellationToken.None);
+            Assert.Equal(0, process.ExitCode);
+        }
+    }
+
+    [Theory]
+    [InlineData("mariadb", true)]
+    [InlineData("mariadb.service", true)]
+    [InlineData("mysql", false)]
+    public async Task An_active_socket_unit_refuses_a_rebuild(string unit, bool isRefused)
+    {
+        var systemctl = $"{_folder}/systemctl";
+        await File.WriteAllTextAsync(systemctl, "#!/bin/sh\ntest \"$*\" = 'is-active --quiet mariadb.socket'\n", Token);
+        File.SetUnixFileMode(systemctl, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        var options = new DatabaseOptions { MySql = new() { StopCommand = [systemctl, "stop", unit] } };
+        var server = new MySqlServer(options, new(), TimeProvider.System);
+
+        var error = await Record.ExceptionAsync(() => server.EnsureStaysStoppedAsync(Token));
+
+        Assert.Equal(
+            isRefused,
+            error?.Message.Contains("disable --now mariadb.socket", StringComparison.Ordinal) == true
+        );
     }
 
     [Fact]

@@ -22,6 +22,14 @@ public sealed class UnitFileTests
     [Fact]
     public void It_may_run_at_all() => Assert.DoesNotContain("MemoryDenyWriteExecute=true", Lines);
 
+    // These options create a mount namespace, in which the state directory is a separate mount.
+    [Fact]
+    public void The_agent_can_move_data_into_its_state_directory() =>
+        Assert.DoesNotMatch(
+            "(?m)^(Protect|Private|ReadOnlyPaths|ReadWritePaths|InaccessiblePaths|DynamicUser)",
+            Repository.Read("engines", "agent", "ham4db-agent.service")
+        );
+
     // What systemd does not know it ignores, with a line in a log that nobody reads.
     [Fact]
     public async Task Systemd_knows_each_of_its_keys()
