@@ -23,6 +23,7 @@ public sealed class ManualTests
         await ReplicateAsync(topology, host, "-- MariaDB 10.5", "CHANGE MASTER");
         await topology.Primary.ExecuteAsync(_mysql.Block("SET GLOBAL rpl_semi"), Cancellation);
         await topology.Primary.ExecuteAsync(_tutorial.Block("CREATE DATABASE"), Cancellation);
+        await topology.Primary.ExecuteAsync(_tutorial.Block("CREATE USER ham4db_agent"), Cancellation);
         await StartManagerAsync(host);
         await FollowAsync(host, "ham4db alias");
         await FollowAsync(host, "ham4db check");
@@ -125,7 +126,6 @@ public sealed class ManualTests
 
     private async Task RebuildWithAgentsAsync(Topology topology, ManagerHost host)
     {
-        await topology.Servers[0].ExecuteAsync(_tutorial.Block("CREATE USER ham4db_agent"), Cancellation);
         await host.AddSettingsAsync($"{{{_tutorial.Block("AccessTokens")}}}");
         var list = _tutorial.Block("ham4db agents");
         host.Profile.Add(list.Split('\n')[0]);
