@@ -23,7 +23,12 @@ public static class ManualRebuild
         $"Only an agent can save the transactions first. Without one, run this on {server.Key} beforehand: {SaveLogs(server)}";
 
     /// <summary>The commands, to be run on the server's host.</summary>
-    public static IReadOnlyList<string> Commands(InstanceKey key, InstanceSnapshot donor, string clusterId)
+    public static IReadOnlyList<string> Commands(
+        InstanceKey key,
+        InstanceSnapshot donor,
+        string clusterId,
+        bool isFormerPrimary
+    )
     {
         var host = Word(donor.Key.Host);
         string[] commands = donor.Key.Engine switch
@@ -37,13 +42,14 @@ public static class ManualRebuild
             _ when donor.Flavor == ServerFlavor.MariaDb => MariaDb(host),
             _ => MySql(host, donor.Key.Port),
         };
-        return
-        [
-            "set -euo pipefail",
-            .. commands,
-            "# Run the last command on the manager:",
-            $"ham4db replica add {Word(key.ToString())} --cluster {clusterId} --attach",
-        ];
+        string[] ending = isFormerPrimary
+            ? ["# Ham4Db now rejoins the server automatically."]
+            :
+            [
+                "# Run the last command on the manager:",
+                $"ham4db replica add {Word(key.ToString())} --cluster {clusterId} --attach",
+            ];
+        return ["set -euo pipefail", .. commands, .. ending];
     }
 
     private static string[] PostgreSql(InstanceSnapshot donor, string host) =>

@@ -257,7 +257,7 @@ public sealed class RebuildPlanning(
         var manual = new RebuildPlan(key)
         {
             Donor = donors[0].Key,
-            Commands = [.. ManualRebuild.Commands(key, donors[0], topology.ClusterId).SkipLast(isDemoted ? 1 : 0)],
+            Commands = ManualRebuild.Commands(key, donors[0], topology.ClusterId, isDemoted),
         };
         if (await agents.InspectAsync(key, cancellationToken) is not { } host)
         {
