@@ -62,7 +62,9 @@ public sealed class CommitGroupTests
     private static Task WaitForStateAsync(Lab lab, string state)
     {
         var count = $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE LIKE '{state}'";
-        return Lab.EventuallyAsync(state, async () => await lab.Primary.QueryAsync<int>(count, Token) > 0);
+
+        // Hundreds of commits queue slowly on a busy machine. The limit stays below the clients' timeout of 30 s.
+        return Lab.EventuallyAsync(state, async () => await lab.Primary.QueryAsync<int>(count, Token) > 0, seconds: 25);
     }
 
     private static async Task<bool> TryInsertAsync(Lab lab, MySqlConnection client)
