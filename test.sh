@@ -8,14 +8,16 @@ all=(format model core runtime storage scaleout managers mysql agent opengauss p
 results=artifacts/tests
 limit=1800 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
-# A suite starts when a lane is free, in this order: those that mostly wait beside those that compute, the short ones last.
+# The fault lab's judge has limits in seconds, which no manager can keep while other suites take the processors.
+alone=(faults)
+# Any other suite starts when a lane is free, in this order: those that mostly wait beside those that compute, the short ones last.
 # More lanes are slower: servers, managers and their watchers cost processor time for as long as they are up.
-three_at_a_time=(endtoend managers infra faults app mysql storage agent postgresql scaleout runtime opengauss packages)
+three_at_a_time=(endtoend managers infra app mysql storage agent postgresql scaleout runtime opengauss packages)
 two_at_a_time=(durability web cli model format core)
 declare -A starts_after=(
-  [opengauss]='endtoend'           # many database servers at once: beside each other they would not answer in time
-  [web]='endtoend managers faults' # the browser drops its requests when a network is made
-  [packages]='endtoend infra'      # its mount namespaces would keep alive a disk that endtoend unmounts; its build reuses what infra has compiled
+  [opengauss]='endtoend'      # many database servers at once: beside each other they would not answer in time
+  [web]='endtoend managers'   # the browser drops its requests when a network is made
+  [packages]='endtoend infra' # its mount namespaces would keep alive a disk that endtoend unmounts; its build reuses what infra has compiled
 )
 declare -A job_of=()
 passed=0 failed=0 skipped=0
@@ -34,6 +36,8 @@ main() {
   rm -rf "$results"
   mkdir -p "$results"
   if prepare_model && { [ "${suites[*]}" = model ] || { prepare && install_and_build; }; }; then
+    for suite in "${alone[@]}"; do start "$suite" 1; done
+    wait
     for suite in "${three_at_a_time[@]}"; do start "$suite" 3; done
     for suite in "${two_at_a_time[@]}"; do start "$suite" 2; done
     wait
