@@ -43,7 +43,7 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
     }
 
     /// <summary>Refuses if any client could make systemd start the server while its files are being replaced.</summary>
-    /// <exception cref="ActionFailedException">The server's socket unit is active.</exception>
+    /// <exception cref="ActionFailedException">The server's socket unit is active, or its state is unknown.</exception>
     public async Task EnsureStaysStoppedAsync(CancellationToken cancellationToken)
     {
         if (
@@ -57,6 +57,13 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
         var socket = $"{unit.Replace(".service", "", StringComparison.Ordinal)}.socket";
         var command = new Command(program, ["is-active", "--quiet", socket], options.QueryTimeout);
         var result = await runner.RunAsync(command, cancellationToken);
+        if (result.TimedOut)
+        {
+            throw new ActionFailedException(
+                $"'systemctl is-active {socket}' timed out, so that unit might start the server during the rebuild."
+            );
+        }
+
         if (result.Succeeded)
         {
             throw new ActionFailedException(

@@ -98,6 +98,24 @@ public sealed class HostSetupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_socket_unit_in_an_unknown_state_refuses_a_rebuild()
+    {
+        var systemctl = $"{_folder}/systemctl";
+        await File.WriteAllTextAsync(systemctl, "#!/bin/sh\nexec sleep 60\n", Token);
+        File.SetUnixFileMode(systemctl, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        var options = new DatabaseOptions
+        {
+            QueryTimeout = TimeSpan.FromMilliseconds(100),
+            MySql = new() { StopCommand = [systemctl, "stop", "mariadb"] },
+        };
+        var server = new MySqlServer(options, new(), TimeProvider.System);
+
+        var error = await Record.ExceptionAsync(() => server.EnsureStaysStoppedAsync(Token));
+
+        Assert.Contains("timed out", error?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Repeated_failed_starts_do_not_displace_the_record_of_a_build()
     {
         var store = new StateStore(_folder);
