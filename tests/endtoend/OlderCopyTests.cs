@@ -151,8 +151,15 @@ public sealed class OlderCopyTests
         );
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task By_Pseudo_GTID_a_write_after_its_restart_is_not_taken_for_one_that_it_lost(ServerFlavor flavor)
+    [Theory]
+    [InlineData(ServerFlavor.MariaDb, false)]
+    [InlineData(ServerFlavor.MySql, false)]
+    [InlineData(ServerFlavor.MariaDb, true)]
+    [InlineData(ServerFlavor.MySql, true)]
+    public async Task By_Pseudo_GTID_a_write_after_its_restart_is_not_taken_for_one_that_it_lost(
+        ServerFlavor flavor,
+        bool rotatesLog
+    )
     {
         await using var fleet = await Fleet.StartAsync(
             new TopologyOptions
@@ -177,6 +184,10 @@ public sealed class OlderCopyTests
         {
             await fleet.Server(0).RestartAsync(readOnly: false, Cancelled);
             await WriteAsync(fleet, from: 100, count: 1);
+            if (rotatesLog)
+            {
+                await fleet.Server(0).ExecuteAsync("FLUSH LOCAL BINARY LOGS", Cancelled);
+            }
         });
 
         await AssertKeptOutAsync(fleet);

@@ -60,6 +60,13 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
         // The role has moved again since, or its log is shorter than what the successor received of it.
         try
         {
+            if (!snapshot.IsReplica && await FindChangeAfterRestartAsync(old, cancellationToken) is { } first)
+            {
+                // An earlier file could also stem from a restart before the failover, which proves no loss.
+                var lost = first.FileNumber > known?.FirstPosition.FileNumber ? $"At least {Amount(1)}" : "";
+                return (null, false, $"changes that it logged after a restart, starting at {first}", lost);
+            }
+
             return ((await matching.MatchAsync(old, primary, cancellationToken)).Position, true, "", "");
         }
         catch (InstanceOperationException exception)
@@ -85,6 +92,37 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
         return snapshot is { IsReplica: false, BinlogPosition: { IsEmpty: false } end }
             ? await CountOwnAsync(old, new BinlogCoordinates(end.File, 0), limit, cancellationToken)
             : null;
+    }
+
+    /// <summary>
+    /// Finds the first change that follows a restart in the part of the log that matching would compare. A file that does
+    /// not end with a Rotate event was the last one of a server process.
+    /// </summary>
+    /// <exception cref="InstanceOperationException">The log cannot be read.</exception>
+    private async Task<BinlogCoordinates?> FindChangeAfterRestartAsync(
+        IInstanceSession old,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await matching.FindLastAsync(old.Key, cancellationToken) is not { Event: var previous })
+        {
+            return null;
+        }
+
+        var log = new LogReader(new SessionLog(old, LogKind.Binary), matching.ChunkSize);
+        var hasRestarted = false;
+        await foreach (var read in log.FromAsync(previous.At, cancellationToken))
+        {
+            hasRestarted |= read.At.File != previous.At.File && previous.Type != "Rotate";
+            if (hasRestarted && EventComparison.IsShared(read))
+            {
+                return read.At;
+            }
+
+            previous = read;
+        }
+
+        return null;
     }
 
     // Every start begins a new log. Has this one the same number, then the server came back from a copy older than the one that was known, and writes other things under the same names.
