@@ -100,7 +100,7 @@ public sealed class FailureConfirmation(
         }
 
         await outages.AskAgentAsync(source, replicas, cancellationToken);
-        var ranUnseen = outages.Describe(source) is { RanUnseen: true };
+        var ranUnseen = outages.Describe(source) is { RanUnseen: true } || source.Restart.IsPossible;
         probes.RecordFailure(source, failure with { IsPartial = answer.IsAlive }, ranUnseen);
         await evaluation.RunAfterFailureAsync(silent, client, cancellationToken);
         if (silent.Count == 0 || await IsRecoveryOpenedAsync(cancellationToken))

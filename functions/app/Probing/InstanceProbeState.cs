@@ -52,6 +52,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>When its snapshot was last known to be current; null if nobody knows.</summary>
     public DateTimeOffset? ConfirmedAt { get; set; }
 
+    /// <summary>Whether it may have restarted since its snapshot was taken.</summary>
+    public UnprobedRestart Restart { get; private set; } = new(member.Key.Engine);
+
     /// <summary>The present outage; null while it answers pings.</summary>
     public OutageState? Outage { get; private set; }
 
@@ -104,6 +107,7 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
             TroubleSince = null;
             ConfirmedAt = now;
             WasProbed = true;
+            Restart = new UnprobedRestart(Key.Engine);
         }
         NextProbe = succeeded
             ? Regular(now, poll)
@@ -163,6 +167,8 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <param name="asked">When the ping was sent.</param>
     public void NotePing(LivenessOutcome answer, DateTimeOffset asked)
     {
+        Restart.Note(answer);
+
         // A server that rejects our login is not silent. One that says that it is starting is not back yet.
         if (answer.Failure is not { } failure || (answer.IsAlive && !failure.IsRestarting))
         {

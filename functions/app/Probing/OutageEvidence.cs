@@ -90,7 +90,11 @@ public sealed class OutageEvidence(
             Silence = outage.MeasureSilence(time.GetSteadyNow()),
             IsRestarting = outage.IsRestarting,
             BeganUnseen = beganUnseen,
-            RanUnseen = outage.RanUnseen || beganUnseen || !WasProbedUntil(instance, outage.Since),
+            RanUnseen =
+                outage.RanUnseen
+                || beganUnseen
+                || instance.Restart.IsSuspected
+                || !WasProbedUntil(instance, outage.Since),
             LeaseWitnesses = agents.WasRunning(key, duration + unnoticed) ? agents.WitnessesOf(key) : [],
             FencesItself = agents.WasRunning(key, duration + unnoticed) && agents.FencesWithout(key, answering),
             IsConfirmedDown = outage.IsConfirmedDown && IsOnlyDecider(key, duration, others.Count),
