@@ -143,6 +143,10 @@ public sealed class FullProbes(
             member = member with { RanUnseen = true };
         }
         instance.Record(member, outcome.Succeeded, now, Poll, MaxBackOff);
+        if (outcome.Succeeded && instance.Unjudged is not null)
+        {
+            instance.LookAgain(now);
+        }
         cluster.MembersChanged();
     }
 
@@ -201,24 +205,16 @@ public sealed class FullProbes(
         var clock = time.GetClockMark();
         var before = clock.Align(instance.Unjudged ?? instance.Member);
         var lost = RestartedPrimary.IsSeen(before, now)
-            ? await RestartedPrimary.FindLostAsync(
+            ? await RestartedPrimary.ExamineAsync(
                 engines.For(instance.Key),
                 before,
                 now,
                 [.. earlier.Concat(cluster.Members).Select(clock.Align)],
+                cluster.Topology.ReplicasOf(instance.Key),
                 cancellationToken
             )
             : "";
-        if (lost == "" && RestartedPrimary.IsSeen(before, now))
-        {
-            lost = await RestartedPrimary.FindLostPositionAsync(
-                engines.For(instance.Key),
-                before.Snapshot,
-                now,
-                cluster.Topology.ReplicasOf(instance.Key),
-                cancellationToken
-            );
-        }
+
         // It is asked again, and compared with how it was before it started.
         instance.Judge(before, isTold: lost is not null);
         return lost ?? "";

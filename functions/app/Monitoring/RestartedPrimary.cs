@@ -10,6 +10,9 @@ public static class RestartedPrimary
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(900);
 
+    // The cluster is not pinged meanwhile, so a primary that hangs now must not get a session's long timeout.
+    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(3);
+
     // Servers tell their uptime in whole seconds.
     private static readonly TimeSpan Inexact = TimeSpan.FromSeconds(2);
 
@@ -18,6 +21,32 @@ public static class RestartedPrimary
         now.Replication is null
         && before is { IsUnseen: false, LostAtRestart.Length: 0, Snapshot.Replication: null }
         && (before.RestartedReadOnly || now.HasRestartedSince(before.Snapshot));
+
+    /// <summary>Compares a restarted primary with the cluster, first by GTIDs and then by binary log positions.</summary>
+    /// <returns>What it has lost; empty for nothing; null if that is unknown, so that it is examined again.</returns>
+    public static async Task<string?> ExamineAsync(
+        IDatabaseEngine engine,
+        ClusterMember before,
+        InstanceSnapshot now,
+        IReadOnlyList<ClusterMember> members,
+        IEnumerable<ClusterMember> replicas,
+        CancellationToken cancellationToken
+    )
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(Deadline + before.Patience);
+        try
+        {
+            var lost = await FindLostAsync(engine, before, now, members, deadline.Token);
+            return lost == ""
+                ? await FindLostPositionAsync(engine, before.Snapshot, now, replicas, deadline.Token)
+                : lost;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
 
     /// <summary>What it wrote itself in an earlier life and lacks now, or has used the GTIDs of again; empty for nothing, null while it does not tell with what it started.</summary>
     /// <param name="engine">Its engine.</param>
@@ -67,7 +96,7 @@ public static class RestartedPrimary
 
     /// <summary>Asks the replicas how far they have read, which needs no memory of the time before the restart.</summary>
     /// <returns>A position that the primary's binary log lacks; empty for none; null if a server does not tell.</returns>
-    public static async Task<string?> FindLostPositionAsync(
+    private static async Task<string?> FindLostPositionAsync(
         IDatabaseEngine engine,
         InstanceSnapshot before,
         InstanceSnapshot now,

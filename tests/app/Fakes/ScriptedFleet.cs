@@ -107,7 +107,7 @@ internal sealed class ScriptedFleet : IDatabaseEngine
         CancellationToken cancellationToken
     )
     {
-        await OpeningSession(key);
+        await OpeningSession(key).WaitAsync(cancellationToken);
         return Find(key) is { IsAlive: true } server
             ? new ScriptedSession(server, this)
             : throw new InstanceUnreachableException(Refused(key));

@@ -4,9 +4,12 @@ using Ham4Db.Core.PseudoGtid;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
+using Microsoft.DurableTask.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Time.Testing;
@@ -101,6 +104,64 @@ public sealed class ReturnedPrimaryTests : IDisposable
             hasRestarted ? $"{primary.ServerId}:91-100" : "",
             await RestartedPrimary.FindLostAsync(_fleet, before, now, [before], Token)
         );
+    }
+
+    [Fact]
+    public async Task A_primary_that_hangs_while_it_is_examined_leaves_the_result_unknown()
+    {
+        var now = _fleet[_fleet.AddCluster("db", replicas: 1)[0]].Snapshot(_fleet) with { UptimeSeconds = 1 };
+        var before = new ClusterMember
+        {
+            Snapshot = now with { SeenAt = now.SeenAt - (Second * 20), UptimeSeconds = 100 },
+        };
+        _fleet.OpeningSession = _ => new TaskCompletionSource().Task;
+
+        var examining = RestartedPrimary.ExamineAsync(_fleet, before, now, [before], [], Token);
+
+        Assert.Null(await examining.WaitAsync(Second * 60, Token));
+    }
+
+    [Fact]
+    public async Task A_restarted_primary_is_made_writable_only_after_it_was_examined()
+    {
+        await using var host = await ApiHost.StartAsync(o => o with { RecoverMasterClusterFilters = ["*"] });
+        var primary = host.Fleet[(await host.AddClusterAsync("10.0.1."))[0]];
+        var clusterId = (await host.Store.GetClusterIdAsync(primary.Key))!;
+        primary.StartedAt = DateTimeOffset.UtcNow.AddHours(-1);
+        await host.ProbeAsync();
+        primary.StartedAt = DateTimeOffset.UtcNow;
+        primary.IsReadOnly = true;
+        var busy = new ProbeFailure(ProbeFailureKind.Timeout, "It is busy.");
+        host.Fleet.OpeningSession = _ => throw new InstanceUnreachableException(busy);
+        using var monitor = ClusterMonitor.Create(host.Services, clusterId);
+
+        var state = await TickUntilAsync(s => s.Block is not null || s.LastRecovery is not null);
+        Assert.Contains("not yet been compared", state.Block?.Reason, StringComparison.Ordinal);
+
+        host.Fleet.OpeningSession = _ => Task.CompletedTask;
+        await TickUntilAsync(s => s.LastRecovery is not null);
+        Assert.False(primary.IsReadOnly);
+
+        async Task<ClusterState> TickUntilAsync(Predicate<ClusterState> isReached)
+        {
+            using var limit = new CancellationTokenSource(Second * 60);
+            var directory = (await host.Store.Directory.GetAsync(Token)).Of(clusterId);
+            while (true)
+            {
+                await monitor.TickAsync(
+                    directory,
+                    host.Service<DurableTaskClient>(),
+                    TimeSpan.Zero,
+                    Second,
+                    limit.Token
+                );
+                var current = await host.Store.States.GetAsync(clusterId, Token);
+                if (isReached(current))
+                {
+                    return current;
+                }
+            }
+        }
     }
 
     private async Task TickAsync(ClusterMonitor watch, ServiceProvider services)

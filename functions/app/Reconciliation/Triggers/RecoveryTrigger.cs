@@ -176,6 +176,15 @@ public sealed class RecoveryTrigger(
             return new PlanBlocker(BlockerCode.WithinTolerance, $"{request.Primary} still responds to pings.");
         }
 
+        var isUnexamined = cluster.Instances.GetValueOrDefault(request.Primary) is { Unjudged: not null };
+        if (request.Kind == RecoveryKind.ReadOnlyPrimary && isUnexamined)
+        {
+            return new PlanBlocker(
+                BlockerCode.DataLoss,
+                $"{request.Primary} has restarted, and its binary logs have not yet been compared with its replicas."
+            );
+        }
+
         return gate.Refuse(request, topology);
     }
 
