@@ -99,6 +99,7 @@ public sealed class OutageEvidence(
             FencesItself = agents.WasRunning(key, duration + unnoticed) && agents.FencesWithout(key, answering),
             IsConfirmedDown = outage.IsConfirmedDown && IsOnlyDecider(key, duration, others.Count),
             SilentPrimaries = silentPrimaries,
+            WasShared = outage.WasShared,
             ReachedBy = outage.ReachedBy,
             AwaitsManagers = isUnanswered && duration < FailoverTimeouts.ManagerOpinions,
         };

@@ -17,6 +17,7 @@ public sealed class OutageState(DateTimeOffset since)
     private DateTimeOffset? _toleranceRestartedAt;
     private DateTimeOffset? _closedSince;
     private DateTimeOffset? _heardAt;
+    private DateTimeOffset? _sharedSince;
     private int _silentPrimaries;
     private Dictionary<InstanceKey, BinlogCoordinates> _received = [];
     private bool _isReportedDown;
@@ -30,6 +31,9 @@ public sealed class OutageState(DateTimeOffset since)
 
     /// <summary>Replicas heard from the source long after it had stopped answering this manager.</summary>
     public bool RanUnseen { get; private set; }
+
+    /// <summary>Other primaries were silent with it for longer than a few missed pings, even if they are back now.</summary>
+    public bool WasShared { get; private set; }
 
     /// <summary>The server announced a shutdown or a recovery during this outage.</summary>
     public bool IsRestarting { get; private set; }
@@ -104,6 +108,8 @@ public sealed class OutageState(DateTimeOffset since)
             _toleranceRestartedAt = now;
         }
 
+        _sharedSince = count > 1 ? _sharedSince ?? now : null;
+        WasShared |= now - _sharedSince > LongSilence;
         _silentPrimaries = count;
     }
 }

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Tests.Fakes;
@@ -65,6 +66,19 @@ public sealed class OutageStateTests
 
         _outage.NoteSilentPrimaries(1, At(20));
         Assert.Equal(At(20), _outage.QuietSince);
+    }
+
+    [Theory, InlineData(2, 1), InlineData(19, 3)]
+    public void The_last_primary_of_a_long_shared_outage_keeps_the_longer_tolerance(int sharedUntil, int factor)
+    {
+        _outage.NoteSilentPrimaries(4, At(1));
+        _outage.NoteSilentPrimaries(4, At(sharedUntil));
+        _outage.NoteSilentPrimaries(1, At(20));
+
+        var policy = new GatePolicy { Tolerance = TimeSpan.FromSeconds(10) };
+        var tolerance = policy.ToleranceFor(new PrimaryOutage { WasShared = _outage.WasShared });
+
+        Assert.Equal(policy.Tolerance * factor, tolerance);
     }
 
     private static DateTimeOffset At(double seconds) => DateTimeOffset.UnixEpoch.AddSeconds(seconds);

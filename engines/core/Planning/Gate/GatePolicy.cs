@@ -32,6 +32,6 @@ public sealed record GatePolicy
             return TimeSpan.Zero;
         }
 
-        return outage.SilentPrimaries > 1 ? Tolerance * FleetToleranceFactor : Tolerance;
+        return outage.SilentPrimaries > 1 || outage.WasShared ? Tolerance * FleetToleranceFactor : Tolerance;
     }
 }

@@ -35,6 +35,9 @@ public sealed record PrimaryOutage : StoredRecord
     /// <summary>How many primaries in the fleet went silent together and still are, this one included.</summary>
     public int SilentPrimaries { get; init; } = 1;
 
+    /// <summary>Other primaries shared this outage. The last one to return needs as much time as they did.</summary>
+    public bool WasShared { get; init; }
+
     /// <summary>The other managers that still reach the primary.</summary>
     public IReadOnlyList<string> ReachedBy { get; init; } = [];
 
