@@ -37,6 +37,11 @@ public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider t
     private static readonly string[] Folders =
     [
         "Recovery",
+        "Sessions",
+        "History",
+        "Triggers",
+        "Fences",
+        "Probing",
         "Routing",
         "Monitoring",
         "Clusters",
