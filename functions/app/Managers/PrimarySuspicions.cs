@@ -9,7 +9,8 @@ namespace Ham4Db.Functions.Managers;
 /// </summary>
 public sealed class PrimarySuspicions(EngineRegistry engines, TimeProvider time)
 {
-    private static readonly TimeSpan PingTimeout = TimeSpan.FromMilliseconds(700);
+    // A miss gives up the veto, and this process usually has to log in first.
+    private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(2);
 
     // A monitor renews its suspicion with every ping, so an older one belongs to a cluster that has moved or is gone.
     private static readonly TimeSpan Expiry = TimeSpan.FromSeconds(10);

@@ -25,9 +25,10 @@ public static class FailoverTimeouts
 
     /// <summary>
     /// How long a silent primary's failover waits for the other managers' opinions: a heartbeat to ask, one to answer,
-    /// and a ping. <c>ManagerOpinions &lt; default tolerance</c>, so the wait adds nothing by default.
+    /// and a ping, all on a busy machine. The wait has a limit because managers of earlier releases give no opinion.
+    /// <c>ManagerOpinions &lt; default tolerance</c>, so it adds nothing by default.
     /// </summary>
-    public static readonly TimeSpan ManagerOpinions = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan ManagerOpinions = TimeSpan.FromSeconds(9);
 
     /// <summary>
     /// How long before the end of the tolerance the replicas are examined for a hang. It covers the pause between two
