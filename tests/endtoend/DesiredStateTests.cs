@@ -163,7 +163,9 @@ public sealed class DesiredStateTests
         Assert.Equal($"The replica {fleet.Key(2)} is writable.", await fleet.WaitForAuditAsync("would-repair"));
         fleet.Topology.Primary.Kill();
         Assert.Contains("Promote ", await fleet.WaitForAuditAsync("would-recover"), StringComparison.Ordinal);
-        Assert.Contains("only observed", await api.ErrorAsync($"recover/{api.Path(0)}"), StringComparison.Ordinal);
+        await fleet.WaitForAsync("a manual recovery is refused for that reason", async () =>
+            (await api.ErrorAsync($"recover/{api.Path(0)}")).Contains("only observed", StringComparison.Ordinal)
+        );
 
         Assert.Null((await fleet.StateAsync()).LastRecovery);
         Assert.True(await fleet.Server(1).QueryAsync<bool>("SELECT @@read_only", Cancelled));

@@ -51,6 +51,10 @@ public sealed class FailingDisk : IAsyncDisposable
     public async Task RepairAsync(CancellationToken cancellationToken)
     {
         await Shell.RunAsync("umount", [Folder], cancellationToken);
+
+        // Another test's mount namespace may still hold the failed file system, which the same file would mount again.
+        File.Copy(Image, $"{Image}.new");
+        File.Move($"{Image}.new", Image, overwrite: true);
         await MountAsync(cancellationToken);
     }
 

@@ -97,7 +97,7 @@ public sealed class ProxySqlPublisherTests
         host.Fleet[keys[2]].LagSeconds = 100;
         await host.ProbeAsync();
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
-        Assert.Equal("10:127.0.0.1 20:127.0.0.2 20:127.0.0.3*7-off", proxy.Runtime);
+        await UntilAsync(() => proxy.Runtime == "10:127.0.0.1 20:127.0.0.2 20:127.0.0.3*7-off");
 
         await using var session = await Router
             .All(host.Service<Ham4DbOptions>())[0]
