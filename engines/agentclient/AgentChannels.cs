@@ -60,6 +60,11 @@ internal sealed class AgentChannels : IDisposable
                 )
             );
         }
+        if (_options.Connect is { } connect)
+        {
+            return new(connect(agent));
+        }
+
         return new(_channels.GetOrAdd((agent.Host, agent.Port, agent.UsesTls), _ => Open(agent)));
     }
 

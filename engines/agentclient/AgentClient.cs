@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Grpc.Core;
+using Ham4Db.Core.Determinism;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.OpenGaussAgent.Protocol;
@@ -189,8 +189,8 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var started = Stopwatch.GetTimestamp();
-        TimeSpan Left() => timeout - Stopwatch.GetElapsedTime(started);
+        var started = options.Time.GetTimestamp();
+        TimeSpan Left() => timeout - options.Time.GetElapsedTime(started);
 
         var asked = new ActRequest(request) { WaitMs = 0 };
         Operation? last = null;
@@ -236,7 +236,7 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
                     MayStillHappen = true,
                 };
             }
-            await Task.Delay(options.RetryPause, cancellationToken);
+            await Task.Delay(options.RetryPause, options.Time, cancellationToken);
         }
     }
 
@@ -263,6 +263,9 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>A new ID for an operation or a lease.</summary>
+    public string NewId() => options.Random.NewId();
+
     /// <summary>Closes what is kept open towards an agent.</summary>
     public void Forget(AgentAddress agent) => _channels.Forget(agent);
 
@@ -283,8 +286,11 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
         CancellationToken cancellationToken
     )
     {
-        using var bound = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        bound.CancelAfter(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero);
+        using var bound = new Deadline(
+            timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero,
+            options.Time,
+            cancellationToken
+        );
         Operation? last = null;
         try
         {
@@ -321,8 +327,7 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             throw AgentFailures.Timeout(agent, TimeSpan.Zero);
         }
         var client = _channels.Client(agent);
-        using var bound = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        bound.CancelAfter(timeout);
+        using var bound = new Deadline(timeout, options.Time, cancellationToken);
         try
         {
             return await call(client, bound.Token);

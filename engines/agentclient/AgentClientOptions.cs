@@ -1,4 +1,5 @@
 using System.Net;
+using Grpc.Core;
 
 namespace Ham4Db.Agents;
 
@@ -37,4 +38,15 @@ public sealed record AgentClientOptions
 
     /// <summary>Bound for an agent's answer, in bytes.</summary>
     public int LongestAnswer { get; init; } = 1 << 20;
+
+    /// <summary>Replaces the connection to an agent, as in the simulator; null connects over TCP.</summary>
+    public Func<AgentAddress, CallInvoker>? Connect { get; init; }
+
+#pragma warning disable RS0030 // The defaults of a caller that injects nothing.
+    /// <summary>The clock of all timeouts.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>The source of IDs.</summary>
+    public Random Random { get; init; } = Random.Shared;
+#pragma warning restore RS0030
 }

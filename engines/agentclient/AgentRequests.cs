@@ -8,10 +8,10 @@ namespace Ham4Db.Agents;
 public static class AgentRequests
 {
     /// <summary>A repeatable request on behalf of an order. Its id is new, so the agent never answers with a stored result.</summary>
-    public static ActRequest For(this ActRequest request, SetBackOrder order) =>
+    public static ActRequest For(this ActRequest request, SetBackOrder order, AgentClient client) =>
         new(request)
         {
-            OperationId = $"{order.Uid}-{request.Action}-{Guid.NewGuid():N}",
+            OperationId = $"{order.Uid}-{request.Action}-{client.NewId()}",
             Order = order.Uid,
             Epoch = (ulong)order.Epoch,
             Reason = order.Reason,

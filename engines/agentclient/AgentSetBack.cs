@@ -167,7 +167,7 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         ActRequest request,
         TimeSpan limit,
         CancellationToken cancellationToken
-    ) => client.ActAsync(AgentOf(key), request.For(order), limit, progress: null, cancellationToken);
+    ) => client.ActAsync(AgentOf(key), request.For(order, client), limit, progress: null, cancellationToken);
 
     /// <summary>The agent beside an instance.</summary>
     /// <exception cref="InstanceUnreachableException">None is known.</exception>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Ham4Db.Agents;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
@@ -65,7 +64,7 @@ public sealed class OpenGaussEngine : IDatabaseEngine
     /// <remarks>An instance that is down is a failure, though its agent answers; one that was fenced is not: it is seen, down and read-only.</remarks>
     public async Task<ProbeOutcome> ProbeAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var started = Stopwatch.GetTimestamp();
+        var started = _time.GetTimestamp();
         try
         {
             var instance = await _look.DescribeAsync(key, timeout, cancellationToken);
@@ -74,7 +73,7 @@ public sealed class OpenGaussEngine : IDatabaseEngine
                 : new(
                     new SnapshotBuilder(_options, key, instance, _look.Memory(key)).Build(
                         _time.GetUtcNow(),
-                        Stopwatch.GetElapsedTime(started)
+                        _time.GetElapsedTime(started)
                     ),
                     null
                 );
@@ -165,7 +164,7 @@ public sealed class OpenGaussEngine : IDatabaseEngine
         {
             var request = new ActRequest
             {
-                OperationId = $"fence:{Guid.NewGuid():N}",
+                OperationId = $"fence:{_client.NewId()}",
                 Epoch = _look.Memory(key).Epoch,
                 Action = OpenGaussAgent.Protocol.Action.Fence,
                 Reason = "another instance is, or is becoming, the primary",

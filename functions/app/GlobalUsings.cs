@@ -1,3 +1,4 @@
+global using Ham4Db.Core.Determinism;
 global using Ham4Db.Core.Model;
 global using Ham4Db.Functions.Common;
 global using Microsoft.Azure.Functions.Worker;

@@ -14,7 +14,8 @@ internal sealed class ActionRunner(
     IDatabase database,
     RebuildActions rebuild,
     ILogger logger,
-    IHostApplicationLifetime lifetime
+    IHostApplicationLifetime lifetime,
+    TimeProvider time
 )
 {
     private readonly Lock _lock = new();
@@ -40,7 +41,7 @@ internal sealed class ActionRunner(
         var work = known is null ? RunAsync(request, caller, cancel.Task) : UntilEndedAsync(request.OperationId);
         if (request.WaitMs > 0)
         {
-            await Task.WhenAny(work, Task.Delay(TimeSpan.FromMilliseconds(request.WaitMs), cancellationToken));
+            await Task.WhenAny(work, Task.Delay(TimeSpan.FromMilliseconds(request.WaitMs), time, cancellationToken));
         }
         return desk.Get(request.OperationId)!;
     }

@@ -7,7 +7,7 @@ using Ham4Db.OpenGaussAgent.Fencing;
 namespace Ham4Db.OpenGaussAgent.Actions;
 
 /// <summary>Files that are either as they were or as they shall be, whenever the agent or the host ends.</summary>
-internal sealed class StateStore
+internal class StateStore
 {
     private const int MostOperations = 500;
     private readonly string _operations;
@@ -92,6 +92,19 @@ internal sealed class StateStore
         }
     }
 
+    /// <summary>Replaces a file durably. The simulator overrides it to fill the disk.</summary>
+    protected virtual void Replace(string path, byte[] content)
+    {
+        var work = path + ".work";
+        using (var file = new FileStream(work, FileMode.Create, FileAccess.Write))
+        {
+            file.Write(content);
+            file.Flush(flushToDisk: true);
+        }
+
+        File.Move(work, path, overwrite: true);
+    }
+
     // An id is chosen by a caller: it names no path.
     private string PathOf(string id) =>
         Path.Combine(
@@ -119,15 +132,6 @@ internal sealed class StateStore
         }
     }
 
-    private static void Write<T>(string path, T value, JsonTypeInfo<T> type)
-    {
-        var work = path + ".work";
-        using (var file = new FileStream(work, FileMode.Create, FileAccess.Write))
-        {
-            JsonSerializer.Serialize(file, value, type);
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(work, path, overwrite: true);
-    }
+    private void Write<T>(string path, T value, JsonTypeInfo<T> type) =>
+        Replace(path, JsonSerializer.SerializeToUtf8Bytes(value, type));
 }

@@ -13,6 +13,7 @@ internal sealed class FenceGuard(
     OperationDesk desk,
     Contacts contacts,
     WriteLease lease,
+    ServerProcess process,
     TimeProvider time,
     ILogger logger
 ) : BackgroundService
@@ -42,7 +43,7 @@ internal sealed class FenceGuard(
     {
         var fenced = desk.State.FenceReason is not null;
         var watchesContacts = options.Fencing.Enabled && !lease.State.IsOffered;
-        if ((!watchesContacts && !fenced) || !Postmaster.Read(options.Database.DataFolder).Process.Alive)
+        if ((!watchesContacts && !fenced) || !process.Read().Process.Alive)
         {
             return;
         }
@@ -50,7 +51,7 @@ internal sealed class FenceGuard(
         if (fenced)
         {
             // What an earlier process was says nothing of this one, which may be starting as a standby.
-            if (isPrimary == true && Postmaster.Read(options.Database.DataFolder).Process.Pid == _answeredPid)
+            if (isPrimary == true && process.Read().Process.Pid == _answeredPid)
             {
                 await database.StopHardAsync(cancellationToken);
             }

@@ -1,5 +1,4 @@
 using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
@@ -19,6 +18,7 @@ internal sealed class LeaseGuard(
     WitnessPoll witnesses,
     OperationDesk desk,
     StateStore store,
+    ServerProcess process,
     TimeProvider time,
     ILogger logger
 ) : BackgroundService
@@ -30,7 +30,7 @@ internal sealed class LeaseGuard(
     private volatile int _readerPid;
     private string _problem = "";
 
-    private DatabaseProcess Server => Postmaster.Read(options.Database).Process;
+    private DatabaseProcess Server => process.Read().Process;
 
     private OperationProgress Progress => new OperationProgress(desk, "(self-fencing)", logger);
 
@@ -87,7 +87,7 @@ internal sealed class LeaseGuard(
             var mayRun = wasSuspended ? MayResume : lease.Holds;
             if (!mayRun && Server is var server && MayWrite(server))
             {
-                ProcessTable.Suspend(server.Pid);
+                process.Suspend(server.Pid);
                 lease.Change(state => state with { IsSuspended = true });
                 if (!wasSuspended)
                 {
@@ -185,7 +185,7 @@ internal sealed class LeaseGuard(
         {
             if (MayResume)
             {
-                ProcessTable.Resume(Server.Pid);
+                process.Resume(Server.Pid);
                 lease.Change(state => state with { IsSuspended = false });
                 Log.Resumed(logger);
             }

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Http;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Registration;
 
@@ -10,30 +10,21 @@ namespace Ham4Db.OpenGaussAgent.Fencing;
 /// Asks the replicas' agents whom their servers follow. The primary's own list of replicas is no evidence, because it
 /// keeps a connection for minutes after the link is gone.
 /// </summary>
-internal sealed class WitnessPoll(AgentOptions options, WriteLease lease, TimeProvider time) : IDisposable
+internal sealed class WitnessPoll(
+    AgentOptions options,
+    WriteLease lease,
+    ServerProcess process,
+    HttpClients clients,
+    TimeProvider time
+) : IDisposable
 {
-    private readonly Lazy<HttpClient> _client = new(() =>
-        new(
-            new SocketsHttpHandler
-            {
-                AllowAutoRedirect = false,
-                UseProxy = false,
-                ConnectTimeout = options.Fencing.Lease / 4,
-            }
-        )
-        {
-            Timeout = options.Fencing.Lease / 4,
-            MaxResponseContentBufferSize = 1024,
-        }
-    );
+    private readonly Lazy<HttpClient> _client = new(() => CreateClient(clients, options.Fencing.Lease / 4));
 
     public Task RunAsync(CancellationToken cancellationToken)
     {
         // An agent that could not suspend its server must not promise to, so it takes no witnesses.
         var peers = lease.Peers;
-        var asks =
-            peers.Count > 0
-            && (lease.IsRequired || ProcessTable.MaySignal(Postmaster.Read(options.Database).Process.Pid));
+        var asks = peers.Count > 0 && (lease.IsRequired || process.MaySignal(process.Read().Process.Pid));
         return asks
             ? Task.WhenAll(peers.Select(peer => AskAsync(peer.Name, peer.Agent, cancellationToken)))
             : Task.CompletedTask;
@@ -45,6 +36,19 @@ internal sealed class WitnessPoll(AgentOptions options, WriteLease lease, TimePr
         {
             _client.Value.Dispose();
         }
+    }
+
+    private static HttpClient CreateClient(HttpClients clients, TimeSpan timeout)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseProxy = false,
+            ConnectTimeout = timeout,
+        };
+        var client = clients.Create(handler, timeout);
+        client.MaxResponseContentBufferSize = 1024;
+        return client;
     }
 
     private async Task AskAsync(string name, string agent, CancellationToken cancellationToken)

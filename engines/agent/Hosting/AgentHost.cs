@@ -38,32 +38,19 @@ internal static class AgentHost
             .AddFilter("System.Net.Http", LogLevel.Warning);
         var ports = new AgentPorts();
         builder
-            .Services.AddSingleton(options)
-            .AddSingleton(options.Database)
+            .Services.AddAgentLogic(options)
             .AddSingleton(ports)
-            .AddSingleton(services => services.GetRequiredService<ILoggerFactory>().CreateLogger("ham4db-agent"))
             .AddSingleton(TimeProvider.System)
+            .AddSingleton(Random.Shared)
+            .AddSingleton(new StateStore(options.StateFolder))
+            .AddSingleton<ServerProcess>()
+            .AddSingleton<HttpClients>()
             .AddSingleton<CommandRunner>()
             .AddSingleton<DatabasePrograms>()
             .AddSingleton<LocalSession>()
-            .AddSingleton<InstanceDescriber>()
             .AddSingleton<ClusterNames>()
-            .AddSingleton(new StateStore(options.StateFolder))
-            .AddSingleton<OperationDesk>()
-            .AddSingleton<LeaseTable>()
-            .AddSingleton<ActionRunner>()
-            .AddSingleton<RebuildJournal>()
-            .AddSingleton<RebuildActions>()
-            .AddSingleton<Contacts>()
-            .AddSingleton(services => services.GetRequiredService<StateStore>().LoadLease())
-            .AddSingleton<WriteLease>()
-            .AddSingleton<WitnessPoll>()
-            .AddSingleton<SourceReport>()
             .AddSingleton<AccessGate>()
             .AddSingleton<HttpAnswers>()
-            .AddHostedService<FenceGuard>()
-            .AddHostedService<LeaseGuard>()
-            .AddHostedService<Heartbeat>()
             .AddHostedService<LoginCheck>();
         AddEngine(builder.Services, options.Database);
         builder.Services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = LongestMessage);

@@ -14,6 +14,7 @@ internal sealed class InstanceDescriber(
     IDataReplacement data,
     OperationDesk desk,
     WriteLease lease,
+    ServerProcess process,
     TimeProvider time
 )
 {
@@ -73,12 +74,7 @@ internal sealed class InstanceDescriber(
         }
         catch (TimeoutException)
         {
-            var instance = InstanceDescription.Begin(
-                options,
-                Postmaster.Read(options.Database),
-                options.Database.Engine,
-                time
-            );
+            var instance = InstanceDescription.Begin(options, process.Read(), options.Database.Engine, time);
             (instance.Manager, instance.SystemIdentifier) = (
                 _last?.Manager ?? options.Database.Manager,
                 _last?.SystemIdentifier ?? ""

@@ -14,7 +14,8 @@ internal sealed class RebuildActions(
     IDatabase database,
     IDataReplacement data,
     RebuildJournal journal,
-    OperationDesk desk
+    OperationDesk desk,
+    Random random
 )
 {
     private const string Copied = "copied";
@@ -100,7 +101,9 @@ internal sealed class RebuildActions(
             if (Folders.Entries(partial).Length > 0)
             {
                 // An export is never overwritten.
-                result.Folder = Directory.Exists(folder) ? $"{folder}-{Guid.NewGuid():N}" : folder;
+                result.Folder = Directory.Exists(folder)
+                    ? $"{folder}-{random.GetHexString(32, lowercase: true)}"
+                    : folder;
                 Directory.Move(partial, result.Folder);
                 DurableFile.SyncFileSystem(result.Folder);
             }

@@ -7,6 +7,7 @@ using System.Text.Json;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Fencing;
 using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Http;
 using Ham4Db.OpenGaussAgent.Instances;
 
 namespace Ham4Db.OpenGaussAgent.Registration;
@@ -17,6 +18,7 @@ internal sealed class Heartbeat(
     AgentPorts ports,
     Contacts contacts,
     WriteLease lease,
+    HttpClients clients,
     TimeProvider time,
     ILogger logger
 ) : BackgroundService
@@ -207,10 +209,8 @@ internal sealed class Heartbeat(
         }
 
         // Half of the interval: one that hangs must not delay the next.
-        var client = new HttpClient(handler)
-        {
-            Timeout = TimeSpan.FromTicks(Math.Max(options.Server.Interval.Ticks / 2, TimeSpan.TicksPerSecond)),
-        };
+        var timeout = TimeSpan.FromTicks(Math.Max(options.Server.Interval.Ticks / 2, TimeSpan.TicksPerSecond));
+        var client = clients.Create(handler, timeout);
         if (options.Server.Token.Length > 0)
         {
             client.DefaultRequestHeaders.Authorization = new("Bearer", options.Server.Token);

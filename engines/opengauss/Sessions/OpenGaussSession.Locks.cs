@@ -28,7 +28,7 @@ internal sealed partial class OpenGaussSession
         }
         else
         {
-            _lease = $"{Guid.NewGuid():N}";
+            _lease = client.NewId();
             if (await LeaseAsync(LeaseStep.LeaseOpen, cancellationToken) is not null)
             {
                 return;

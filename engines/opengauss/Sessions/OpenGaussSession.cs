@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ham4Db.Agents;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
@@ -31,11 +30,11 @@ internal sealed partial class OpenGaussSession(
     /// <inheritdoc/>
     public async Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken)
     {
-        var started = Stopwatch.GetTimestamp();
+        var started = time.GetTimestamp();
         var instance = await DescribeAnsweringAsync(cancellationToken);
         return new SnapshotBuilder(options, key, instance, look.Memory(key)).Build(
             time.GetUtcNow(),
-            Stopwatch.GetElapsedTime(started)
+            time.GetElapsedTime(started)
         );
     }
 
@@ -60,7 +59,7 @@ internal sealed partial class OpenGaussSession(
                 $"{manager} controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl."
             );
         }
-        request.OperationId = $"{_uid}:{request.Action}:{Guid.NewGuid():N}";
+        request.OperationId = $"{_uid}:{request.Action}:{client.NewId()}";
         // Epochs of two stores say nothing of each other: under a lease the locks decide who may act.
         request.Epoch = _lease.Length > 0 ? Math.Max(_epoch ?? 0, instance.Epoch) : _epoch ?? instance.Epoch;
         request.LeaseId = _lease;

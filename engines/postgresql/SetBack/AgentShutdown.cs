@@ -109,5 +109,5 @@ internal sealed class AgentShutdown(AgentClient client, IAgentDirectory director
         ActRequest request,
         TimeSpan limit,
         CancellationToken cancellationToken
-    ) => client.ActAsync(directory.Require(key), request.For(order), limit, progress: null, cancellationToken);
+    ) => client.ActAsync(directory.Require(key), request.For(order, client), limit, progress: null, cancellationToken);
 }

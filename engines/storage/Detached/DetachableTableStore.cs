@@ -18,7 +18,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     private static readonly TimeSpan TryAgain = TimeSpan.FromSeconds(1);
 
     private readonly Func<ITableStore> _open;
-    private readonly SqliteTableStore _local;
+    private readonly ITableStore _local;
     private readonly LocalCopy _copy;
     private readonly LocalChanges _changes;
     private readonly TimeProvider _time;
@@ -34,7 +34,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     /// <summary>Opens the shared store, or begins with the copy where that cannot be reached and there is one.</summary>
     /// <param name="open">Opens the shared store, which must tell its changes at once.</param>
-    /// <param name="file">The copy's file.</param>
+    /// <param name="local">Holds the copy, and must tell its changes at once. It is disposed with this store.</param>
     /// <param name="tables">What is copied.</param>
     /// <param name="tell">Is told when the shared store is left and when it is back.</param>
     /// <param name="trouble">Is told what should not happen; it is tried again.</param>
@@ -42,7 +42,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     /// <exception cref="StoreUnavailableException">The shared store cannot be reached, and there is no copy of it.</exception>
     public DetachableTableStore(
         Func<ITableStore> open,
-        string file,
+        ITableStore local,
         CopiedTables tables,
         Action<StoreNotice> tell,
         Action<Exception> trouble,
@@ -50,7 +50,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     )
     {
         (_open, _tell, _trouble, _time, _answeredAt) = (open, tell, trouble, time, time.GetTimestamp());
-        _local = new SqliteTableStore(file, time);
+        _local = local;
         _copy = new LocalCopy(_local, tables, WriteCopiedAsync);
         _changes = new LocalChanges(_local, tables);
         try
@@ -72,7 +72,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         }
         catch
         {
-            _local.DisposeAsync().AsTask().GetAwaiter().GetResult();
+            CloseAsync(_local).AsTask().GetAwaiter().GetResult();
             throw;
         }
 
@@ -160,15 +160,14 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     {
         await _stop.CancelAsync();
         await _following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_shared is IAsyncDisposable shared)
-        {
-            await shared.DisposeAsync();
-        }
-        await _local.DisposeAsync();
+        await CloseAsync(_shared);
+        await CloseAsync(_local);
         _copy.Dispose();
         _gate.Dispose();
         _stop.Dispose();
     }
+
+    private static ValueTask CloseAsync(ITableStore? store) => (store as IAsyncDisposable)?.DisposeAsync() ?? default;
 
     private async Task<T> ReadAsync<T>(Func<ITableStore, Task<T>> read)
     {

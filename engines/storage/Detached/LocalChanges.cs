@@ -8,7 +8,7 @@ namespace Ham4Db.Storage;
 /// What was changed in the copy while the shared store could not be reached, each row with what it held before. It lies in the copy itself, so that a process that dies loses
 /// none of it.
 /// </summary>
-internal sealed class LocalChanges(SqliteTableStore local, CopiedTables tables)
+internal sealed class LocalChanges(ITableStore local, CopiedTables tables)
 {
     private const string Table = "changedlocally";
     private const int MostAttempts = 20;

@@ -4,7 +4,7 @@ namespace Ham4Db.Storage;
 
 /// <summary>Keeps a copy of a shared store up to date: what this process writes at once, what others write a moment later.</summary>
 internal sealed class LocalCopy(
-    SqliteTableStore local,
+    ITableStore local,
     CopiedTables tables,
     Func<string, IReadOnlyList<RowWrite>, Task> writeCopied
 ) : IDisposable

@@ -16,7 +16,8 @@ public sealed class IncomingAlerts(
     ProbeRequests requests,
     ProbeLimit limit,
     AllowList allowed,
-    Ham4DbOptions options
+    Ham4DbOptions options,
+    Random random
 )
 {
     private const int MaxInstances = 200;
@@ -133,7 +134,7 @@ public sealed class IncomingAlerts(
         {
             await store.Directory.ChangeAsync(
                 key,
-                entry => entry with { ProbeRequest = Guid.NewGuid() },
+                entry => entry with { ProbeRequest = random.NewGuid() },
                 cancellationToken
             );
         }

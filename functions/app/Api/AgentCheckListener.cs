@@ -17,6 +17,7 @@ internal sealed class AgentCheckListener(
     RoleChecks checks,
     BackgroundTasks background,
     Ham4DbOptions options,
+    TimeProvider time,
     ILogger<AgentCheckListener> logger
 ) : BackgroundService
 {
@@ -66,14 +67,14 @@ internal sealed class AgentCheckListener(
             catch (SocketException)
             {
                 _slots.Release();
-                await Task.Delay(AcceptPause, stoppingToken);
+                await Task.Delay(AcceptPause, time, stoppingToken);
             }
         }
     }
 
     private async Task ServeAsync(Socket socket)
     {
-        using var deadline = new CancellationTokenSource(Timeout);
+        using var deadline = new CancellationTokenSource(Timeout, time);
         try
         {
             var request = await ReadLineAsync(socket, deadline.Token);

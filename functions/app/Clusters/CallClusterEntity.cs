@@ -80,7 +80,7 @@ public static class CallClusterEntity
             call,
             cancellation: cancellationToken
         );
-        var ended = await DurableWait.ForEndAsync(client, id, TimeProvider.System, cancellationToken);
+        var ended = await DurableWait.ForEndAsync(client, id, store.Time, cancellationToken);
         if (ended.RuntimeStatus != OrchestrationRuntimeStatus.Completed)
         {
             throw new InvalidOperationException(

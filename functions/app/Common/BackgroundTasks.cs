@@ -5,7 +5,7 @@ using Microsoft.Extensions.Hosting;
 namespace Ham4Db.Functions.Common;
 
 /// <summary>Owns the tasks that no caller awaits. It logs their faults, and lets short ones finish at shutdown.</summary>
-public sealed class BackgroundTasks(ILogger<BackgroundTasks> logger) : IHostedLifecycleService
+public sealed class BackgroundTasks(TimeProvider time, ILogger<BackgroundTasks> logger) : IHostedLifecycleService
 {
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(1);
 
@@ -25,7 +25,7 @@ public sealed class BackgroundTasks(ILogger<BackgroundTasks> logger) : IHostedLi
     /// <summary>Drains the tracked tasks, including those that they start, after the other services have stopped.</summary>
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
-        var limit = Task.Delay(DrainLimit, cancellationToken);
+        var limit = Task.Delay(DrainLimit, time, cancellationToken);
         while (!limit.IsCompleted && !_pending.IsEmpty)
         {
             await Task.WhenAny(Task.WhenAll(_pending.Keys), limit);

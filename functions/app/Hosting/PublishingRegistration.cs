@@ -13,6 +13,7 @@ internal static class PublishingRegistration
             .AddSingleton<KeyValueTargets>()
             .AddSingleton<KeyValuePublisher>()
             .AddSingleton<KeyReadBack>()
+            .AddSingleton<RouterList>()
             .AddSingleton<RouteDecisions>()
             .AddSingleton<RouterUpdater>()
             .AddSingleton<RouterHolds>()

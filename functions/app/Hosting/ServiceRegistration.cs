@@ -58,7 +58,11 @@ public static class ServiceRegistration
         services.AddSingleton(configuration);
         services.AddSingleton<BackgroundTasks>();
         services.AddHostedService(provider => provider.GetRequiredService<BackgroundTasks>());
+#pragma warning disable RS0030 // These are the values that are injected.
         services.TryAddSingleton(TimeProvider.System);
+        services.TryAddSingleton(Random.Shared);
+#pragma warning restore RS0030
+        services.TryAddSingleton(ThisProcess.Real);
         services.TryAddSingleton(provider => OpenStore(options, provider));
         services.TryAddSingleton(_ => new AllowList(options.DiscoveryAllowedHosts));
         services.AddSingleton(provider =>
@@ -97,9 +101,14 @@ public static class ServiceRegistration
                 provider.GetRequiredService<IAgentDirectory>()
             )
         ));
-        services.AddSingleton(provider => new AgentClient(
-            AgentSettings.From(options, provider.GetRequiredService<AllowList>())
-        ));
+        services.AddSingleton(provider =>
+            AgentSettings.From(options, provider.GetRequiredService<AllowList>()) with
+            {
+                Time = provider.GetRequiredService<TimeProvider>(),
+                Random = provider.GetRequiredService<Random>(),
+            }
+        );
+        services.AddSingleton<AgentClient>();
         services.AddSingleton<IDatabaseEngine>(provider => new OpenGaussEngine(
             provider.GetRequiredService<AgentClient>(),
             new ExpectedAgents(provider.GetRequiredService<IAgentDirectory>(), options),
@@ -149,6 +158,7 @@ public static class ServiceRegistration
         services.AddSingleton<ManagerHeartbeats>();
         services.AddSingleton<PrimarySuspicions>();
         services.AddSingleton<Leadership>();
+        services.TryAddSingleton<PortCheck>();
         services.AddHostedService<ManagerExitWatch>();
         services.AddSingleton<RecoveryTimeline>();
         services.AddSingleton<FencedSessionFactory>();

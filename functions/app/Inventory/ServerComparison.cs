@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Inventory;
 /// Whether two addresses lead to one server. What a server says of itself can be a copy: a restored data folder keeps its server_uuid, and containers share names.
 /// So where it says the same at both, a lock is taken at one address and looked for at the other.
 /// </summary>
-public sealed class ServerComparison(EngineRegistry engines)
+public sealed class ServerComparison(EngineRegistry engines, Random random)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
@@ -29,7 +29,7 @@ public sealed class ServerComparison(EngineRegistry engines)
         }
         try
         {
-            var name = $"ham4db.same.{Guid.NewGuid():N}";
+            var name = $"ham4db.same.{random.NewId()}";
             await using var first = await engines.For(one.Key).OpenSessionAsync(one.Key, Timeout, cancellationToken);
             await using var second = await engines
                 .For(other.Key)

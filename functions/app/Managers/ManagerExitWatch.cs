@@ -12,12 +12,12 @@ namespace Ham4Db.Functions.Managers;
 public sealed class ManagerExitWatch(
     ManagerHeartbeats managers,
     ShardLeaseMonitor leases,
+    PortCheck ports,
     TimeProvider time,
     ILogger<ManagerExitWatch> logger
 ) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<string> _listening = [];
 
@@ -35,7 +35,9 @@ public sealed class ManagerExitWatch(
     {
         var others = managers.Living.Where(manager => manager.Name != managers.Name).ToList();
         _listening.IntersectWith(others.Select(manager => manager.Name));
-        var answers = await Task.WhenAll(others.Select(manager => ConnectAsync(manager.Address, cancellationToken)));
+        var answers = await Task.WhenAll(
+            others.Select(manager => ports.ConnectAsync(manager.Address, cancellationToken))
+        );
         foreach (var (manager, answer) in others.Zip(answers))
         {
             if (answer == SocketError.Success)
@@ -48,31 +50,6 @@ public sealed class ManagerExitWatch(
                 ManagerLog.Exited(logger, manager.Name);
                 await leases.ExpireAsync(manager.Name, cancellationToken);
             }
-        }
-    }
-
-    private static async Task<SocketError> ConnectAsync(string address, CancellationToken cancellationToken)
-    {
-        if (!Uri.TryCreate(address, UriKind.Absolute, out var uri) || uri.Port <= 0)
-        {
-            return SocketError.HostNotFound;
-        }
-
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(ConnectTimeout);
-        try
-        {
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(uri.IdnHost, uri.Port, limit.Token);
-            return SocketError.Success;
-        }
-        catch (SocketException exception)
-        {
-            return exception.SocketErrorCode;
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or ArgumentException)
-        {
-            return SocketError.TimedOut;
         }
     }
 }

@@ -39,10 +39,10 @@ public sealed class ManagerHeartbeats(
     public bool IsShared => self.IsOneOfSeveral;
 
     /// <summary>This manager in what all read; empty where it has its store for itself.</summary>
-    public string Name => IsShared ? ThisManager.Name : "";
+    public string Name => IsShared ? self.Name : "";
 
     /// <summary>What people call this process: the manager's name, or the machine's where there is but one.</summary>
-    public string ProcessName => IsShared ? ThisManager.Name : Environment.MachineName;
+    public string ProcessName => IsShared ? self.Name : Environment.MachineName;
 
     /// <summary>Managers that live, this one included, by name; empty until the store was read.</summary>
     public IReadOnlyList<ManagerRecord> Living

@@ -54,9 +54,13 @@ public static class SharedStorage
     /// <param name="logger">Is told when the store is left and when it is back.</param>
     /// <param name="time">The clock.</param>
     public static ITableStore Open(Func<ITableStore> open, string folder, ILogger logger, TimeProvider time) =>
+        Open(open, new SqliteTableStore(Path.Combine(folder, CopyFile), time), logger, time);
+
+    /// <summary>The same, with the copy in another store.</summary>
+    internal static ITableStore Open(Func<ITableStore> open, ITableStore copy, ILogger logger, TimeProvider time) =>
         new DetachableTableStore(
             open,
-            Path.Combine(folder, CopyFile),
+            copy,
             Tables,
             notice =>
             {

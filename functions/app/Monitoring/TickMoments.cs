@@ -19,5 +19,5 @@ internal readonly struct TickMoments(int clusters)
 
     /// <summary>How long after the start of a tick. The hash is another than that of a cluster's poll: those probed in one second have moments all over it.</summary>
     public TimeSpan Of(string clusterId) =>
-        Spread * ((((long)(uint)HashCode.Combine(clusterId) * Count) >> 32) / (double)Count);
+        Spread * ((((long)(uint)StableHash.Of($"{clusterId} moment") * Count) >> 32) / (double)Count);
 }

@@ -19,7 +19,8 @@ public sealed class RebuildPlanning(
     RebuildAgents agents,
     ReplicationCredentialSource credentials,
     Ham4DbOptions options,
-    TimeProvider time
+    TimeProvider time,
+    Random random
 )
 {
     /// <summary>The plan, and the record that would carry it out.</summary>
@@ -56,7 +57,7 @@ public sealed class RebuildPlanning(
         }
         var record = new RebuildRecord
         {
-            Uid = Guid.NewGuid().ToString("N"),
+            Uid = random.NewId(),
             Request = request with { Donor = plan.Donor },
             Primary = topology.Primary?.Key ?? key,
             PromotionEpoch = state.LatestPromotion?.Epoch ?? 0,

@@ -24,7 +24,8 @@ public sealed class Reconciler(
     StartThrottle starts,
     GlobalSwitchCache globalSwitch,
     Ham4DbOptions options,
-    TimeProvider time
+    TimeProvider time,
+    Random random
 )
 {
     private static readonly TimeSpan StoreAgain = TimeSpan.FromMilliseconds(500);
@@ -146,7 +147,7 @@ public sealed class Reconciler(
             Instance = difference.Instance,
         };
         var name = ClusterNames.Of(options, topology).Name;
-        var order = new OperationOrder(Guid.NewGuid().ToString("N"), request, name, RecoveryRequest.AutomaticActor);
+        var order = new OperationOrder(random.NewId(), request, name, RecoveryRequest.AutomaticActor);
         var isStarted = await starts.StartAsync(
             OperateCluster.InstanceId(cluster.Id, cluster.State.Generation),
             DurableNames.OperateCluster,

@@ -18,8 +18,8 @@ public sealed record PreparedRecovery(RecoveryPlan Plan, string OldPrimaryServer
     /// <summary>Who has the role already, because somebody else promoted it; null for nobody.</summary>
     public InstanceKey? SucceededBy { get; init; }
 
-    /// <summary>The process that prepared it, and has seen what it says.</summary>
-    public string SeenBy { get; init; } = Evidence.ThisProcess;
+    /// <summary>The process that prepared a failover, and has seen what it says.</summary>
+    public string SeenBy { get; init; } = "";
 
     /// <summary>The old primary did not confirm its fence, and is not known to be down.</summary>
     public bool IsUnfenced { get; init; }

@@ -16,7 +16,8 @@ internal sealed class RestartChecks(
     TopologyReader topologies,
     AgentDirectory agents,
     EngineRegistry engines,
-    FleetStore store
+    FleetStore store,
+    Random random
 )
 {
     /// <exception cref="OperationException">The restart would not be safe.</exception>
@@ -62,8 +63,8 @@ internal sealed class RestartChecks(
         return new RollingRestart
         {
             ClusterId = clusterId,
-            Uid = OperationRunner.NewUid(),
-            SwitchoverUid = OperationRunner.NewUid(),
+            Uid = random.NewId(),
+            SwitchoverUid = random.NewId(),
             Actor = actor,
             Primary = primary,
             Steps = [.. steps],

@@ -15,7 +15,8 @@ internal sealed class RestartDriver(
     Audit audit,
     FleetStore store,
     Ham4DbOptions options,
-    TimeProvider time
+    TimeProvider time,
+    Random random
 )
 {
     public const string AuditKind = "rolling-restart";
@@ -133,7 +134,7 @@ internal sealed class RestartDriver(
         else if (run.WasInterrupted)
         {
             // A switchover whose manager stopped may be undone. It is tried again after another health check.
-            await run.SaveAsync(now => MoveBy(now, -1) with { SwitchoverUid = OperationRunner.NewUid() });
+            await run.SaveAsync(now => MoveBy(now, -1) with { SwitchoverUid = random.NewId() });
         }
         else
         {

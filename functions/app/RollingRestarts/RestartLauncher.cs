@@ -5,12 +5,12 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.RollingRestarts;
 
 /// <summary>Gives a stored rolling restart the orchestration that drives it.</summary>
-public sealed class RestartLauncher(FleetStore store, ManagerHeartbeats managers)
+public sealed class RestartLauncher(FleetStore store, ManagerHeartbeats managers, Random random)
 {
     /// <summary>Starts a new orchestration. An earlier one stops at its next access to the record.</summary>
     public async Task LaunchAsync(RollingRestart restart, DurableTaskClient client, CancellationToken cancellationToken)
     {
-        var runner = $"restart:{Guid.NewGuid():N}";
+        var runner = $"restart:{random.NewId()}";
         var taken = await store.Restarts.ChangeAsync(
             restart.ClusterId,
             now => now?.Runner == restart.Runner ? now with { Runner = runner, Manager = managers.Name } : null,

@@ -18,6 +18,7 @@ public sealed class RouterHolds(
     RecoveryTimeline timeline,
     Ham4DbOptions options,
     TimeProvider time,
+    RouterList configured,
     ILogger<RouterHolds> logger
 )
 {
@@ -33,7 +34,7 @@ public sealed class RouterHolds(
         var route = Router.AreConfigured(options)
             ? await store.Routes.FindAsync(ticket.ClusterId, cancellationToken)
             : null;
-        var routers = Router.All(options).FindAll(router => route?.Find(router.Id) is { HasFailed: false });
+        var routers = configured.All().FindAll(router => route?.Find(router.Id) is { HasFailed: false });
         if (route is null || routers.Count == 0)
         {
             return TimeSpan.Zero;

@@ -15,6 +15,7 @@ internal sealed class RouterWatch(
     TopologyReader topologies,
     Ham4DbOptions options,
     TimeProvider time,
+    RouterList configured,
     ILogger<RouterWatch> logger
 )
 {
@@ -35,7 +36,7 @@ internal sealed class RouterWatch(
         clusters = clusters.FindAll(cluster => !ObserveOnly.Applies(options, cluster.Name, cluster.Alias));
         var routes = (await store.Routes.ListAsync(cancellationToken)).ToDictionary(route => route.ClusterId);
         List<(Router Router, string ClusterId)> assigned = [];
-        foreach (var router in Router.All(options).DistinctBy(router => router.Id))
+        foreach (var router in configured.All().DistinctBy(router => router.Id))
         {
             var cluster = await ChooseAsync(router, clusters, routes, cancellationToken);
             if (cluster is not null)

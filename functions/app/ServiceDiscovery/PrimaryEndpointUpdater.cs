@@ -145,12 +145,12 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
                 : found[0]
             : before;
 
-    private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
+    private async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
     {
         try
         {
             return await Dns.GetHostAddressesAsync(host, cancellationToken)
-                .WaitAsync(ResolveTimeout, cancellationToken);
+                .WaitAsync(ResolveTimeout, store.Time, cancellationToken);
         }
         catch (Exception exception) when (exception is SocketException or TimeoutException or ArgumentException)
         {

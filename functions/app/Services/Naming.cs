@@ -187,8 +187,11 @@ internal sealed class Naming(
     public async Task<InstanceKey> ResolveAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         var resolved = await names.ResolveAsync(key, cancellationToken);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(TimeSpan.FromSeconds(options.MySQLConnectTimeoutSeconds));
+        using var limit = new Deadline(
+            TimeSpan.FromSeconds(options.MySQLConnectTimeoutSeconds),
+            time,
+            cancellationToken
+        );
         try
         {
             var addresses = await allowed.ResolveAllowedAsync(resolved.Host, resolved.Port, limit.Token);

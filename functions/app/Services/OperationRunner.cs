@@ -26,9 +26,6 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, RequestLimi
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>An id for what nobody gave one.</summary>
-    public static string NewUid() => Guid.NewGuid().ToString("N");
-
     /// <summary>Accepts and starts something.</summary>
     /// <param name="wanted">What is to be done.</param>
     /// <param name="message">It in words, for the audit.</param>
@@ -245,10 +242,8 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, RequestLimi
         CancellationToken cancellationToken
     )
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-
         // Another orchestration may finish the work of one that has stalled.
-        limit.CancelAfter(left < Recheck ? left.Value : Recheck);
+        using var limit = new Deadline(left < Recheck ? left.Value : Recheck, time, cancellationToken);
         try
         {
             // Another one may run under this id by now: then there is nothing to wait for.

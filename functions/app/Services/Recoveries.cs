@@ -11,7 +11,13 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Services;
 
 /// <summary>Recoveries that a person asks for. Each is the cluster's one recovery orchestration.</summary>
-internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetStore store, OperationRunner runs)
+internal sealed class Recoveries(
+    FleetLookup lookup,
+    FleetReader reader,
+    FleetStore store,
+    OperationRunner runs,
+    Random random
+)
 {
     /// <summary>Recovers an instance whose analysis calls for it, passing over switches, downtime and blocks.</summary>
     /// <param name="failed">The instance.</param>
@@ -146,7 +152,7 @@ internal sealed class Recoveries(FleetLookup lookup, FleetReader reader, FleetSt
         CancellationToken cancellationToken
     )
     {
-        var accepted = await StartAsync(await wanted, OperationRunner.NewUid(), caller, cancellationToken);
+        var accepted = await StartAsync(await wanted, random.NewId(), caller, cancellationToken);
         return await runs.WaitForResultAsync(accepted.Uid, caller.Client, cancellationToken)
             ?? throw OperationException.Refused("The recovery ended without a result.");
     }

@@ -15,7 +15,8 @@ internal sealed class TopologyOperations(
     OperationPlanning planning,
     Discovery discovery,
     FleetStore store,
-    OperationRunner runs
+    OperationRunner runs,
+    Random random
 )
 {
     /// <summary>A request as the planner wants it.</summary>
@@ -109,7 +110,7 @@ internal sealed class TopologyOperations(
         CancellationToken cancellationToken
     )
     {
-        var accepted = await StartAsync(request, OperationRunner.NewUid(), caller, cancellationToken);
+        var accepted = await StartAsync(request, random.NewId(), caller, cancellationToken);
         var run = await runs.WaitForResultAsync(accepted.Uid, caller.Client, cancellationToken);
         if (run?.Operation is not { } record)
         {

@@ -11,7 +11,8 @@ internal sealed class WebhookService(
     WebhookQueue queue,
     Audit audit,
     Ham4DbOptions options,
-    TimeProvider time
+    TimeProvider time,
+    Random random
 )
 {
     /// <summary>Deliveries that wait, or were given up.</summary>
@@ -64,7 +65,7 @@ internal sealed class WebhookService(
     {
         Find(endpoint);
         var fields = new HookFields { OrchestratorHost = Environment.MachineName, Actor = caller.Actor };
-        var hook = new HookEvent($"{HookPoint.Test}-{Guid.NewGuid():N}", HookPoint.Test, time.GetUtcNow(), fields);
+        var hook = new HookEvent($"{HookPoint.Test}-{random.NewId()}", HookPoint.Test, time.GetUtcNow(), fields);
         await queue.QueueAsync(endpoint, hook, cancellationToken);
         await audit.WriteAsync(
             "webhook-test",

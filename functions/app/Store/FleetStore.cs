@@ -14,13 +14,18 @@ public sealed class FleetStore
     /// <summary>Makes the repositories; reads nothing.</summary>
     /// <param name="store">The tables.</param>
     /// <param name="time">Says how old cached rows are; null for the system's clock.</param>
-    public FleetStore(ITableStore store, TimeProvider? time = null)
+    /// <param name="random">Names rows; null for the system's generator.</param>
+    public FleetStore(ITableStore store, TimeProvider? time = null, Random? random = null)
     {
         _store = store;
+#pragma warning disable RS0030 // The defaults of a caller that injects nothing.
+        Time = time ?? TimeProvider.System;
+        random ??= Random.Shared;
+#pragma warning restore RS0030
 
         // Every round reads all addresses and states, which hardly ever change. With a change feed only changes are read; without one, rounds share a scan.
         var changeFeed = store is IChangeFeed { IsImmediate: true } feed ? new ChangeFeedCache(store, feed) : null;
-        var polling = new PollingCache(store, time ?? TimeProvider.System);
+        var polling = new PollingCache(store, Time);
         HeartbeatInterval = changeFeed is null ? PaidHeartbeats : TimeSpan.Zero;
 
         Members = new(store);
@@ -28,7 +33,7 @@ public sealed class FleetStore
         Steps = new(store);
         Accepted = new(store);
         Equivalences = new(store);
-        Audit = new(store);
+        Audit = new(store, random);
         GlobalSwitch = new(store);
         Agents = new(store);
         Calls = new(store);
@@ -54,6 +59,9 @@ public sealed class FleetStore
         Recoveries = new(store, Steps);
         Operations = new(store, Steps);
     }
+
+    /// <summary>The clock by which callers wait for a change of the store.</summary>
+    public TimeProvider Time { get; }
 
     /// <summary>Since when the store that managers share cannot be reached, and a copy is used (UTC); null while it can.</summary>
     public DateTimeOffset? DetachedSince => (_store as DetachableTableStore)?.Detached?.At;

@@ -271,7 +271,8 @@ internal sealed class DurableService(DurableStore store, ILogger<DurableService>
         }
         catch (OperationCanceledException)
         {
-            await Task.Delay(Timeout.Infinite, cancellationToken)
+            await new TaskCompletionSource()
+                .Task.WaitAsync(cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return default!;
         }

@@ -10,13 +10,14 @@ using PurgeResult = Microsoft.DurableTask.Client.PurgeResult;
 namespace Ham4Db.Runtime.Durable;
 
 /// <summary>The client of this process's own store.</summary>
-internal sealed class EmbeddedClient(RuntimeEngine engine, FunctionCatalog catalog) : DurableTaskClient("embedded")
+internal sealed class EmbeddedClient(RuntimeEngine engine, FunctionCatalog catalog, TimeProvider clock, Random random)
+    : DurableTaskClient("embedded")
 {
     private const int Batch = 200;
 
     private static readonly JsonDataConverter Json = JsonDataConverter.Default;
 
-    public override DurableEntityClient Entities { get; } = new EmbeddedEntityClient(engine);
+    public override DurableEntityClient Entities { get; } = new EmbeddedEntityClient(engine, random);
 
     public override async Task<string> ScheduleNewOrchestrationInstanceAsync(
         TaskName orchestratorName,
@@ -33,7 +34,7 @@ internal sealed class EmbeddedClient(RuntimeEngine engine, FunctionCatalog catal
                 nameof(orchestratorName)
             );
         }
-        var id = options?.InstanceId ?? Guid.NewGuid().ToString("N");
+        var id = options?.InstanceId ?? NewId();
         if (id.Length == 0 || id[0] == '@')
         {
             throw new ArgumentException(
@@ -46,7 +47,7 @@ internal sealed class EmbeddedClient(RuntimeEngine engine, FunctionCatalog catal
             Name = function.CalledAs,
             Version = string.Empty,
             ScheduledStartTime = options?.StartAt?.UtcDateTime,
-            OrchestrationInstance = new() { InstanceId = id, ExecutionId = Guid.NewGuid().ToString("N") },
+            OrchestrationInstance = new() { InstanceId = id, ExecutionId = NewId() },
         };
         await engine.Store.CommitAsync(work =>
         {
@@ -149,7 +150,7 @@ internal sealed class EmbeddedClient(RuntimeEngine engine, FunctionCatalog catal
     {
         while (engine.Store.Read(sql => Existing(sql, instanceId)).Status == OrchestrationStatus.Pending)
         {
-            await Task.Delay(50, cancellation);
+            await Task.Delay(TimeSpan.FromMilliseconds(50), clock, cancellation);
         }
         return (await GetInstancesAsync(instanceId, getInputsAndOutputs, cancellation))!;
     }
@@ -273,4 +274,6 @@ internal sealed class EmbeddedClient(RuntimeEngine engine, FunctionCatalog catal
             work.Send(Message(instanceId, message));
         });
     }
+
+    private string NewId() => random.GetHexString(32, lowercase: true);
 }

@@ -6,7 +6,7 @@ using Microsoft.DurableTask.Converters;
 namespace Ham4Db.Runtime.Durable;
 
 /// <summary>Signals and reads entities of this process.</summary>
-internal sealed class EmbeddedEntityClient(RuntimeEngine engine) : DurableEntityClient("embedded")
+internal sealed class EmbeddedEntityClient(RuntimeEngine engine, Random random) : DurableEntityClient("embedded")
 {
     public override Task SignalEntityAsync(
         EntityInstanceId id,
@@ -20,7 +20,7 @@ internal sealed class EmbeddedEntityClient(RuntimeEngine engine) : DurableEntity
         var at = options?.SignalTime?.UtcDateTime;
         var signal = ClientEntityHelpers.EmitOperationSignal(
             new() { InstanceId = id.ToString() },
-            Guid.NewGuid(),
+            new Guid(random.GetHexString(32)),
             operationName,
             JsonDataConverter.Default.Serialize(input),
             at is { } time ? (time, time) : null

@@ -29,7 +29,10 @@ public static class EmbeddedRuntime
     // The engine is registered before everything that the app adds, so that it starts first and stops last.
     internal static void AddEngine(IServiceCollection services)
     {
+#pragma warning disable RS0030 // These are the values that are injected.
         services.TryAddSingleton(TimeProvider.System);
+        services.TryAddSingleton(Random.Shared);
+#pragma warning restore RS0030
         services.AddLogging(logging =>
             logging
                 .AddFilter("DurableTask.Core", LogLevel.Warning)

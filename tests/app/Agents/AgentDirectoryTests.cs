@@ -195,7 +195,7 @@ public sealed class AgentDirectoryTests : IDisposable
     private AgentDirectory NewDirectory() =>
         new(
             _folder.Store,
-            new BackgroundTasks(NullLogger<BackgroundTasks>.Instance),
+            new BackgroundTasks(TimeProvider.System, NullLogger<BackgroundTasks>.Instance),
             new Ham4DbOptions { UnseenAgentForgetHours = 1 },
             _time
         );

@@ -13,7 +13,7 @@ public sealed class BackgroundTaskTests
     [Fact]
     public void A_fault_is_logged_and_a_cancellation_is_not()
     {
-        var background = new BackgroundTasks(_log);
+        var background = new BackgroundTasks(TimeProvider.System, _log);
         background.Track(Task.FromException(new IOException()), "first");
         background.Observe(Task.FromCanceled(new CancellationToken(canceled: true)), "second");
         Assert.Equal("A background task of first failed", Assert.Single(_log.Lines));
@@ -22,7 +22,7 @@ public sealed class BackgroundTaskTests
     [Fact]
     public void Loops_and_finished_tasks_do_not_delay_a_shutdown()
     {
-        var background = new BackgroundTasks(_log);
+        var background = new BackgroundTasks(TimeProvider.System, _log);
         background.Observe(new TaskCompletionSource().Task);
         background.Track(Task.CompletedTask);
         Assert.True(background.StoppedAsync(Cancellation).IsCompletedSuccessfully);
@@ -31,7 +31,7 @@ public sealed class BackgroundTaskTests
     [Fact]
     public async Task A_shutdown_waits_for_tracked_tasks_and_abandons_one_that_hangs()
     {
-        var background = new BackgroundTasks(_log);
+        var background = new BackgroundTasks(TimeProvider.System, _log);
         var finishing = new TaskCompletionSource();
         background.Track(finishing.Task, "first");
         var stopping = background.StoppedAsync(Cancellation);

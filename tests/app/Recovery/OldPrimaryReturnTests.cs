@@ -29,7 +29,7 @@ public sealed class OldPrimaryReturnTests
         var request = new RecoveryRequest { ClusterId = clusterId!, Primary = primary };
         var answer = await host
             .Services.GetRequiredService<OldPrimaryReturn>()
-            .PingAsync(request, Evidence.ThisProcess, ApiHost.Cancellation);
+            .PingAsync(request, ThisProcess.Real.Id, ApiHost.Cancellation);
 
         Assert.Equal(isSeen, answer.IsAlive);
     }

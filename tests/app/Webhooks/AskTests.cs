@@ -333,7 +333,7 @@ public sealed class AskTests
             Kind = RecoveryKind.DeadPrimary,
             Code = AnalysisCode.DeadPrimary,
             Primary = keys[0],
-            SeenBy = Evidence.ThisProcess,
+            SeenBy = ThisProcess.Real.Id,
             NoticedAt = noticed,
         };
         var client = host.Service<DurableTaskClient>();

@@ -64,7 +64,7 @@ internal static class ManagerHost
         }
         await host.StartAsync();
         host.Services.GetRequiredService<ThisManager>().Address = host.ListeningUrls()[0];
-        Console.WriteLine("named " + ThisManager.Name);
+        Console.WriteLine("named " + ThisProcess.Real.Name);
         Console.WriteLine("listens " + host.ListeningUrls()[0]);
         Console.WriteLine("ready");
         // The input ends when the tests' process does.

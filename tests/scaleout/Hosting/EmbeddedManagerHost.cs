@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Managers;
@@ -23,7 +24,7 @@ internal static class EmbeddedManagerHost
         builder.Services.AddHam4Db(options);
         using var host = builder.Build();
         await host.StartAsync();
-        Console.WriteLine($"ready {ThisManager.Name}");
+        Console.WriteLine($"ready {ThisProcess.Real.Name}");
 
         // The input ends when the tests' process does.
         await Console.In.ReadToEndAsync();

@@ -58,7 +58,7 @@ internal static class TaskHubHost
             await worker.StartAsync();
         }
 
-        Console.WriteLine($"ready {ThisManager.Name}");
+        Console.WriteLine($"ready {ThisProcess.Real.Name}");
 
         // The input ends when the tests' process does.
         await Console.In.ReadToEndAsync();
@@ -71,7 +71,7 @@ internal static class TaskHubHost
         {
             TaskHubName = "Ham4Db",
             StorageAccountClientProvider = new StorageAccountClientProvider(connection),
-            WorkerId = ThisManager.Name,
+            WorkerId = ThisProcess.Real.Name,
             UseTablePartitionManagement = true,
             MaxQueuePollingInterval = TimeSpan.FromSeconds(4),
             ControlQueueVisibilityTimeout = TimeSpan.FromSeconds(60),

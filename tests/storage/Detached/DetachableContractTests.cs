@@ -9,7 +9,7 @@ public sealed class DetachableContractTests : TableStoreContract, IAsyncDisposab
     protected override ITableStore Store =>
         _store ??= new DetachableTableStore(
             () => new SqliteTableStore(Path.Combine(_folder.Path, "shared.db")),
-            Path.Combine(_folder.Path, "copy.db"),
+            new SqliteTableStore(Path.Combine(_folder.Path, "copy.db")),
             DetachedTests.Tables,
             _ => { },
             exception => throw exception,

@@ -122,7 +122,7 @@ public sealed class DetachedTests : IAsyncLifetime
     private DetachableTableStore Open(InterruptedStore link, string copy) =>
         new(
             () => link.IsDown ? throw new StoreUnavailableException("The store is down.") : link,
-            Path.Combine(_folder.Path, copy + ".db"),
+            new SqliteTableStore(Path.Combine(_folder.Path, copy + ".db")),
             Tables,
             _notices.Add,
             exception => throw exception,

@@ -108,8 +108,7 @@ public sealed class ShardLeaseMonitor(
             seen = _seen[lease.Shard] = new Seen(lease.Term, lease.Beat, time.GetTimestamp(), AskedAt: null);
         }
         // The lead may have been handed to this manager.
-        var isNewHere =
-            self.IsOneOfSeveral && lease.Beat == 0 && lease.Owner == ThisManager.Name && seen.AskedAt is null;
+        var isNewHere = self.IsOneOfSeveral && lease.Beat == 0 && lease.Owner == self.Name && seen.AskedAt is null;
         var left = lease.Owner.Length == 0 || isNewHere ? TimeSpan.Zero : Dead - time.GetElapsedTime(seen.Since);
         // A look that comes a moment early would cost a second: its message waits instead, and a sign of life makes it void. Azure's queues count whole seconds.
         if (left > (self.IsOneOfSeveral ? LookEvery / 2 : TimeSpan.Zero))

@@ -12,7 +12,8 @@ public sealed class SharedMeasurements(
     ProbeMeasurements own,
     FleetStore store,
     Ham4DbOptions options,
-    TimeProvider time
+    TimeProvider time,
+    Random random
 )
 {
     // An unreachable instance is probed once a minute.
@@ -56,7 +57,7 @@ public sealed class SharedMeasurements(
     {
         await store.Directory.ChangeAsync(
             key,
-            entry => entry with { MeasurementRequest = Guid.NewGuid() },
+            entry => entry with { MeasurementRequest = random.NewGuid() },
             cancellationToken
         );
         var asked = time.GetTimestamp();

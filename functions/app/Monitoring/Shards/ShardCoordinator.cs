@@ -17,6 +17,7 @@ public sealed class ShardCoordinator(
     ManagerHeartbeats managers,
     IHostApplicationLifetime lifetime,
     TimeProvider time,
+    ThisManager self,
     ILogger<ShardCoordinator> logger
 ) : IDisposable
 {
@@ -106,7 +107,7 @@ public sealed class ShardCoordinator(
             if (
                 !ShardBalance.Takes(
                     [.. found.Select(row => row.Lease)],
-                    ThisManager.Name,
+                    self.Name,
                     message,
                     managers.IsShared ? managers.Living.Count(manager => manager.Name != lease.Owner) : null
                 )
@@ -143,10 +144,10 @@ public sealed class ShardCoordinator(
         var (before, term) = (lease.Owner, lease.Term);
         while (true)
         {
-            var taken = new ShardLease(lease.Shard, ThisManager.Name, term + 1, Beat: 0, time.GetUtcNow());
+            var taken = new ShardLease(lease.Shard, self.Name, term + 1, Beat: 0, time.GetUtcNow());
             if (await store.ShardLeases.TrySaveAsync(board.Count, taken, version, cancellationToken) is { } saved)
             {
-                ShardLog.Taken(logger, lease.Shard, ThisManager.Name, before.Length > 0 ? before : "nobody");
+                ShardLog.Taken(logger, lease.Shard, self.Name, before.Length > 0 ? before : "nobody");
                 var shard = new Shard(lease.Shard, board.Count);
                 var run = new ShardWorker(shard, taken, saved, createProber(shard), store, board, queue, time, logger);
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
@@ -118,8 +117,8 @@ internal sealed class CloneStep(
         CancellationToken cancellationToken
     )
     {
-        var (away, last) = (Stopwatch.StartNew(), "");
-        while (away.Elapsed < LongestRestart)
+        var (awaySince, last) = (time.GetTimestamp(), "");
+        while (time.GetElapsedTime(awaySince) < LongestRestart)
         {
             IInstanceSession? session = null;
             try
@@ -129,7 +128,7 @@ internal sealed class CloneStep(
                     .OpenSessionAsync(run.Step.Target, ConnectTimeout, cancellationToken);
                 if (await session.Binlog.IsCloningAsync(cancellationToken))
                 {
-                    away.Restart();
+                    awaySince = time.GetTimestamp();
                 }
                 else if (
                     (await session.ProbeAsync(cancellationToken)).UptimeSeconds

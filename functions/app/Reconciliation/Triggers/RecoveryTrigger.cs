@@ -20,6 +20,7 @@ public sealed class RecoveryTrigger(
     GateCheck gate,
     Ham4DbOptions options,
     TimeProvider time,
+    ThisProcess process,
     ILogger<RecoveryTrigger> logger
 )
 {
@@ -157,7 +158,7 @@ public sealed class RecoveryTrigger(
             Process = FailedProcess.Of(topology, finding.Instance),
             Replicas = [.. topology.ReplicasOf(finding.Instance).Select(r => r.Key)],
             Witnesses = [.. topology.ReplicasOf(finding.Instance).Where(Witnesses.CannotConnect).Select(r => r.Key)],
-            SeenBy = Evidence.ThisProcess,
+            SeenBy = process.Id,
             FollowsRestart = topology.Members[finding.Instance].RestartedReadOnly,
             Outage = cluster.Instances.TryGetValue(finding.Instance, out var failed) ? outages.Describe(failed) : null,
             NoticedAt = cluster.Instances.TryGetValue(finding.Instance, out var watch) ? watch.TroubleSince : null,

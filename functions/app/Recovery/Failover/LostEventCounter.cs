@@ -6,7 +6,7 @@ using Ham4Db.Functions.Configuration;
 namespace Ham4Db.Functions.Recovery.Failover;
 
 /// <summary>Counts what a plan without GTIDs would lose, where a replica still has it in its relay log. Nobody waits long for that.</summary>
-public sealed class LostEventCounter(EngineRegistry engines, Ham4DbOptions options)
+public sealed class LostEventCounter(EngineRegistry engines, Ham4DbOptions options, TimeProvider time)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
 
@@ -17,8 +17,7 @@ public sealed class LostEventCounter(EngineRegistry engines, Ham4DbOptions optio
         {
             return plan;
         }
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Limit);
+        using var limit = new Deadline(Limit, time, cancellationToken);
         try
         {
             await using var holder = await engines.For(part.Holder).OpenSessionAsync(part.Holder, Limit, limit.Token);

@@ -18,7 +18,8 @@ public sealed class OldPrimaryReturn(
     AgentDirectory agents,
     TopologyReader reader,
     RecoveryTimeline timeline,
-    TimeProvider time
+    TimeProvider time,
+    ThisProcess process
 )
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
@@ -56,7 +57,7 @@ public sealed class OldPrimaryReturn(
     {
         var old = request.Primary;
         await agents.LoadForAsync([old]);
-        var timeout = Evidence.Patience(seenBy, FailoverTimeouts.DeadPrimary);
+        var timeout = Evidence.Patience(process, seenBy, FailoverTimeouts.DeadPrimary);
         var answer = await engines.For(old).PingAsync(old, timeout, cancellationToken);
 
         // A login takes longer than a ping, so a short timeout proves nothing about a server that may be back.

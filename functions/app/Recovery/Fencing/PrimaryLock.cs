@@ -12,7 +12,8 @@ public sealed class PrimaryLock(
     FleetStore store,
     SupersededSessions superseded,
     BackgroundTasks background,
-    TimeProvider time
+    TimeProvider time,
+    Random random
 )
 {
     /// <summary>Name of the lock on each server, which belongs to one cluster only.</summary>
@@ -37,6 +38,7 @@ public sealed class PrimaryLock(
             superseded,
             background,
             time,
+            random,
             cancellationToken
         );
 

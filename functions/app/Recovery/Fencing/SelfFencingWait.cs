@@ -21,7 +21,8 @@ public sealed class SelfFencingWait(
     FleetStore store,
     RecoveryTimeline timeline,
     Ham4DbOptions options,
-    TimeProvider time
+    TimeProvider time,
+    ThisProcess process
 )
 {
     /// <summary>The step that waits.</summary>
@@ -195,7 +196,7 @@ public sealed class SelfFencingWait(
         await agents.RefreshAsync(cancellationToken);
         var topology = await reader.ProbeAsync(
             input.Ticket.ClusterId,
-            Evidence.Patience(input.Request.SeenBy, FailoverTimeouts.Probe),
+            Evidence.Patience(process, input.Request.SeenBy, FailoverTimeouts.Probe),
             key,
             cancellationToken
         );

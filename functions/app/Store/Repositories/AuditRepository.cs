@@ -4,14 +4,14 @@ using Ham4Db.Storage;
 namespace Ham4Db.Functions.Store.Repositories;
 
 /// <summary>The audit log.</summary>
-public sealed class AuditRepository(ITableStore store)
+public sealed class AuditRepository(ITableStore store, Random random)
 {
     private readonly TypedTable<AuditRecord> _audit = new(store, FleetTables.Audit);
 
     /// <summary>Writes an audit record.</summary>
     public Task AddAsync(AuditRecord record, CancellationToken cancellationToken)
     {
-        var (row, json) = (FleetTables.Falling(record.At, Guid.NewGuid().ToString("N")[..8]), FleetJson.Write(record));
+        var (row, json) = (FleetTables.Falling(record.At, random.NewId()[..8]), FleetJson.Write(record));
         string[] partitions = record.Instance is { } key
             ? [FleetTables.Audit, FleetTables.InstanceAudit(key)]
             : [FleetTables.Audit];

@@ -15,6 +15,7 @@ public sealed class WebhookDispatcher(
     Ham4DbOptions options,
     ServiceMetrics metrics,
     TimeProvider time,
+    Random random,
     ILogger<WebhookDispatcher> logger
 ) : IDisposable
 {
@@ -260,8 +261,7 @@ public sealed class WebhookDispatcher(
     )
     {
         var now = time.GetUtcNow();
-        var dueAt =
-            tried.DueAt > now ? tried.DueAt : now + WebhookSchedule.After(tried.Attempts, Random.Shared.NextDouble());
+        var dueAt = tried.DueAt > now ? tried.DueAt : now + WebhookSchedule.After(tried.Attempts, random.NextDouble());
         var notBefore = now + retryAfter;
         var next = tried with
         {

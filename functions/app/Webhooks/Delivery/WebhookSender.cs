@@ -29,8 +29,7 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         CancellationToken cancellationToken
     )
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(TimeSpan.FromSeconds(endpoint.TimeoutSeconds));
+        using var limit = new Deadline(TimeSpan.FromSeconds(endpoint.TimeoutSeconds), time, cancellationToken);
         try
         {
             var key = (endpoint.AllowLinkLocal, endpoint.Proxy, new ClientTls(endpoint.CAFile).Stamp);
@@ -39,7 +38,7 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
             using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token);
             if (response.IsSuccessStatusCode && !HookPoint.Asks(hook.Point))
             {
-                limit.CancelAfter(NotificationBodyWait);
+                limit.Reset(NotificationBodyWait);
             }
 
             var (text, isPartial) = await AnswerBody.ReadAsync(response.Content, limit.Token);

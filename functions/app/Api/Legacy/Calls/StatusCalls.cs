@@ -15,12 +15,13 @@ internal sealed class StatusCalls(
     ManagerHeartbeats managers,
     Leadership lead,
     Ham4DbOptions options,
-    TimeProvider time
+    TimeProvider time,
+    Random random
 ) : ILegacyRoutes
 {
     private static readonly HashSet<string> Secret = new(["Authorization", "Cookie"], StringComparer.OrdinalIgnoreCase);
 
-    private readonly string _token = Guid.NewGuid().ToString("N");
+    private readonly string _token = random.NewId();
     private readonly DateTimeOffset _started = time.GetUtcNow();
 
     /// <summary>The health of the service, which may have a path of its own.</summary>

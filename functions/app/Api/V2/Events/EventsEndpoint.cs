@@ -58,8 +58,8 @@ internal sealed class EventsEndpoint(
             return;
         }
 
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(aborted, lifetime.ApplicationStopping);
-        stop.CancelAfter(Longest);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(aborted, lifetime.ApplicationStopping);
+        using var stop = new Deadline(Longest, time, ended.Token);
         try
         {
             await FollowAsync(context, from, clusterId, stop.Token);

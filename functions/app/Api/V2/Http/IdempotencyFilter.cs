@@ -15,7 +15,8 @@ internal sealed class IdempotencyFilter(
     FleetStore store,
     OperationRunner runs,
     OperationAnswers answers,
-    TimeProvider time
+    TimeProvider time,
+    Random random
 ) : IEndpointFilter
 {
     private static readonly TimeSpan BusyTime = TimeSpan.FromSeconds(20);
@@ -41,7 +42,7 @@ internal sealed class IdempotencyFilter(
             var fresh = new IdempotentCall
             {
                 Fingerprint = fingerprint,
-                Uid = OperationRunner.NewUid(),
+                Uid = random.NewId(),
                 At = now,
                 BusyUntil = now + BusyTime,
             };

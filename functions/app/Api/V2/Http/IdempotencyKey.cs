@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Ham4Db.Functions.Services;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Api.V2.Http;
 
@@ -57,7 +58,8 @@ internal static class IdempotencyKey
     public static void SetUid(HttpContext context, string uid) => context.Items[Item] = uid;
 
     /// <summary>The id of the operation that the request starts: the same for the same key.</summary>
-    public static string UidOf(HttpContext context) => context.Items[Item] as string ?? OperationRunner.NewUid();
+    public static string UidOf(HttpContext context) =>
+        context.Items[Item] as string ?? context.RequestServices.GetRequiredService<Random>().NewId();
 
     private static string Hash(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 }

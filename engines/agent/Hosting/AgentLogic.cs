@@ -1,0 +1,31 @@
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.OpenGaussAgent.Registration;
+
+namespace Ham4Db.OpenGaussAgent.Hosting;
+
+/// <summary>The agent's lease, fencing and operations, without its ports, its clock and its database.</summary>
+internal static class AgentLogic
+{
+    public static IServiceCollection AddAgentLogic(this IServiceCollection services, AgentOptions options) =>
+        services
+            .AddSingleton(options)
+            .AddSingleton(options.Database)
+            .AddSingleton(provider => provider.GetRequiredService<ILoggerFactory>().CreateLogger("ham4db-agent"))
+            .AddSingleton<InstanceDescriber>()
+            .AddSingleton<OperationDesk>()
+            .AddSingleton<LeaseTable>()
+            .AddSingleton<ActionRunner>()
+            .AddSingleton<RebuildJournal>()
+            .AddSingleton<RebuildActions>()
+            .AddSingleton<Contacts>()
+            .AddSingleton(provider => provider.GetRequiredService<StateStore>().LoadLease())
+            .AddSingleton<WriteLease>()
+            .AddSingleton<WitnessPoll>()
+            .AddSingleton<SourceReport>()
+            .AddHostedService<FenceGuard>()
+            .AddHostedService<LeaseGuard>()
+            .AddHostedService<Heartbeat>();
+}

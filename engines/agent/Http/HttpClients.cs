@@ -1,0 +1,8 @@
+namespace Ham4Db.OpenGaussAgent.Http;
+
+/// <summary>Creates the clients with which the agent calls managers and other agents. The simulator replaces it.</summary>
+internal class HttpClients
+{
+    public virtual HttpClient Create(SocketsHttpHandler handler, TimeSpan timeout) =>
+        new(handler) { Timeout = timeout };
+}

@@ -1,0 +1,16 @@
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+
+namespace Ham4Db.OpenGaussAgent.Instances;
+
+/// <summary>The server's process, as the operating system shows it. The simulator replaces it.</summary>
+internal class ServerProcess(DatabaseOptions options)
+{
+    public virtual Postmaster Read() => Postmaster.Read(options);
+
+    public virtual bool MaySignal(int pid) => ProcessTable.MaySignal(pid);
+
+    public virtual void Suspend(int pid) => ProcessTable.Suspend(pid);
+
+    public virtual void Resume(int pid) => ProcessTable.Resume(pid);
+}

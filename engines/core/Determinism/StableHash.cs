@@ -1,0 +1,17 @@
+namespace Ham4Db.Core.Determinism;
+
+/// <summary>A hash that is the same in every process, unlike that of a string.</summary>
+public static class StableHash
+{
+    /// <summary>FNV-1a of the characters.</summary>
+    public static int Of(string? text)
+    {
+        var hash = 2166136261;
+        foreach (var character in text.AsSpan())
+        {
+            hash = unchecked((hash ^ character) * 16777619);
+        }
+
+        return unchecked((int)hash);
+    }
+}

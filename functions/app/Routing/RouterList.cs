@@ -1,0 +1,9 @@
+using Ham4Db.Functions.Configuration;
+
+namespace Ham4Db.Functions.Routing;
+
+/// <summary>The configured routers. The simulator replaces the connections to them.</summary>
+public class RouterList(Ham4DbOptions options)
+{
+    internal virtual List<Router> All() => Router.All(options);
+}
