@@ -1,3 +1,4 @@
+using Ham4Db.Core;
 using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
@@ -562,6 +563,20 @@ public sealed partial class ClusterEntity(
     private Task<ClusterState> DecideAsync(Func<ClusterState, ClusterState> decide) =>
         DecideAsync(state => Task.FromResult(decide(state)));
 
+    // The caller of an entity learns of a failure, but no host logs it.
+    private void AssertInvariants(ClusterState state, ClusterState decided)
+    {
+        try
+        {
+            DecisionInvariants.Assert(state, decided);
+        }
+        catch (InvariantException exception)
+        {
+            Log.DecisionRefused(logger, exception, Key.ClusterId);
+            throw;
+        }
+    }
+
     // Loads, applies, saves; again when somebody else saved first. A transition that returns the state it was given writes nothing.
     private async Task<ClusterState> DecideAsync(Func<ClusterState, Task<ClusterState>> decide)
     {
@@ -569,6 +584,7 @@ public sealed partial class ClusterEntity(
         {
             var (state, version) = await store.States.GetVersionedAsync(Key.ClusterId, CancellationToken.None);
             var decided = await decide(state);
+            AssertInvariants(state, decided);
             if (
                 !ReferenceEquals(decided, state)
                 && !await store.States.TrySaveAsync(Key.ClusterId, decided, version, CancellationToken.None)

@@ -70,4 +70,7 @@ internal static partial class Log
 
     [LoggerMessage(1018, LogLevel.Warning, "A background task of {Origin} did not finish before the shutdown")]
     public static partial void BackgroundTaskAbandoned(ILogger logger, string origin);
+
+    [LoggerMessage(1019, LogLevel.Critical, "A decision about cluster {ClusterId} was not stored")]
+    public static partial void DecisionRefused(ILogger logger, Exception exception, string clusterId);
 }

@@ -1,5 +1,7 @@
+using Ham4Db.Core;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.History;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
@@ -34,7 +36,12 @@ public sealed class FencedSession(
             message,
             async () =>
             {
-                await EnsureInChargeAsync(cancellationToken);
+                var state = await EnsureInChargeAsync(store, ticket, cancellationToken);
+                if (step == RecoveryTimeline.Promote)
+                {
+                    AssertPromotion(state);
+                }
+
                 await change(session);
             },
             cancellationToken
@@ -49,7 +56,8 @@ public sealed class FencedSession(
     public ValueTask DisposeAsync() => session.DisposeAsync();
 
     /// <summary>Throws unless <paramref name="ticket"/> is that of the cluster's active recovery or operation.</summary>
-    public static async Task EnsureInChargeAsync(
+    /// <returns>The state in which it is.</returns>
+    public static async Task<ClusterState> EnsureInChargeAsync(
         FleetStore store,
         FencingToken ticket,
         CancellationToken cancellationToken
@@ -63,5 +71,18 @@ public sealed class FencedSession(
                 $"{ticket.Uid} (epoch {ticket.Epoch}) was superseded by a newer recovery or operation: the epoch is {state.Epoch}. Nothing was changed."
             );
         }
+
+        return state;
+    }
+
+    private void AssertPromotion(ClusterState state)
+    {
+        var plan = state.ActiveRecovery?.Plan;
+        Invariant.Assert(plan is { IsExecutable: true }, "A promotion follows a stored plan without blockers.");
+        Invariant.Assert(plan.Candidate == Key && Key != plan.OldPrimary, "Only the plan's candidate is promoted.");
+        Invariant.Assert(
+            state.Demoted.Any(demoted => demoted.Key == plan.OldPrimary),
+            "The old primary's demotion is stored before its successor is promoted."
+        );
     }
 }
