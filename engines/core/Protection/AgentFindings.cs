@@ -1,0 +1,29 @@
+namespace Ham4Db.Core.Protection;
+
+/// <summary>What an agent finds on its own host. The defaults stand for "unknown".</summary>
+public sealed record AgentFindings
+{
+    /// <summary>The server answered the agent's login.</summary>
+    public bool IsLoggedIn { get; init; }
+
+    /// <summary>The database account of the agent.</summary>
+    public string Account { get; init; } = "";
+
+    /// <summary>The server_id of the MySQL or MariaDB server that answered.</summary>
+    public long ServerNumber { get; init; }
+
+    /// <summary>The system identifier of a PostgreSQL or openGauss server. All members of a cluster share it.</summary>
+    public string SystemIdentifier { get; init; } = "";
+
+    /// <summary>When the postmaster in the agent's data directory started, by the clock of its host.</summary>
+    public DateTimeOffset? StartedAt { get; init; }
+
+    /// <summary>The server that answered runs in the agent's data directory, so self-fencing would stop that process.</summary>
+    public bool? ServesDataFolder { get; init; }
+
+    /// <summary>The option files and arguments of a MySQL or MariaDB server set read_only.</summary>
+    public bool? StartsReadOnly { get; init; }
+
+    /// <summary>The agent can make a replaced PostgreSQL primary start as a standby.</summary>
+    public bool CanDemote { get; init; }
+}

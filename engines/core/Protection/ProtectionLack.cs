@@ -1,0 +1,10 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Protection;
+
+/// <summary>One thing that a cluster lacks to be protected.</summary>
+/// <param name="Code">Its stable name, such as <c>no-agent</c>.</param>
+/// <param name="Description">What is missing or unknown.</param>
+/// <param name="Remedy">What to do about it on this engine.</param>
+/// <param name="Servers">The servers that it concerns; empty if it concerns the cluster or the manager.</param>
+public sealed record ProtectionLack(string Code, string Description, string Remedy, IReadOnlyList<InstanceKey> Servers);

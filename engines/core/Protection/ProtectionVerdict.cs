@@ -1,0 +1,32 @@
+namespace Ham4Db.Core.Protection;
+
+/// <summary>The one function that decides whether a cluster is protected. The CLI, web UI, API and metrics only display it. Pure.</summary>
+public static class ProtectionVerdict
+{
+    private static readonly ProtectionLack NotObserved = new(
+        LackCode.NotObserved,
+        "No manager has inspected the cluster recently.",
+        "Wait for the next probe or for the end of a recovery. If this persists, see the service's log.",
+        []
+    );
+
+    /// <summary>Judges a cluster.</summary>
+    public static ClusterProtection Judge(ProtectionFacts facts)
+    {
+        if (facts.Setups is null)
+        {
+            return new(IsProtected: false, [NotObserved]);
+        }
+
+        var lacks = ServerLacks
+            .Of(facts)
+            .Concat(AgentLacks.Of(facts))
+            .Concat(CommitLacks.Of(facts))
+            .Concat(StartLacks.Of(facts))
+            .Concat(FailoverLacks.Of(facts))
+            .GroupBy(lack => (lack.Code, lack.Description, lack.Remedy))
+            .Select(same => same.First() with { Servers = [.. same.SelectMany(lack => lack.Servers)] })
+            .ToList();
+        return new(IsProtected: lacks.Count == 0, lacks);
+    }
+}

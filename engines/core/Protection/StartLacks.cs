@@ -1,0 +1,98 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Protection;
+
+/// <summary>The third condition: every server starts unable to accept writes, and no application account can override that.</summary>
+/// <remarks>
+/// PostgreSQL has no read-only start. A former primary cannot acknowledge a commit without its standbys, which is the
+/// second condition, and its agent makes it start as a standby.
+/// </remarks>
+internal static class StartLacks
+{
+    private const int MostNames = 10;
+
+    public static IEnumerable<ProtectionLack> Of(ProtectionFacts facts) =>
+        facts.Reachable.SelectMany(server => OfServer(facts, server.Snapshot));
+
+    private static IEnumerable<ProtectionLack> OfServer(ProtectionFacts facts, InstanceSnapshot server)
+    {
+        if (server.Key.Engine == DatabaseEngine.OpenGauss)
+        {
+            yield return new(
+                LackCode.StartUnknown,
+                "Ham4Db cannot see in which mode openGauss starts, or which accounts it has.",
+                "Start servers only through Ham4Db or with 'gs_ctl start -M standby', and give applications no SYSADMIN privilege. Ham4Db cannot verify this.",
+                [server.Key]
+            );
+            yield break;
+        }
+
+        // An agent that predates the inspection says nothing of its data directory.
+        var setup = facts.SetupOf(server.Key);
+        if (setup?.Agent is not { ServesDataFolder: true } agent || !AgentLacks.IsProven(agent, server))
+        {
+            yield return new(
+                LackCode.StartUnknown,
+                "It is unknown whether the server starts unable to accept writes.",
+                "Run a current agent that manages this server.",
+                [server.Key]
+            );
+            yield break;
+        }
+
+        var startsSafely = server.Key.Engine == DatabaseEngine.MySql ? agent.StartsReadOnly == true : agent.CanDemote;
+        if (!startsSafely)
+        {
+            yield return new(
+                LackCode.StartsWritable,
+                "The server may accept writes when it restarts.",
+                Remedies.StartReadOnly(server),
+                [server.Key]
+            );
+        }
+
+        if (FindPrivileged(facts, server, setup) is { } privileged)
+        {
+            yield return privileged;
+        }
+
+        if (server.Risks.Any(risk => risk.Setting == "default_transaction_read_only"))
+        {
+            yield return new(
+                LackCode.PrivilegedAccounts,
+                "A role, a database or the command line overrides default_transaction_read_only.",
+                "Run ALTER ROLE or ALTER DATABASE with RESET default_transaction_read_only, and remove it from the command line.",
+                [server.Key]
+            );
+        }
+    }
+
+    private static ProtectionLack? FindPrivileged(ProtectionFacts facts, InstanceSnapshot server, ServerSetup setup)
+    {
+        if (setup.Accounts is not { } accounts)
+        {
+            return new(
+                LackCode.AccountsUnknown,
+                "The manager cannot read the privileges of the server's accounts.",
+                Remedies.ShowAccounts(server),
+                [server.Key]
+            );
+        }
+
+        // Accounts replicate, so every server can have the account of any agent.
+        var agents = facts.Setups!.Select(other => other.Agent?.Account).Where(name => !string.IsNullOrEmpty(name));
+        var names = accounts.Privileged.Except(agents).Except(facts.AdministratorAccounts).ToList();
+        if (names.Count == 0)
+        {
+            return null;
+        }
+
+        var listed = string.Join(", ", names.Take(MostNames).Select(name => $"'{VisibleText.Of(name!)}'"));
+        return new(
+            LackCode.PrivilegedAccounts,
+            $"These accounts can override read-only mode: {listed}.",
+            $"{Remedies.Revoke(server)} List those that no application uses in AdministratorAccounts.",
+            [server.Key]
+        );
+    }
+}
