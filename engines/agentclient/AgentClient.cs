@@ -88,6 +88,22 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>Describes an instance together with what the protection of its cluster depends on.</summary>
+    public Task<Instance> InspectSetupAsync(
+        AgentAddress agent,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) =>
+                client
+                    .DescribeAsync(new DescribeRequest { InspectSetup = true }, cancellationToken: call)
+                    .ResponseAsync,
+            cancellationToken
+        );
+
     /// <summary>Obtains a ticket with which another agent can download one backup.</summary>
     public Task<BackupOffer> OfferBackupAsync(
         AgentAddress agent,

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Core.Protection;
 using Ham4Db.OpenGaussAgent.Protocol;
 using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 
@@ -12,6 +13,7 @@ namespace Ham4Db.Agents;
 public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirectory directory) : IInstanceControl
 {
     private static readonly TimeSpan LookTime = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan InspectionTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ActionTime = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan BuildTime = TimeSpan.FromHours(24);
 
@@ -74,6 +76,29 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
                 disk.FreeBytes
             )),
         ];
+    }
+
+    /// <inheritdoc/>
+    public async Task<AgentFindings?> InspectSetupAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        if (directory.Find(key) is not { } agent)
+        {
+            return null;
+        }
+
+        var instance = await client.InspectSetupAsync(agent, InspectionTime, cancellationToken);
+        var started = (instance.CollectedAtUnixMs / 1000) - instance.UptimeSeconds;
+        return new()
+        {
+            IsLoggedIn = instance.Answers,
+            Account = AgentFailures.Clean(instance.Setup?.Account ?? ""),
+            ServerNumber = instance.ServerId,
+            SystemIdentifier = AgentFailures.Clean(instance.SystemIdentifier),
+            StartedAt = instance.HasUptimeSeconds ? DateTimeOffset.FromUnixTimeSeconds(started) : null,
+            ServesDataFolder = instance.Setup?.ServesDataFolder,
+            StartsReadOnly = instance.Setup is { HasStartsReadOnly: true } setup ? setup.StartsReadOnly : null,
+            CanDemote = instance.CanDemote,
+        };
     }
 
     private ActRequest RequestFor(InstanceCommand command, ControlOrder order)

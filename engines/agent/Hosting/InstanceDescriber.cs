@@ -38,6 +38,8 @@ internal sealed class InstanceDescriber(
         instance.NextStart = request.CheckStart ? await database.CheckStartAsync(request, cancellationToken) : null;
         instance.Disks.AddRange(DiskSpace.Measure(options.Database.DataFolder, database.StorageFolders));
         instance.Data = request.InspectData ? data.Inspect() : null;
+        instance.Setup =
+            request.InspectSetup && instance.Answers ? await database.InspectSetupAsync(cancellationToken) : null;
         var state = desk.State;
         instance.Epoch = state.Epoch;
         instance.CanDemote = database.CanDemote;

@@ -21,6 +21,9 @@ internal interface IDatabase
     Task<NextStart?> CheckStartAsync(DescribeRequest request, CancellationToken cancellationToken) =>
         Task.FromResult<NextStart?>(null);
 
+    /// <summary>What the cluster's protection depends on, for a server that answers; null if that is unknown.</summary>
+    Task<Setup?> InspectSetupAsync(CancellationToken cancellationToken) => Task.FromResult<Setup?>(null);
+
     /// <summary>Why a request cannot be taken, without looking at the database; null when it can.</summary>
     Refusal? Check(ActRequest request);
 

@@ -43,6 +43,26 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
         return instance;
     }
 
+    public async Task<Setup?> InspectSetupAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // Locks identify a directory under any of its paths.
+            var variables = await server.ReadVariablesAsync(["datadir"], cancellationToken);
+            var pid = DataLock.FindHolder(options.Database.DataFolder).Pid;
+            return new()
+            {
+                ServesDataFolder = pid > 0 && pid == DataLock.FindHolder(variables["datadir"]).Pid,
+                StartsReadOnly = StartsReadOnly(pid),
+                Account = server.User,
+            };
+        }
+        catch (ActionFailedException)
+        {
+            return null;
+        }
+    }
+
     public Refusal? Check(ActRequest request) =>
         request.Action is Action.Start or Action.Stop or Action.Restart
             ? null

@@ -87,6 +87,17 @@ internal sealed class PostgreSqlDatabase(
         return start;
     }
 
+    public Task<Setup?> InspectSetupAsync(CancellationToken cancellationToken)
+    {
+        var postmaster = Postmaster.Read(programs.DataFolder);
+        var setup = new Setup
+        {
+            ServesDataFolder = postmaster.Process.Pid > 0 && postmaster.Port == options.Database.Port,
+            Account = options.Database.ManagerUser.Length > 0 ? options.Database.ManagerUser : Environment.UserName,
+        };
+        return Task.FromResult<Setup?>(setup);
+    }
+
     public Refusal? Check(ActRequest request) =>
         request.Action switch
         {

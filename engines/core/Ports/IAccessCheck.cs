@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Protection;
 
 namespace Ham4Db.Core.Ports;
 
@@ -28,4 +29,9 @@ public interface IAccessCheck
     /// <exception cref="InstanceUnreachableException">The server did not answer.</exception>
     Task<bool> IsCommitLockedAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromResult(false);
+
+    /// <summary>The accounts that weaken a cluster's protection; null if the manager may not see all accounts.</summary>
+    /// <exception cref="InstanceUnreachableException">The server did not answer.</exception>
+    Task<AccountAudit?> AuditAccountsAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Task.FromResult<AccountAudit?>(null);
 }

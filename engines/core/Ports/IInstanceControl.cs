@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Protection;
 
 namespace Ham4Db.Core.Ports;
 
@@ -17,4 +18,8 @@ public interface IInstanceControl
 
     /// <summary>The file systems of an instance's data and logs; empty if it has no agent that reports them.</summary>
     Task<IReadOnlyList<DiskUsage>> ReadDisksAsync(InstanceKey key, CancellationToken cancellationToken);
+
+    /// <summary>Which server the agent of an instance manages, and how that server starts; null if it has no agent.</summary>
+    Task<AgentFindings?> InspectSetupAsync(InstanceKey key, CancellationToken cancellationToken) =>
+        Task.FromResult<AgentFindings?>(null);
 }

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Core.Protection;
 using Ham4Db.Engines.MySql.Connections;
 using Ham4Db.Engines.MySql.Dialects;
 using Ham4Db.Engines.MySql.Probing;
@@ -63,6 +64,17 @@ internal sealed class MySqlAccessCheck(ConnectionOpener opener, MySqlEngineOptio
             cancellationToken
         );
         return answer.Error?.ErrorCode == MySqlErrorCode.LockWaitTimeout;
+    }
+
+    /// <inheritdoc/>
+    public async Task<AccountAudit?> AuditAccountsAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        using var connection = await opener.OpenAsync(key, timeout, cancellationToken);
+        return await PrivilegedAccounts.ReadAsync(connection, timeout, cancellationToken);
     }
 
     // The manager's account gets the one connection beyond max_connections, so its login alone proves nothing.

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Core.Protection;
 using Ham4Db.Engines.PostgreSql.Connections;
 using Npgsql;
 
@@ -38,6 +39,21 @@ internal sealed class PostgreSqlAccessCheck(ConnectionOpener opener, PostgreSqlE
         FROM pg_stat_activity WHERE backend_type = 'client backend'
         """;
 
+    // A member of a superuser role can SET ROLE to it. OID 10 is the superuser that initdb created.
+    private const string Superusers = """
+        SELECT rolname::text FROM pg_roles account
+        WHERE rolcanlogin AND oid <> 10 AND rolname <> current_user
+          AND EXISTS (SELECT FROM pg_roles super WHERE super.rolsuper AND pg_has_role(account.oid, super.oid, 'MEMBER'))
+        ORDER BY 1
+        """;
+
+    private const string RemoteWriters = """
+        SELECT coalesce(rolname, datname, 'all')::text FROM pg_db_role_setting
+          LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase
+        WHERE EXISTS (SELECT FROM unnest(setconfig) setting WHERE lower(setting) = 'synchronous_commit=remote_write')
+        ORDER BY 1
+        """;
+
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindMissingGrantsAsync(
         InstanceKey key,
@@ -71,6 +87,26 @@ internal sealed class PostgreSqlAccessCheck(ConnectionOpener opener, PostgreSqlE
                 FailureClassifier.Classify(key, exception, timeout).Message,
                 exception
             );
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<AccountAudit?> AuditAccountsAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        using var connection = await opener.OpenAsync(key, timeout, cancellationToken);
+        try
+        {
+            var superusers = await connection.AskAsync(Superusers, timeout, cancellationToken);
+            var writers = await connection.AskAsync(RemoteWriters, timeout, cancellationToken);
+            return new([.. superusers.Select(row => row[0]!)]) { RemoteWriters = [.. writers.Select(row => row[0]!)] };
+        }
+        catch (PostgresException)
+        {
+            return null;
         }
     }
 

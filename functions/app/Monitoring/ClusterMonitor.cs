@@ -20,6 +20,7 @@ public sealed class ClusterMonitor(
     PseudoGtidInjector pseudoGtid,
     PeriodicAccessCheck access,
     DiskWatch disks,
+    SetupWatch setups,
     IServiceScope scope,
     MembershipReconciler membership,
     TimeProvider time,
@@ -110,6 +111,7 @@ public sealed class ClusterMonitor(
         pseudoGtid.WriteIfDue(cluster.Topology, cancellationToken);
         access.Begin(cluster.Topology, cancellationToken);
         disks.Begin(cluster.Topology, cancellationToken);
+        setups.Begin(cluster.Topology, cancellationToken);
         if (_reconciling.IsCompleted)
         {
             _reconciling = LogFailureAsync(() =>

@@ -41,6 +41,8 @@ public static class ClusterScope
             .AddScoped<FailoverForecast>()
             .AddScoped<PeriodicAccessCheck>()
             .AddScoped<DiskWatch>()
+            .AddScoped<SetupWatch>()
+            .AddSingleton<SetupInspection>()
             .AddSingleton<AccessChecks>()
             .AddScoped<PseudoGtidInjector>()
             .AddScoped<StartThrottle>();

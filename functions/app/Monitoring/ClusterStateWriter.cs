@@ -15,6 +15,7 @@ public sealed class ClusterStateWriter(
     FailoverForecast forecast,
     PeriodicAccessCheck access,
     DiskWatch disks,
+    SetupWatch setups,
     FleetStore store,
     ManagerHeartbeats managers,
     Ham4DbOptions options,
@@ -54,6 +55,7 @@ public sealed class ClusterStateWriter(
                 .. disks.FindingsOf(topology),
                 .. await RouterFindings.ReadAsync(store, options, cluster.Id, cancellationToken),
             ],
+            Setups = setups.SetupsOf(topology),
         };
     }
 

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Health;
+using Ham4Db.Core.Protection;
 
 namespace Ham4Db.Functions.State.Clusters;
 
@@ -32,4 +33,7 @@ public sealed record ClusterRecord : StoredRecord
 
     /// <summary>The periodic checks of connections and privileges that failed.</summary>
     public IReadOnlyList<CheckLine> FailedChecks { get; init; } = [];
+
+    /// <summary>The inspections of the members that have live agents; null if the row's writer did not look.</summary>
+    public IReadOnlyList<ServerSetup>? Setups { get; init; }
 }
