@@ -10,6 +10,9 @@ public sealed partial record Ham4DbOptions
     /// <summary>Clusters whose replicas move automatically from a dead intermediate primary or group member.</summary>
     public IReadOnlyList<string> RecoverIntermediateMasterClusterFilters { get; init; } = [];
 
+    /// <summary>Database users and roles that no application uses. Their privileges do not keep a cluster from being protected.</summary>
+    public IReadOnlyList<string> AdministratorAccounts { get; init; } = [];
+
     /// <summary>Clusters that Ham4Db never changes, even on command.</summary>
     public IReadOnlyList<string> ObserveOnlyClusterFilters { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Health;
+using Ham4Db.Core.Protection;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.State.Clusters;
@@ -11,7 +12,14 @@ namespace Ham4Db.Functions.ReadModel;
 /// <param name="Alias">Its alias.</param>
 /// <param name="Status">The worst status among the lines.</param>
 /// <param name="Lines">The results.</param>
-internal sealed record CheckView(string ClusterId, string Alias, CheckStatus Status, IReadOnlyList<CheckLine> Lines);
+/// <param name="Protection">Whether it is protected, and what it lacks. This does not affect the status.</param>
+internal sealed record CheckView(
+    string ClusterId,
+    string Alias,
+    CheckStatus Status,
+    IReadOnlyList<CheckLine> Lines,
+    ClusterProtection Protection
+);
 
 /// <summary>Gathers the facts for <see cref="HealthVerdict"/> from what is stored about a cluster.</summary>
 internal static class StoredHealth

@@ -27,6 +27,12 @@ internal sealed class HealthGauges(ServiceMetrics metrics)
         "cluster",
         "alias"
     );
+    private readonly DualExportGauge _protected = metrics.Gauge(
+        "ham4db_cluster_protected",
+        "1 if the cluster has the setup that the guarantees are made for, else 0.",
+        "cluster",
+        "alias"
+    );
     private readonly DualExportGauge _role = metrics.Gauge(
         "ham4db_instance_role",
         "1 for the role that an instance has.",
@@ -56,6 +62,7 @@ internal sealed class HealthGauges(ServiceMetrics metrics)
             cluster.Health.Reasons.Select(reason => (string[])[.. cluster.Labels, reason.Code])
         );
         _reasons.Replace(reasons, labels => labels, _ => 1);
+        _protected.Replace(views, LabelsOf, view => StoredProtection.Of(view, global).IsProtected ? 1 : 0);
 
         var instances = views.SelectMany(view => view.Instances).ToList();
         _role.Replace(

@@ -21,6 +21,9 @@ internal sealed record ClusterModel
 
     public HealthModel Health { get; init; } = HealthModel.Unknown;
 
+    /// <summary>Null if the service is older than this verdict.</summary>
+    public ProtectionModel? Protection { get; init; }
+
     /// <summary>What would happen if its primary died now; null while it has none that is well.</summary>
     public OutlookModel? Outlook { get; init; }
 

@@ -24,7 +24,12 @@ internal sealed record HealthModel(string State, IReadOnlyList<HealthReasonModel
 internal sealed record HealthReasonModel(string Description, string Command);
 
 /// <summary>The readiness check of a cluster.</summary>
-internal sealed record CheckModel(string Alias, string Status, IReadOnlyList<CheckLineModel> Lines);
+internal sealed record CheckModel(
+    string Alias,
+    string Status,
+    IReadOnlyList<CheckLineModel> Lines,
+    ProtectionModel? Protection
+);
 
 /// <summary>One result of a readiness check.</summary>
 internal sealed record CheckLineModel(string Topic, string Status, string Description, string Fix);

@@ -30,6 +30,7 @@ internal static class HealthView
     {
         screen.Line($"{SafeText.Markup(check.Alias, "bold")}: {Status(check.Status)}");
         ShowLines(screen, check.Lines);
+        ProtectionView.Show(screen, check.Protection);
     }
 
     public static void ShowLines(Screen screen, IEnumerable<CheckLineModel> lines)

@@ -38,6 +38,36 @@ internal static class StatusView
         }
     }
 
+    public static void ShowCluster(Screen screen, ClusterModel cluster)
+    {
+        screen.Line($"{SafeText.Markup(cluster.Alias, "bold")}: {HealthView.Verdict(cluster.Health)}");
+        HealthView.ShowReasons(screen, cluster, cluster.ClusterId);
+        ProtectionView.Show(screen, cluster.Protection);
+    }
+
+    public static void ShowProtection(Screen screen, IReadOnlyList<ClusterModel> clusters)
+    {
+        if (!clusters.Any(cluster => cluster.Protection is not null))
+        {
+            return;
+        }
+
+        var lacking = clusters.Where(cluster => cluster.Protection is { IsProtected: false }).ToList();
+        screen.Line();
+        screen.Line($"[bold]Protected: {clusters.Count - lacking.Count} of {Count(clusters.Count, "cluster")}[/]");
+        foreach (var cluster in lacking.Take(Most))
+        {
+            var codes = string.Join(", ", cluster.Protection!.Lacks.Select(lack => lack.Code).Distinct());
+            var next = $"ham4db status {NameInCommands(cluster, clusters)}";
+            screen.Line("  " + SafeText.Markup($"{cluster.Alias}: {codes}. Next: {next}"));
+        }
+
+        if (lacking.Count > Most)
+        {
+            screen.Line($"And {lacking.Count - Most} more: ham4db status --json");
+        }
+    }
+
     public static void ShowSeeds(Screen screen, IReadOnlyList<FailedSeedModel> seeds)
     {
         if (seeds.Count == 0)

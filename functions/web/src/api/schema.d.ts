@@ -339,6 +339,8 @@ export interface components {
             status: components["schemas"]["CheckStatus"];
             /** @description The results. */
             lines: components["schemas"]["CheckLine"][];
+            /** @description Whether it is protected, and what it lacks. This does not affect the status. */
+            protection: components["schemas"]["ClusterProtection"];
         };
         /** @description How a process's wall clock was set at one moment. Two marks of one process reveal a clock step. */
         ClockMark: {
@@ -451,6 +453,13 @@ export interface components {
             /** @description Rules for choosing a new primary. */
             recovery: components["schemas"]["RecoveryPolicy"];
         };
+        /** @description Whether a cluster has the setup that the guarantees are made for. It is independent of the cluster's health. */
+        ClusterProtection: {
+            /** @description It lacks nothing. */
+            isProtected: boolean;
+            /** @description What it lacks, in the order of the conditions. What is unknown counts as lacking. */
+            lacks: components["schemas"]["ProtectionLack"][];
+        };
         /** @description What people set for a cluster. */
         ClusterSettings: {
             /** @description Automatic recoveries of this cluster are switched off. */
@@ -538,6 +547,8 @@ export interface components {
             failoverHold: components["schemas"]["HoldView"] | null;
             /** @description The verdict on the cluster, with its reasons. */
             health: components["schemas"]["ClusterHealth"];
+            /** @description Whether it is protected, and what it lacks. */
+            protection: components["schemas"]["ClusterProtection"];
         };
         /** @description What somebody says about recoveries that they have seen. */
         CommentBody: {
@@ -1872,6 +1883,17 @@ export interface components {
          * @enum {string}
          */
         PromotionRule: "must" | "prefer" | "neutral" | "preferNot" | "mustNot";
+        /** @description One thing that a cluster lacks to be protected. */
+        ProtectionLack: {
+            /** @description Its stable name, such as `no-agent`. */
+            code: string;
+            /** @description What is missing or unknown. */
+            description: string;
+            /** @description What to do about it on this engine. */
+            remedy: string;
+            /** @description The servers that it concerns; empty if it concerns the cluster or the manager. */
+            servers: components["schemas"]["InstanceKey"][];
+        };
         /** @description A queue. */
         QueueView: {
             /** @description orchestrations (what was sent to them), activities, entities (what they are asked), webhooks, or the name of a queue of messages. */

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Health;
+using Ham4Db.Core.Protection;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
@@ -24,6 +25,7 @@ namespace Ham4Db.Functions.Api.V2.Contracts;
 /// <param name="IsStale">Nobody has probed it for several polling periods: all of this is how it was then.</param>
 /// <param name="FailoverHold">What would keep a failover from starting automatically now; null for nothing.</param>
 /// <param name="Health">The verdict on the cluster, with its reasons.</param>
+/// <param name="Protection">Whether it is protected, and what it lacks.</param>
 internal sealed record ClusterSummary(
     string ClusterId,
     string Name,
@@ -41,7 +43,8 @@ internal sealed record ClusterSummary(
     DateTimeOffset? ProbedAt,
     bool IsStale,
     HoldView? FailoverHold,
-    ClusterHealth Health
+    ClusterHealth Health,
+    ClusterProtection Protection
 )
 {
     public static ClusterSummary Of(ClusterView view, GlobalSwitch global) =>
@@ -62,7 +65,8 @@ internal sealed record ClusterSummary(
             view.Heartbeat?.At,
             view.IsStale,
             HoldView.OfFailover(view, global),
-            StoredHealth.Of(view, global)
+            StoredHealth.Of(view, global),
+            StoredProtection.Of(view, global)
         );
 
     private static long? LagOf(KnownInstance instance) =>

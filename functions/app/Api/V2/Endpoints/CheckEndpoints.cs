@@ -25,6 +25,7 @@ internal sealed class CheckEndpoints(
     TopologyReader topologies,
     AccessChecks access,
     AgentChecks agents,
+    SetupInspection inspection,
     ReplicationCredentialSource credentials,
     AllowList allowed,
     Ham4DbOptions options
@@ -45,9 +46,10 @@ internal sealed class CheckEndpoints(
         var record = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
         var view = await reader.ReadAsync(record, cancellationToken);
         var topology = await topologies.ProbeAsync(record.ClusterId, Evidence.Patient, dead: null, cancellationToken);
+        var global = await store.GlobalSwitch.GetAsync(cancellationToken);
         var hold = view.IsStale
             ? new FailoverHold("No manager has probed the cluster recently. See the service's log.", "")
-            : StoredHealth.HoldOf(view, await store.GlobalSwitch.GetAsync(cancellationToken));
+            : StoredHealth.HoldOf(view, global);
         var gate = Policies.ForGate(options, topology, isWithoutStore: store.DetachedSince is not null);
 
         List<CheckLine> lines =
@@ -68,8 +70,10 @@ internal sealed class CheckEndpoints(
             lines.AddRange(await CheckLoginsAsync(topology, cancellationToken));
         }
 
+        var setups = await inspection.InspectAsync(topology, cancellationToken);
+        var protection = StoredProtection.Of(view, global, topology, setups);
         return TypedResults.Json(
-            new CheckView(record.ClusterId, view.Record.Alias, lines.Max(line => line.Status), lines),
+            new CheckView(record.ClusterId, view.Record.Alias, lines.Max(line => line.Status), lines, protection),
             V2Json.Options
         );
     }

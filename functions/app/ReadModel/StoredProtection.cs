@@ -1,0 +1,33 @@
+using Ham4Db.Core.Protection;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Clusters;
+
+namespace Ham4Db.Functions.ReadModel;
+
+/// <summary>Gathers the facts for <see cref="ProtectionVerdict"/> from what is stored about a cluster.</summary>
+internal static class StoredProtection
+{
+    public static ClusterProtection Of(ClusterView view, GlobalSwitch global) =>
+        Of(view, global, view.Topology, view.Record.Setups);
+
+    /// <summary>The same with fresh observations.</summary>
+    public static ClusterProtection Of(
+        ClusterView view,
+        GlobalSwitch global,
+        ClusterTopology topology,
+        IReadOnlyList<ServerSetup>? setups
+    )
+    {
+        // The cluster's row is not updated during a recovery.
+        var isCurrent = !view.IsStale && view.State.ActiveRecovery is null;
+        var gate = Policies.ForGate(view.Options, topology, isWithoutStore: view.DetachedSince is not null);
+        return ProtectionVerdict.Judge(
+            new ProtectionFacts(topology, gate, isCurrent ? setups : null)
+            {
+                Hold = StoredHealth.HoldOf(view, global),
+                Candidate = view.Record.Outlook?.Candidate,
+                AdministratorAccounts = view.Options.AdministratorAccounts,
+            }
+        );
+    }
+}

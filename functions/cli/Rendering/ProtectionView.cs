@@ -1,0 +1,24 @@
+using Ham4Db.Cli.Client;
+
+namespace Ham4Db.Cli.Rendering;
+
+/// <summary>Whether a cluster is protected, and what it lacks.</summary>
+internal static class ProtectionView
+{
+    /// <summary>Shows nothing for a service that is older than this verdict.</summary>
+    public static void Show(Screen screen, ProtectionModel? protection)
+    {
+        if (protection is null)
+        {
+            return;
+        }
+
+        screen.Line(protection.IsProtected ? "  [green]Protected.[/]" : "  [yellow]Not protected:[/]");
+        foreach (var lack in protection.Lacks)
+        {
+            var servers = lack.Servers.Count > 0 ? $" ({string.Join(", ", lack.Servers)})" : "";
+            screen.Line($"    {SafeText.Markup(lack.Code, "bold")}{SafeText.Markup($"{servers}: {lack.Description}")}");
+            screen.Line($"        Fix: {SafeText.Markup(lack.Remedy)}");
+        }
+    }
+}
