@@ -41,6 +41,7 @@ export type WorkView = Full<Schemas['WorkView']>;
 export type TagView = Full<Schemas['TagView']>;
 export type HoldView = Full<Schemas['HoldView']>;
 export type ClusterHealth = Full<Schemas['ClusterHealth']>;
+export type ClusterProtection = Full<Schemas['ClusterProtection']>;
 export type CheckView = Full<Schemas['CheckView']>;
 export type RebuildAnswer = Full<Schemas['RebuildAnswer']>;
 export type RebuildRecord = Full<Schemas['RebuildRecord']>;

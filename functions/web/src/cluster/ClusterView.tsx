@@ -20,6 +20,7 @@ import { chosenOf, judgeGroup } from './group';
 import { Headline } from './Headline';
 import { Legend } from './Legend';
 import { MemberList } from './MemberList';
+import { ProtectionButton } from './ProtectionButton';
 import { Moves, type Move } from './Moves';
 import { RebuildDialog } from './RebuildDialog';
 import { SelectionBar } from './SelectionBar';
@@ -83,6 +84,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
         <Group gap="sm" wrap="nowrap" miw={0}>
           <Title order={1} size="h2" miw={0}><Name short text={cluster.alias} /></Title>
           <Badge variant="default" tt="none" title={t(`durability.${cluster.durability}.help`)}>{t(`durability.${cluster.durability}`)}</Badge>
+          <ProtectionButton protection={cluster.protection} />
         </Group>
         <Group gap={4}>
           <Button component={Link} size="compact-sm" variant="default" href={`/clusters/${id}/plan?takeover=auto`}>{t('search.takeOver')}</Button>

@@ -52,6 +52,7 @@ export function ClusterRow({ ranked: { cluster, state }, index, style }: { ranke
         <Tooltip label={t(`durability.${cluster.durability}.help`)} multiline maw={300}>
           <span>{t(`durability.${cluster.durability}`)}</span>
         </Tooltip>
+        <Text size="xs" c="dimmed">{t(cluster.protection.isProtected ? 'protection.yes' : 'protection.no')}</Text>
       </div>
       <div role="cell" className="wide-only">
         <Text size="sm" lineClamp={2} c={answer ? (answer.hold || answer.reason ? 'red' : 'blue') : candidate ? undefined : 'grape'} title={next} className="untrusted">{next}</Text>

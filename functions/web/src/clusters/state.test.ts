@@ -8,7 +8,7 @@ const key = { engine: 'mysql', host: 'db1', port: 3306 } as const;
 const cluster = (change: Partial<ClusterSummary>): ClusterSummary => ({
   clusterId: 'c1', name: 'db1:3306', alias: 'shop', domain: '', primary: key, durability: 'asynchronous', instances: 3, instancesWithProblems: 0, lagSeconds: null,
   findings: [], outlook: { candidate: key, blockers: [], blocksCommits: false }, answers: [], isRecovering: false, probedAt: null, isStale: false, failoverHold: null,
-  health: { state: 'healthy', reasons: [], isFailoverReady: true }, ...change,
+  health: { state: 'healthy', reasons: [], isFailoverReady: true }, protection: { isProtected: true, lacks: [] }, ...change,
 });
 
 describe('stateOf', () => {

@@ -17,7 +17,7 @@ const literal = new RegExp(String.raw`"((?:[^"{\\\n]|\\.|${hole.source})*)"`, 'g
 describe("the service's sentences in Chinese", { timeout: 60_000 }, () => {
   it('cover all that the analysis and the planner say', () => {
     const keys = new Set(Object.keys(catalogue).map((key) => key.replace(hole, '{}')));
-    const sentences = [...(source('engines/core/Analysis') + source('engines/core/Planning') + source('engines/core/Health')).matchAll(literal)]
+    const sentences = [...(source('engines/core/Analysis') + source('engines/core/Planning') + source('engines/core/Health') + source('engines/core/Protection')).matchAll(literal)]
       .flatMap((m) => m[1]!.replace(hole, '{}').trim().replace(/\.$/, '').split(/\. |\.(?=\{)|(?<=\}) (?=[A-Z][a-z])/))
       .filter((sentence) => /[a-z]{2} [a-z]{2}/.test(sentence) && !sentence.startsWith('ham4db '));
     expect(sentences.length).toBeGreaterThan(200);
