@@ -67,6 +67,7 @@ public sealed class OpenGaussTopology : IAsyncDisposable
             await topology.WriteProgramsAsync(program => hasManager || program != "cm_ctl", cancellationToken);
             topology.CallItself("openGauss-lite 6.0.2");
             await topology.CreateFunctionsAsync(cancellationToken);
+            await topology.LetStandbysChooseAsync(cancellationToken);
             return topology;
         }
         catch
@@ -183,7 +184,28 @@ public sealed class OpenGaussTopology : IAsyncDisposable
         }
     }
 
+    /// <summary>A node of the stand-in refuses prohibit_connection for this long after the first request.</summary>
+    public static void DelayLock(PostgreSqlNode node, int seconds)
+    {
+        ArgumentNullException.ThrowIfNull(node);
+        File.WriteAllText(Path.Combine(node.Folder, "lock-delay"), $"{seconds}");
+    }
+
     public ValueTask DisposeAsync() => _servers.DisposeAsync();
+
+    private async Task LetStandbysChooseAsync(CancellationToken cancellationToken)
+    {
+        const string Streams =
+            "SELECT NOT pg_is_in_recovery() OR EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming' AND conninfo ~ 'target_session_attrs=(primary|standby)')";
+        await RunAsync("seek", [.. Nodes.Select(node => node.Folder)]);
+        foreach (var node in Nodes)
+        {
+            while (!await node.QueryAsync<bool>(Streams, cancellationToken))
+            {
+                await Task.Delay(10, cancellationToken);
+            }
+        }
+    }
 
     private async Task CreateFunctionsAsync(CancellationToken cancellationToken)
     {

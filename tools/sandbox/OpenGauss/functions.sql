@@ -53,3 +53,44 @@ CREATE FUNCTION opengauss.pg_stat_get_wal_receiver(OUT receiver_pid integer, OUT
     r.latest_end_lsn, r.latest_end_lsn, r.latest_end_lsn, r.latest_end_lsn, r.written_lsn, r.written_lsn, r.flushed_lsn, pg_last_wal_replay_lsn(),
     '100%', n.host || ':' || (40000 + r.pid % 20000) || '<--' || r.sender_host || ':' || r.sender_port
   FROM pg_stat_wal_receiver r, opengauss.nodes n WHERE r.status = 'streaming' AND n.is_own $$;
+
+CREATE VIEW opengauss.pg_settings AS
+SELECT name, setting FROM pg_catalog.pg_settings
+UNION ALL
+SELECT 'replconninfo' || row_number() OVER (ORDER BY p.name), format('localhost=%s localport=%s remotehost=%s remoteport=%s', n.host, n.port, p.host, p.port)
+FROM opengauss.nodes n, opengauss.nodes p WHERE n.is_own AND NOT p.is_own;
+
+-- The connection lock is a file in the data directory, so it outlasts a restart, a promotion and a demotion.
+-- prohibit_connection is refused while the standby streams, and for some seconds after that: here for one, or as many as 'lock-delay' says.
+CREATE FUNCTION opengauss.disable_conn(mode text, host text, port integer) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+  folder text := regexp_replace(current_setting('data_directory'), '/[^/]+$', '');
+  asked text := folder || '/data/disable_conn_asked';
+  delay interval := coalesce(pg_read_file(folder || '/lock-delay', 0, 100, true), '1')::float * interval '1 s';
+BEGIN
+  IF mode NOT IN ('polling_connection', 'specify_connection', 'prohibit_connection') THEN
+    RAISE 'Connection mode should be polling_connection or specify_connection or prohibit_connection';
+  END IF;
+  IF mode = 'specify_connection' AND host !~ '^[0-9a-f.:]+$' THEN
+    RAISE 'host is invalid';
+  END IF;
+  IF mode = 'prohibit_connection' THEN
+    IF pg_read_file(asked, 0, 100, true) IS NULL THEN
+      EXECUTE format('COPY (SELECT clock_timestamp()) TO %L', asked);
+    END IF;
+    IF clock_timestamp() < pg_read_file(asked)::timestamptz + delay OR EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming') THEN
+      RAISE 'could not add lock when DN is not redo all xlog, redo done flag is false';
+    END IF;
+  END IF;
+  EXECUTE format('COPY (SELECT %L) TO %L', CASE WHEN mode = 'specify_connection' THEN concat_ws(' ', mode, host, port) ELSE mode END, folder || '/data/disable_conn_file');
+  EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM %L', format('rm -f %s; %s/og/seek %s', asked, regexp_replace(folder, '/[^/]+$', ''), folder));
+END $$;
+
+-- After a restart openGauss reads the file only when its receiver has reached a primary, and reports no lock until then.
+CREATE FUNCTION opengauss.read_disable_conn_file(OUT disconn_mode text, OUT disconn_host text, OUT disconn_port text) LANGUAGE sql AS $$
+  SELECT coalesce(words[1], 'polling_connection'), coalesce(words[2], ''), coalesce(words[3], '0')
+  FROM (SELECT CASE WHEN (pg_stat_file('disable_conn_file', true)).modification >= date_trunc('second', pg_postmaster_start_time())
+      OR EXISTS (SELECT FROM generate_series(1, 9) i
+        WHERE pg_read_file(top || i || '/data/postmaster.pid', 0, 1, true) IS NOT NULL AND pg_read_file(top || i || '/data/standby.signal', 0, 1, true) IS NULL)
+    THEN string_to_array(rtrim(pg_read_file('disable_conn_file', 0, 200, true), E'\n'), ' ') END AS words
+    FROM regexp_replace(current_setting('data_directory'), '[^/]+/[^/]+$', '') top) f $$;

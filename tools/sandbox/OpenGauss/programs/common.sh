@@ -74,28 +74,26 @@ conninfo() (
   echo "$_source application_name=$name connect_timeout=2"
 )
 
-# follow FOLDER SOURCE: streams from there from now on
-follow() {
-  if alive "$1"; then
-    q "$1" "ALTER SYSTEM SET primary_conninfo = '$(conninfo "$1" "$2")'" 'SELECT pg_reload_conf()' >/dev/null
-  else
-    # Appended, so that the file keeps its owner; the last one counts.
-    echo "primary_conninfo = '$(conninfo "$1" "$2")'" >>"$1/data/postgresql.auto.conf"
-  fi
-}
-
-# Every standby of openGauss knows all nodes and finds the primary by itself, a cascade standby a standby.
-rehome() {
-  _new=$(primary)
-  [ -n "$_new" ] || return 0
+# seek FOLDER: like openGauss, it tries every node that its connection lock allows, and takes the first primary that
+# answers. A cascade standby takes the first standby. Nothing else ever points it anywhere.
+seek() (
+  _mode=polling_connection _only= _hosts= _ports= _wanted=primary _info=
+  [ ! -f "$1/data/disable_conn_file" ] || read -r _mode _only <"$1/data/disable_conn_file"
+  [ "$(value "$1" cascade)" = 0 ] || _wanted=standby
   for _n in "$top"/[0-9]*; do
-    [ "$_n" != "$_new" ] && receives "$_n" || continue
-    if [ "$(value "$_n" cascade)" = 0 ]; then
-      follow "$_n" "$_new" &
-    else
-      _up=$(standby "$_n")
-      [ -z "$_up" ] || follow "$_n" "$_up" &
-    fi
+    . "$_n/node.env"
+    [ ! "$_n" -ef "$1" ] && [ "$_wanted$cascade" != standby1 ] || continue
+    [ "$_mode" = polling_connection ] || [ "$_only" = "$host $port" ] || continue
+    _hosts=$_hosts,$host _ports=$_ports,$port
   done
-  wait
+  . "$1/node.env"
+  [ -z "$_hosts" ] || _info="host=${_hosts#,} port=${_ports#,} target_session_attrs=$_wanted user=$replication_user password=$replication_password application_name=$name connect_timeout=2"
+  # Appended, so that the file keeps its owner; the last one counts.
+  echo "primary_conninfo = '$_info'" >>"$1/data/postgresql.auto.conf"
+  ! alive "$1" || kill -HUP "$pid"
+)
+
+# shed FOLDER: a primary serves no cascade standby, so these look for another standby
+shed() {
+  q "$1" "SELECT pg_terminate_backend(pid) FROM pg_stat_replication JOIN opengauss.nodes ON name = application_name WHERE cascade" >/dev/null
 }
