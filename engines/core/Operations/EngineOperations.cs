@@ -62,6 +62,13 @@ public static class EngineOperations
                     ? $"{kind} is an operation on openGauss, and {key} is a {Name(key.Engine)} server, which does not support it. Supported operations: {string.Join(", ", Of(key.Engine))}."
                     : $"{kind} is an operation on MySQL and MariaDB, and {key} is a {Name(key.Engine)} server, which does not support it. Supported operations: {string.Join(", ", Of(key.Engine))}.";
 
+    /// <summary>Whether client connections can be killed on an instance's engine. No step may claim that where they cannot.</summary>
+    public static bool KillsClients(InstanceKey key) => key.Engine != DatabaseEngine.OpenGauss;
+
+    /// <summary>The description of the step that fences a running instance.</summary>
+    public static string DescribeFence(InstanceKey key) =>
+        KillsClients(key) ? $"Make {key} read-only and kill its client connections." : $"Make {key} read-only.";
+
     static string[] Of(DatabaseEngine engine) => engine == DatabaseEngine.OpenGauss ? SelfFinding : Physical;
 
     static string Name(DatabaseEngine engine) => engine == DatabaseEngine.OpenGauss ? "openGauss" : "PostgreSQL";

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Operations;
 
 namespace Ham4Db.Core.Planning;
 
@@ -110,7 +111,7 @@ static class PlanSteps
                 PlanStepKind.DemoteOldPrimary,
                 old,
                 null,
-                $"Make {old} read-only and kill its client connections."
+                EngineOperations.DescribeFence(old)
             )
         );
         // In a circle the old primary may hold back what another has written: it has to pass that on first.

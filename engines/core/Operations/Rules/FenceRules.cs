@@ -90,12 +90,18 @@ static class FenceRules
     static string Product(InstanceSnapshot snapshot) =>
         $"{snapshot.Flavor switch { ServerFlavor.MySql => "MySQL", ServerFlavor.MariaDb => "MariaDB", var other => $"{other}" }} {snapshot.MajorVersion}";
 
-    static void AddEndClients(OperationContext context, OperationDraft draft) =>
-        draft.Then(
-            context,
-            StepAction.EndClients,
-            $"Kill the connections of ordinary clients of {context.Instance.Key}."
-        );
+    static void AddEndClients(OperationContext context, OperationDraft draft)
+    {
+        var key = context.Instance.Key;
+        if (EngineOperations.KillsClients(key))
+        {
+            draft.Then(context, StepAction.EndClients, $"Kill the connections of ordinary clients of {key}.");
+        }
+        else
+        {
+            draft.Warn($"Ham4Db cannot kill the client connections of {key}, so open transactions can still commit.");
+        }
+    }
 
     static void AddAdmit(OperationContext context, OperationDraft draft) =>
         draft.Then(

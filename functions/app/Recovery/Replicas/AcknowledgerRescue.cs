@@ -1,4 +1,5 @@
 using Ham4Db.Core.Health;
+using Ham4Db.Core.Operations;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.History;
@@ -32,7 +33,7 @@ public sealed class AcknowledgerRescue(EngineRegistry engines, RecoveryTimeline 
     )
     {
         await Task.WhenAny(moving, Task.Delay(Patience, time, cancellationToken));
-        if (moving.IsCompleted)
+        if (moving.IsCompleted || !EngineOperations.KillsClients(step.Target))
         {
             return;
         }

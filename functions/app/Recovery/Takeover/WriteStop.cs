@@ -1,3 +1,4 @@
+using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Recovery.Failover;
@@ -98,7 +99,9 @@ public sealed class WriteStop(
     private Task FenceAsync(Switchover switchover, FencedSession old, CancellationToken deadline) =>
         old.ChangeAsync(
             RecoveryTimeline.Demote,
-            $"Stop writes on {old.Key}: read-only, client connections killed.",
+            EngineOperations.KillsClients(old.Key)
+                ? $"Stop writes on {old.Key}: read-only, client connections killed."
+                : $"Stop writes on {old.Key}: read-only.",
             async session =>
             {
                 await session.StopWritesAsync(switchover.Budget, deadline);
