@@ -30,6 +30,13 @@ internal static partial class Log
     public static partial void MembersUnknown(ILogger logger, InstanceKey key, string reason);
 
     [LoggerMessage(
+        4206,
+        LogLevel.Warning,
+        "{Key}: may still connect only to {Source}. {Reason} If you change the primary with gs_ctl, run the operation start-replica on it"
+    )]
+    public static partial void StaysPinned(ILogger logger, InstanceKey key, InstanceKey source, string reason);
+
+    [LoggerMessage(
         4220,
         LogLevel.Warning,
         "The agent for {Instance} is too old to hold a lock: upgrade it, or managers with separate stores may each promote a primary"

@@ -18,6 +18,9 @@ public sealed record OpenGaussEngineOptions
     /// <summary>How long a standby is given to find its new source by itself.</summary>
     public TimeSpan FollowTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
+    /// <summary>How long a change of a standby's connection lock is retried. A standby refuses the lock for some seconds after it has lost its source.</summary>
+    public TimeSpan ConnectionLockTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>How long a former primary that was started as a standby is given to follow the new one before it counts as one that cannot.</summary>
     public TimeSpan RejoinTimeout { get; init; } = TimeSpan.FromSeconds(30);
 

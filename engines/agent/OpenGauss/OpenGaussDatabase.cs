@@ -29,6 +29,8 @@ internal sealed class OpenGaussDatabase(
     private string _systemIdentifier = "";
     private (string Role, long At, ControlData Data)? _control;
 
+    private ConnectionLock Connections => new(programs, _look, session);
+
     public async Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken)
     {
         var watch = Stopwatch.StartNew();
@@ -61,6 +63,11 @@ internal sealed class OpenGaussDatabase(
         SetControlData(instance, await ControlAsync(instance, cancellationToken));
         SetFacts(instance, facts);
         await SetReceivedAsync(instance, facts?[5], cancellationToken);
+        instance.CanSetConnectionMode = true;
+        if (instance is { Answers: true, Role: Role.Standby or Role.CascadeStandby or Role.MainStandby })
+        {
+            instance.ConnectionMode = await Connections.ReadAsync(cancellationToken);
+        }
         instance.Manager = await manager;
         if (await cluster is { } known)
         {
@@ -83,6 +90,10 @@ internal sealed class OpenGaussDatabase(
         if (request.Action is Action.Demote or Action.Hold or Action.Resume)
         {
             return new(StatusCode.Unimplemented, $"openGauss has no action {request.Action}; use Switchover or Fence.");
+        }
+        if (request.Action == Action.SetConnectionMode)
+        {
+            return ConnectionLock.Check(request);
         }
         if (request.Action == Action.Follow)
         {
@@ -166,6 +177,10 @@ internal sealed class OpenGaussDatabase(
                     progress,
                     cancellationToken
                 );
+                await ReleaseAfterPromotionAsync(progress, cancellationToken);
+                break;
+            case Action.SetConnectionMode:
+                await Connections.SetAsync(request, cancellationToken);
                 break;
             case Action.Build:
                 await BuildAsync(request, progress, cancellationToken);
@@ -244,6 +259,19 @@ internal sealed class OpenGaussDatabase(
         }
     }
 
+    // The lock would keep the server from following anyone after its next demotion. The promotion stands regardless.
+    private async Task ReleaseAfterPromotionAsync(IActionProgress progress, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Connections.ReleaseAsync(cancellationToken);
+        }
+        catch (ActionFailedException e)
+        {
+            progress.Warn($"The connection lock was not released: {e.Message}");
+        }
+    }
+
     // gs_ctl only signals the server, looks once a second, and after a switchover three times more: it is ended when the role is there.
     private async Task<bool> RunUntilRoleAsync(
         string verb,
@@ -312,6 +340,7 @@ internal sealed class OpenGaussDatabase(
             _ => "auto",
         };
         progress.FolderIsHalfBuilt();
+        Connections.Remove();
         var result = await programs.BuildAsync(
             "gs_ctl",
             ["build", "-D", programs.DataFolder, "-b", mode, .. ModeOf(request.Role)],

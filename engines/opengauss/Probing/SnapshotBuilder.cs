@@ -27,6 +27,8 @@ internal sealed class SnapshotBuilder(
         && !(instance.HasReadOnly && instance.ReadOnly)
         && instance.Process is { Alive: true };
 
+    private bool IsLockedOut => instance is { ConnectionMode: ConnectionMode.ConnectionProhibit, Receiver: null };
+
     private ulong Replayed => Position(instance.Positions is { HasReplayed: true } p ? p.Replayed : 0);
 
     private ulong Received =>
@@ -122,6 +124,7 @@ internal sealed class SnapshotBuilder(
             Applier = instance.ReplayPaused ? ReplicationThreadState.Stopped : ReplicationThreadState.Running,
             ReceiverError =
                 isConnected && _state is ServerState.Normal ? ""
+                : IsLockedOut && _state == ServerState.Disconnected ? ""
                 : _state == ServerState.Disconnected ? $"error connecting to {source}: {AgentStatus.Describe(instance)}"
                 : AgentStatus.Describe(instance),
             RetrievedGtidSet = Wal(Received),
@@ -139,6 +142,7 @@ internal sealed class SnapshotBuilder(
     private ReplicationThreadState Receiver(bool isConnected) =>
         _state switch
         {
+            _ when IsLockedOut => ReplicationThreadState.Stopped,
             ServerState.Normal when isConnected => ReplicationThreadState.Running,
             ServerState.Disconnected => ReplicationThreadState.Other,
             _ => isConnected && _state is ServerState.Unknown or ServerState.Normal

@@ -10,21 +10,28 @@ namespace Ham4Db.Engines.OpenGauss.Sessions;
 internal sealed partial class OpenGaussSession
 {
     /// <inheritdoc/>
-    /// <remarks>Nothing is done: openGauss has no standby that lives and does not receive. Positions are final because the source is down, fenced or cut off.</remarks>
+    /// <remarks>Nothing is done: a promotion or a move follows, and openGauss needs no stop for either.</remarks>
     public Task StopReplicationAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <inheritdoc cref="StopReplicationAsync"/>
-    public Task StopReceiverAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     /// <inheritdoc/>
-    /// <remarks>A standby that is up tries to receive by itself; it says when it cannot. One that is down is started, in the role that it had.</remarks>
+    /// <remarks>A standby that is down is started, in the role that it had. One that does not stream may connect to any source again.</remarks>
     public async Task StartReplicationAsync(CancellationToken cancellationToken)
     {
         var instance = await DescribeAsync(cancellationToken);
-        if (instance.Process is { Alive: true })
+        if (instance.Process is not { Alive: true })
         {
-            return;
+            await StartStandbyAsync(instance, cancellationToken);
         }
+
+        // The reported mode is not consulted, because a standby that has restarted does not report its lock.
+        if (instance.CanSetConnectionMode && instance.Receiver is null && !_isPinned)
+        {
+            await SetConnectionModeAsync(new() { ConnectionMode = ConnectionMode.ConnectionPolling }, cancellationToken);
+        }
+    }
+
+    private async Task StartStandbyAsync(Instance instance, CancellationToken cancellationToken)
+    {
         if (instance.Fenced || instance.HalfBuilt)
         {
             throw new InstanceOperationException(
@@ -47,7 +54,7 @@ internal sealed partial class OpenGaussSession
 
     /// <inheritdoc/>
     /// <remarks>
-    /// A standby is waited for until it has found the source by itself; a cascade standby until it has found any. What was a primary is set back by <see cref="SetBack.OpenGaussSetBack"/>.
+    /// A standby is waited for until it streams from the source; a cascade standby until it has found any. What was a primary is set back by <see cref="SetBack.OpenGaussSetBack"/>.
     /// </remarks>
     public async Task RepointAsync(InstanceKey source, RepointOptions repoint, CancellationToken cancellationToken)
     {
@@ -64,8 +71,10 @@ internal sealed partial class OpenGaussSession
             );
         }
 
+        await DirectAsync(instance, source, cancellationToken);
         if (await UntilAsync(now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken))
         {
+            await UnpinAsync(source, cancellationToken);
             return;
         }
         instance = await DescribeAsync(cancellationToken);

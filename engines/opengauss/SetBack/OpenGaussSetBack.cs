@@ -135,6 +135,17 @@ internal sealed class OpenGaussSetBack(
             return false;
         }
 
+        // A lock from its time as a standby remains if an operator promoted it, and would look like divergence.
+        if (await DescribeAsync(key, cancellationToken) is { CanSetConnectionMode: true, Answers: true })
+        {
+            var release = new ActRequest
+            {
+                Action = AgentAction.SetConnectionMode,
+                ConnectionMode = ConnectionMode.ConnectionPolling,
+            };
+            await ActAsync(key, order, release, options.ActionTimeout, cancellationToken);
+        }
+
         (int Receiver, long Since)? seen = null;
         return await look.UntilAsync(
             key,

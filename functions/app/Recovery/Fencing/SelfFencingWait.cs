@@ -39,12 +39,14 @@ public sealed class SelfFencingWait(
     /// <param name="input">The failover.</param>
     /// <param name="topology">The cluster before its receivers were stopped.</param>
     /// <param name="fenced">The result of the manager's own fence.</param>
+    /// <param name="areReceiversStopped">No attempt to stop a receiver has failed.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The result of the fence afterward. "Not done" forbids the promotion.</returns>
     public async Task<StepResult> RunAsync(
         RecoveryStepInput input,
         ClusterTopology topology,
         StepResult fenced,
+        bool areReceiversStopped,
         CancellationToken cancellationToken
     )
     {
@@ -67,7 +69,7 @@ public sealed class SelfFencingWait(
             request.Outage is { } outage
             && topology.Members.TryGetValue(key, out var primary)
             && PromotionGate.NeedsReplicasToCommit(primary, outage);
-        var isStarved = needsReplicas && topology.ReplicasOf(key).All(replica => replica.IsLastCheckValid);
+        var isStarved = needsReplicas && areReceiversStopped && topology.ReplicasOf(key).All(replica => replica.IsLastCheckValid);
         if (wait > TimeSpan.Zero && (!isStarved || options.PromoteUnreachedAfterSeconds > 0))
         {
             var hasReturned = false;
@@ -185,7 +187,6 @@ public sealed class SelfFencingWait(
         return hasReturned;
     }
 
-    // openGauss cannot stop a receiver, but its standbys renew a lease only while they are connected.
     private async Task<IEnumerable<InstanceKey>> FindStoppedAsync(
         RecoveryStepInput input,
         CancellationToken cancellationToken
@@ -201,10 +202,7 @@ public sealed class SelfFencingWait(
         );
         return topology
             .Members.Values.Where(member => member.IsLastCheckValid)
-            .Where(member =>
-                member.Snapshot.Replication is null or { Receiver: ReplicationThreadState.Stopped }
-                || (key.Engine == DatabaseEngine.OpenGauss && !member.Snapshot.Replication.IsConnected)
-            )
+            .Where(member => member.Snapshot.Replication is null or { Receiver: ReplicationThreadState.Stopped })
             .Select(member => member.Key);
     }
 }

@@ -162,8 +162,8 @@ public sealed class RejoinReplica(
             return;
         }
 
-        // A PostgreSQL standby keeps the WAL that it has received, and may be delayed for hours.
-        if (replica.Key.Engine != DatabaseEngine.PostgreSql)
+        // A standby keeps the WAL that it has received, and may be delayed for hours.
+        if (replica.Key.Engine == DatabaseEngine.MySql)
         {
             await DrainAsync(replica, status, cancellationToken);
         }
