@@ -31,10 +31,10 @@ internal static partial class Log
 
     [LoggerMessage(
         4206,
-        LogLevel.Warning,
-        "{Key}: may still connect only to {Source}. {Reason} If you change the primary with gs_ctl, run the operation start-replica on it"
+        LogLevel.Information,
+        "{Key}: connects only to its present source until its connection lock is released. {Reason}"
     )]
-    public static partial void StaysPinned(ILogger logger, InstanceKey key, InstanceKey source, string reason);
+    public static partial void StaysPinned(ILogger logger, InstanceKey key, string reason);
 
     [LoggerMessage(
         4220,

@@ -8,12 +8,13 @@ namespace Ham4Db.Engines.OpenGauss.Sessions;
 
 /// <content>
 /// A standby takes the first primary that answers. A failover therefore prohibits its connections, then pins it to the
-/// new primary, and releases it once its WAL no longer fits the old one.
+/// new primary until <see cref="ConnectionPins"/> releases it.
 /// </content>
 internal sealed partial class OpenGaussSession
 {
     private static readonly TimeSpan RefusalPause = TimeSpan.FromMilliseconds(200);
 
+    private readonly ConnectionPins _pins = new(look, client, options, logger);
     private bool _isPinned;
 
     /// <inheritdoc/>
@@ -41,86 +42,34 @@ internal sealed partial class OpenGaussSession
         // A cascade standby follows any standby and acknowledges nothing.
         if (instance.Role == Role.CascadeStandby)
         {
-            await SetConnectionModeAsync(new() { ConnectionMode = ConnectionMode.ConnectionPolling }, cancellationToken);
+            await SetConnectionModeAsync(
+                new() { ConnectionMode = ConnectionMode.ConnectionPolling },
+                cancellationToken
+            );
             return;
         }
 
         // During a switchover the source is not a primary yet, and there are never two.
         var isLocked = instance.ConnectionMode != ConnectionMode.ConnectionPolling;
-        if (isLocked || (!look.Follows(key, instance, source) && await IsPrimaryAsync(source, cancellationToken)))
-        {
-            var pin = new ActRequest
-            {
-                ConnectionMode = ConnectionMode.ConnectionSpecify,
-                SourceHost = source.Host,
-                SourcePort = source.Port,
-            };
-            await SetConnectionModeAsync(pin, cancellationToken);
-            _isPinned = true;
-        }
-    }
-
-    // A lasting pin would strand the standby after a change of primary that an operator makes with gs_ctl.
-    private async Task UnpinAsync(InstanceKey source, CancellationToken cancellationToken)
-    {
-        if (!_isPinned)
+        if (!isLocked && (look.Follows(key, instance, source) || !await IsPrimaryAsync(source, cancellationToken)))
         {
             return;
         }
 
-        try
+        var pin = new ActRequest
         {
-            await ReceiveNewWalAsync(source, cancellationToken);
-            await SetConnectionModeAsync(new() { ConnectionMode = ConnectionMode.ConnectionPolling }, cancellationToken);
-            _isPinned = false;
-        }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
-        {
-            Log.StaysPinned(logger, key, source, exception.Message);
-        }
-    }
-
-    // No former primary accepts a standby that has a record which only the new one has written.
-    private async Task ReceiveNewWalAsync(InstanceKey source, CancellationToken cancellationToken)
-    {
-        var primary = await look.DescribeAsync(source, options.AnswerTimeout, cancellationToken);
-        if (primary is not { Role: Role.Primary, Positions: { HasWritten: true, Written: var written } })
-        {
-            throw new InstanceOperationException($"{source} does not report its position.");
-        }
-
-        if (await UntilAsync(HasNewWal, options.Pause, cancellationToken))
-        {
-            return;
-        }
-
-        await TryCheckpointAsync(source, primary.Epoch, cancellationToken);
-        if (!await UntilAsync(HasNewWal, options.ConnectionLockTimeout, cancellationToken))
-        {
-            throw new InstanceOperationException($"It has not caught up with {source}.");
-        }
-
-        bool HasNewWal(Instance standby) =>
-            look.Follows(key, standby, source) && standby.Positions is { HasFlushed: true } at && at.Flushed > written;
-    }
-
-    // A promotion writes no WAL, and neither does an idle primary.
-    private async Task TryCheckpointAsync(InstanceKey source, ulong epoch, CancellationToken cancellationToken)
-    {
-        var request = new ActRequest
-        {
-            OperationId = NewOperationId(AgentAction.Checkpoint),
-            Action = AgentAction.Checkpoint,
-            Epoch = epoch,
-            Reason = $"for {_uid}",
+            ConnectionMode = ConnectionMode.ConnectionSpecify,
+            SourceHost = source.Host,
+            SourcePort = source.Port,
         };
         try
         {
-            await client.ActAsync(look.AgentOf(source), request, options.ConnectionLockTimeout, null, cancellationToken);
+            await SetConnectionModeAsync(pin, cancellationToken);
+            _isPinned = true;
         }
-        catch (InstanceOperationException)
+        catch (InstanceOperationException exception) when (!isLocked && !exception.MayStillHappen)
         {
-            // The checkpoint for a sibling may be running, and serves as well.
+            // It can still find the source on its own.
         }
     }
 

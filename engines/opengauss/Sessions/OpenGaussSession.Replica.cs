@@ -21,12 +21,21 @@ internal sealed partial class OpenGaussSession
         if (instance.Process is not { Alive: true })
         {
             await StartStandbyAsync(instance, cancellationToken);
+
+            // Its lock may be all that keeps it from a former primary.
+            if (!await _pins.MayPollAsync(key, cancellationToken))
+            {
+                return;
+            }
         }
 
         // The reported mode is not consulted, because a standby that has restarted does not report its lock.
         if (instance.CanSetConnectionMode && instance.Receiver is null && !_isPinned)
         {
-            await SetConnectionModeAsync(new() { ConnectionMode = ConnectionMode.ConnectionPolling }, cancellationToken);
+            await SetConnectionModeAsync(
+                new() { ConnectionMode = ConnectionMode.ConnectionPolling },
+                cancellationToken
+            );
         }
     }
 
@@ -74,7 +83,10 @@ internal sealed partial class OpenGaussSession
         await DirectAsync(instance, source, cancellationToken);
         if (await UntilAsync(now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken))
         {
-            await UnpinAsync(source, cancellationToken);
+            if (instance.CanSetConnectionMode)
+            {
+                await _pins.ReleaseAsync(key, cancellationToken);
+            }
             return;
         }
         instance = await DescribeAsync(cancellationToken);

@@ -60,7 +60,7 @@ internal sealed partial class OpenGaussSession(
                 $"{manager} controls the cluster of {key}: Ham4Db only monitors it. Use cm_ctl."
             );
         }
-        request.OperationId = NewOperationId(request.Action);
+        request.OperationId = $"{_uid}:{request.Action}:{Guid.NewGuid():N}";
         // Epochs of two stores say nothing of each other: under a lease the locks decide who may act.
         request.Epoch = _lease.Length > 0 ? Math.Max(_epoch ?? 0, instance.Epoch) : _epoch ?? instance.Epoch;
         request.LeaseId = _lease;
@@ -75,8 +75,6 @@ internal sealed partial class OpenGaussSession(
             look.Memory(key).LastLook = null;
         }
     }
-
-    private string NewOperationId(AgentAction action) => $"{_uid}:{action}:{Guid.NewGuid():N}";
 
     private Task ActAsync(AgentAction action, CancellationToken cancellationToken) =>
         ActAsync(new ActRequest { Action = action }, cancellationToken);

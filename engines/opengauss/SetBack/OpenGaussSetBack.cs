@@ -3,6 +3,7 @@ using Ham4Db.Agents;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.OpenGauss.Probing;
+using Ham4Db.Engines.OpenGauss.Sessions;
 using Ham4Db.OpenGaussAgent.Protocol;
 using Microsoft.Extensions.Logging;
 using AgentAction = Ham4Db.OpenGaussAgent.Protocol.Action;
@@ -25,6 +26,8 @@ internal sealed class OpenGaussSetBack(
     // One that cannot follow may seem to for a moment, each time that it tries.
     private static readonly TimeSpan FollowsFor = TimeSpan.FromSeconds(3);
 
+    private readonly ConnectionPins _pins = new(look, client, options, logger);
+
     /// <inheritdoc/>
     public override string? WhyNot(InstanceKey key) =>
         look.Memory(key) switch
@@ -43,6 +46,8 @@ internal sealed class OpenGaussSetBack(
         CancellationToken cancellationToken
     )
     {
+        // It is fenced and down by now.
+        await _pins.ReleaseAsync(old.Key, cancellationToken);
         if (await FollowsAsItIsAsync(old.Key, successor.Key, order, cancellationToken))
         {
             return new OwnTransactions(0, AreBeforeRestart: true, "the new primary has all of its WAL");
@@ -105,6 +110,7 @@ internal sealed class OpenGaussSetBack(
             );
         }
 
+        await _pins.ReleaseAsync(key, cancellationToken);
         return warnings;
     }
 

@@ -47,9 +47,14 @@ public sealed class ConnectionLockTests
         await fleet.WaitForSourceAsync(3 - successor, successor);
         Assert.True(await CommitsAsync(nodes[successor], id: 2), "The new primary cannot commit.");
 
-        // No lock remains, so the standbys still follow a change that an operator makes.
+        // The standby stays with the new primary across a restart, and is released when the old one is fenced.
         await fleet.WaitForRecoveryAsync(OpenGaussFleet.Generous);
-        Assert.Equal([Polling, Polling], [await ModeAsync(nodes[1]), await ModeAsync(nodes[2])]);
+        await nodes[3 - successor].RestartAsync(Cancelled);
+        Assert.True(await CommitsAsync(nodes[successor], id: 3), "The standby did not return to the new primary.");
+        await fleet.Agents[0].StartAsync();
+        await fleet.WaitForAsync("no lock remains", async () =>
+            await ModeAsync(nodes[1]) == Polling && await ModeAsync(nodes[2]) == Polling
+        );
         Assert.DoesNotContain(await StepsAsync(fleet), step => step.Step == "end-clients");
     }
 
@@ -114,7 +119,10 @@ public sealed class ConnectionLockTests
         );
 
         await LockAsync(standby, "specify_connection", fleet.Topology.Primary);
-        await CallAsync(HttpMethod.Put, $"/api/opengauss/build/{fleet.ClusterId}/{standby.Host}/{standby.Port}/standby");
+        await CallAsync(
+            HttpMethod.Put,
+            $"/api/opengauss/build/{fleet.ClusterId}/{standby.Host}/{standby.Port}/standby"
+        );
         Assert.Equal(Polling, await ModeAsync(standby));
 
         // Only a standby without a source takes the lock.

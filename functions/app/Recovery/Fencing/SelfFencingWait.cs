@@ -69,7 +69,8 @@ public sealed class SelfFencingWait(
             request.Outage is { } outage
             && topology.Members.TryGetValue(key, out var primary)
             && PromotionGate.NeedsReplicasToCommit(primary, outage);
-        var isStarved = needsReplicas && areReceiversStopped && topology.ReplicasOf(key).All(replica => replica.IsLastCheckValid);
+        var isStarved =
+            needsReplicas && areReceiversStopped && topology.ReplicasOf(key).All(replica => replica.IsLastCheckValid);
         if (wait > TimeSpan.Zero && (!isStarved || options.PromoteUnreachedAfterSeconds > 0))
         {
             var hasReturned = false;

@@ -80,7 +80,10 @@ seek() (
   _mode=polling_connection _only= _hosts= _ports= _wanted=primary _info=
   [ ! -f "$1/data/disable_conn_file" ] || read -r _mode _only <"$1/data/disable_conn_file"
   [ "$(value "$1" cascade)" = 0 ] || _wanted=standby
-  for _n in "$top"/[0-9]*; do
+  # The servers' account may not list the folder.
+  for _i in 1 2 3 4 5 6 7 8 9; do
+    _n=$top/$_i
+    [ -f "$_n/node.env" ] || continue
     . "$_n/node.env"
     [ ! "$_n" -ef "$1" ] && [ "$_wanted$cascade" != standby1 ] || continue
     [ "$_mode" = polling_connection ] || [ "$_only" = "$host $port" ] || continue
