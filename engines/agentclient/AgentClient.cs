@@ -88,6 +88,24 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>Why the agent's data directory may not be the member's; null if it is.</summary>
+    public async Task<string?> FindIdentityProblemAsync(
+        AgentAddress agent,
+        MemberIdentity member,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = new DescribeRequest { InspectData = true, Member = member };
+        var host = await CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.DescribeAsync(request, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+        return member.FindProblem(host);
+    }
+
     /// <summary>Obtains a ticket with which another agent can download one backup.</summary>
     public Task<BackupOffer> OfferBackupAsync(
         AgentAddress agent,

@@ -43,6 +43,10 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
         var request = RequestFor(command, order);
         request.OperationId = $"{order.Uid}-{command}";
         (request.Epoch, request.Reason) = ((ulong)order.Epoch, $"operation {order.Uid}");
+        if (command == InstanceCommand.Build)
+        {
+            request.Rebuild = new() { Member = order.Server.ToIdentity() };
+        }
         await client.ActAsync(
             agent,
             request,

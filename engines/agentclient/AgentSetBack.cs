@@ -114,6 +114,7 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
     {
         var agent = AgentOf(key);
         var request = BuildFrom(source);
+        request.Rebuild = new() { Member = order.Server.ToIdentity() };
         // By what differs since the logs part would leave out what differs before.
         if (order.StartedBehind || order.NeedsFullCopy)
         {

@@ -13,6 +13,7 @@ internal sealed class ActionRunner(
     LeaseTable leases,
     IDatabase database,
     RebuildActions rebuild,
+    IdentityCheck identity,
     ILogger logger,
     IHostApplicationLifetime lifetime
 )
@@ -187,8 +188,17 @@ internal sealed class ActionRunner(
         }
     }
 
+    private bool IsResuming(ActRequest request) =>
+        desk.State.HalfBuiltBy == request.OperationId || rebuild.HasBegunInstalling(request);
+
     private async Task DoAsync(ActRequest request, CancellationToken stopping)
     {
+        // Every action that replaces data passes here. One that resumes has passed before, and has changed the directory since.
+        if (request.Action is Action.Build or Action.Copy or Action.Install && !IsResuming(request))
+        {
+            await identity.EnsureAsync(request.Rebuild?.Member, stopping);
+        }
+
         var progress = new OperationProgress(desk, request.OperationId, logger);
         switch (request.Action)
         {

@@ -54,6 +54,7 @@ internal static class AgentHost
             .AddSingleton<ActionRunner>()
             .AddSingleton<RebuildJournal>()
             .AddSingleton<RebuildActions>()
+            .AddSingleton<IdentityCheck>()
             .AddSingleton<Contacts>()
             .AddSingleton(services => services.GetRequiredService<StateStore>().LoadLease())
             .AddSingleton<WriteLease>()

@@ -12,6 +12,7 @@ internal sealed class InstanceDescriber(
     AgentOptions options,
     IDatabase database,
     IDataReplacement data,
+    IdentityCheck identity,
     OperationDesk desk,
     WriteLease lease,
     TimeProvider time
@@ -38,6 +39,10 @@ internal sealed class InstanceDescriber(
         instance.NextStart = request.CheckStart ? await database.CheckStartAsync(request, cancellationToken) : null;
         instance.Disks.AddRange(DiskSpace.Measure(options.Database.DataFolder, database.StorageFolders));
         instance.Data = request.InspectData ? data.Inspect() : null;
+        if (instance.Data is not null && request.Member is not null)
+        {
+            instance.Data.IdentityProblem = await identity.FindProblemAsync(request.Member, cancellationToken) ?? "";
+        }
         var state = desk.State;
         instance.Epoch = state.Epoch;
         instance.CanDemote = database.CanDemote;

@@ -17,6 +17,9 @@ internal interface IDatabase
     /// <summary>What can be known of it now; never throws for a database that is down or hung.</summary>
     Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken);
 
+    /// <summary>Reads the identity of the data directory afresh; never throws for a database that is down or damaged.</summary>
+    Task<DataIdentity> IdentifyAsync(CancellationToken cancellationToken);
+
     /// <summary>Tests whether the server could start with its current files; null if that is unknown.</summary>
     Task<NextStart?> CheckStartAsync(DescribeRequest request, CancellationToken cancellationToken) =>
         Task.FromResult<NextStart?>(null);

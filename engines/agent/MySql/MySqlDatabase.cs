@@ -43,6 +43,9 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
         return instance;
     }
 
+    public Task<DataIdentity> IdentifyAsync(CancellationToken cancellationToken) =>
+        new MySqlIdentity(options.Database, server).ReadAsync(cancellationToken);
+
     public Refusal? Check(ActRequest request) =>
         request.Action is Action.Start or Action.Stop or Action.Restart
             ? null

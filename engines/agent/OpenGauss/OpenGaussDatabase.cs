@@ -85,6 +85,14 @@ internal sealed class OpenGaussDatabase(
         return instance;
     }
 
+    public async Task<DataIdentity> IdentifyAsync(CancellationToken cancellationToken)
+    {
+        var control = await programs.QueryAsync("pg_controldata", [programs.DataFolder], cancellationToken);
+        var postmaster = Postmaster.Read(programs.DataFolder);
+        var port = postmaster.Process.Alive ? postmaster.Port : ReadConfiguredPort();
+        return new(ControlData.Parse(control.Output).SystemIdentifier, port, null);
+    }
+
     public Refusal? Check(ActRequest request)
     {
         if (request.Action is Action.Demote or Action.Hold or Action.Resume)
@@ -330,6 +338,15 @@ internal sealed class OpenGaussDatabase(
                 line.Split([' ', '\t', '=', '\''], StringSplitOptions.RemoveEmptyEntries)
                     is ["default_transaction_read_only", not "off", ..]
             );
+
+    private int? ReadConfiguredPort()
+    {
+        var file = Path.Combine(programs.DataFolder, "postgresql.conf");
+        var setting = (File.Exists(file) ? File.ReadLines(file) : [])
+            .Select(line => line.Split('#')[0].Split([' ', '\t', '=', '\''], StringSplitOptions.RemoveEmptyEntries))
+            .LastOrDefault(words => words is ["port", _]);
+        return int.TryParse(setting?[1], CultureInfo.InvariantCulture, out var port) ? port : null;
+    }
 
     private async Task BuildAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {

@@ -74,6 +74,9 @@ internal sealed class PostgreSqlDatabase(
         return instance;
     }
 
+    public Task<DataIdentity> IdentifyAsync(CancellationToken cancellationToken) =>
+        new PostgreSqlIdentity(options, programs).ReadAsync(cancellationToken);
+
     public async Task<NextStart?> CheckStartAsync(DescribeRequest request, CancellationToken cancellationToken)
     {
         var configuration = new ServerConfiguration(options.Database, options.StateFolder);

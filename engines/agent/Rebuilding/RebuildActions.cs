@@ -41,6 +41,8 @@ internal sealed class RebuildActions(
             : RequestCheck.CheckSource(request.Rebuild.DonorAgentHost);
     }
 
+    public bool HasBegunInstalling(ActRequest request) => Handles(request) && journal.Has(request.Order, Installing);
+
     public Task RunAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
         request.Action switch
         {

@@ -27,6 +27,9 @@ public sealed record InstanceSnapshot
     /// <summary>Version comment.</summary>
     public string VersionComment { get; init; } = "";
 
+    /// <summary>The data directory as the server reports it; empty if unknown.</summary>
+    public string DataDirectory { get; init; } = "";
+
     /// <summary>When the server process started, as exactly as the server tells it; null where only <see cref="UptimeSeconds"/> is known.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 

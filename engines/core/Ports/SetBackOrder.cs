@@ -14,4 +14,7 @@ public sealed record SetBackOrder(string Uid, long Epoch, string Reason)
 
     /// <summary>It started with less than its successor has of their common log: only a whole copy makes it a standby.</summary>
     public bool StartedBehind { get; init; }
+
+    /// <summary>The server whose data is rewound or replaced; null where the order changes no data.</summary>
+    public ExpectedServer? Server { get; init; }
 }

@@ -24,6 +24,7 @@ internal static class ProbeStatements
         "rpl_semi_sync_source_wait_no_replica",
         "rpl_semi_sync_master_wait_no_slave",
         "server_uid",
+        "datadir",
         "require_secure_transport",
         .. WriteBarriers,
         "wsrep_on",

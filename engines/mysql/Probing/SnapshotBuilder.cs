@@ -48,6 +48,7 @@ internal sealed class SnapshotBuilder(MySqlEngineOptions options)
             Flavor = ServerVersion.Parse(values.Text("version"), values.Text("version_comment")).Flavor,
             Version = values.Text("version"),
             VersionComment = values.Text("version_comment"),
+            DataDirectory = values.Text("datadir"),
             StartedAt = facts.StartedAt,
             UptimeSeconds = facts.UptimeSeconds + (long)(now - facts.LearnedAt).TotalSeconds,
             IsReadOnly = values.Flag("read_only"),

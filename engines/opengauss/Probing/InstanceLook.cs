@@ -223,6 +223,10 @@ internal sealed class InstanceLook(
         var memory = Memory(key);
         memory.Epoch = Math.Max(memory.Epoch, instance.Epoch);
         memory.Manager = AgentStatus.ManagerOf(instance);
+        if (instance.Answers)
+        {
+            memory.DataDirectory = instance.DataFolder;
+        }
         if (AgentStatus.IsStandby(instance))
         {
             memory.StandbyRole = instance.Role;

@@ -49,6 +49,7 @@ internal sealed class SnapshotBuilder(
             Version = AgentStatus.Clean(instance.Version),
             VersionComment =
                 $"openGauss, by agent {AgentStatus.Clean(instance.AgentVersion)}{(instance.Dialect.Length > 0 ? $" ({AgentStatus.Clean(instance.Dialect)})" : "")}",
+            DataDirectory = memory.DataDirectory,
             StartedAt = instance.HasUptimeSeconds
                 ? DateTimeOffset.FromUnixTimeSeconds((instance.CollectedAtUnixMs / 1000) - instance.UptimeSeconds)
                 : null,

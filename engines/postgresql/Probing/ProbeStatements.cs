@@ -36,7 +36,8 @@ internal static class ProbeStatements
             WHERE min_recovery_end_lsn > pg_last_wal_replay_lsn()) END,
           (SELECT min(backend_xid::text::bigint)::text FROM pg_stat_activity WHERE wait_event = 'SyncRep'),
           (SELECT string_agg(name || '=' || current_setting(name), ',') FROM {StandbyLimits} name),
-          current_setting('recovery_target_timeline'), current_setting('allow_alter_system', true)
+          current_setting('recovery_target_timeline'), current_setting('allow_alter_system', true),
+          CASE WHEN pg_has_role('pg_read_all_settings', 'USAGE') THEN current_setting('data_directory') END
         FROM pg_control_checkpoint()
         """;
 

@@ -91,6 +91,9 @@ internal sealed class ServerFacts(string?[] row, InstanceKey? lastSender = null)
 
     public bool AllowsAlterSystem => Text(35) != "off";
 
+    /// <summary>Empty if the account may not read the setting.</summary>
+    public string DataDirectory => Text(36);
+
     public string ClusterName => Text(18);
 
     /// <summary>The name under which it shows itself at a source.</summary>

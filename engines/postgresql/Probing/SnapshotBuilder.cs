@@ -43,6 +43,7 @@ internal sealed class SnapshotBuilder(
             Flavor = ServerFlavor.PostgreSql,
             Version = facts.Version.Split(' ')[0],
             VersionComment = facts.VersionComment,
+            DataDirectory = facts.DataDirectory,
             StartedAt = facts.StartedAt,
             UptimeSeconds = facts.UptimeSeconds,
             IsReadOnly = facts.IsInRecovery || facts.IsDefaultReadOnly,

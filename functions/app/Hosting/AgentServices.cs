@@ -16,6 +16,7 @@ internal static class AgentServices
             .AddSingleton<WriteLeases>()
             .AddSingleton<AgentTestimony>()
             .AddSingleton<RebuildAgents>()
+            .AddSingleton<DataOwnership>()
             .AddSingleton<AgentReportRules>()
             .AddSingleton<AgentWarnings>()
             .AddSingleton<AgentProblemLog>()

@@ -17,6 +17,7 @@ public sealed class RebuildPlanning(
     TopologyReader reader,
     EngineRegistry engines,
     RebuildAgents agents,
+    DataOwnership ownership,
     ReplicationCredentialSource credentials,
     Ham4DbOptions options,
     TimeProvider time
@@ -262,6 +263,10 @@ public sealed class RebuildPlanning(
         if (await agents.InspectAsync(key, cancellationToken) is not { } host)
         {
             return manual with { Refusals = [NoAgent(key)] };
+        }
+        if (await ownership.FindProblemAsync(key, cancellationToken) is { } problem)
+        {
+            return new(key) { Refusals = [problem] };
         }
         var misfits = await CheckSettingsAsync(topology, key, host, cancellationToken);
         List<string> objections = [];

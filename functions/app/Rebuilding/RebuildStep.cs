@@ -18,6 +18,7 @@ public sealed class RebuildStep(
     FleetStore store,
     TopologyReader reader,
     RebuildAgents agents,
+    DataOwnership ownership,
     RebuildPlanning planning,
     LostTransactions lost,
     ReplicaAttachment attachment
@@ -142,6 +143,7 @@ public sealed class RebuildStep(
         var known = await agents.FindOperationAsync(key, request.OperationId, cancellationToken);
         if (known is null or { Status: OperationStatus.OperationInterrupted })
         {
+            request.Rebuild.Member = (await ownership.IdentifyAsync(key, cancellationToken)).ToIdentity();
             try
             {
                 request.Rebuild.ExpectedBytes = await planning.MeasureDonorAsync(donor, cancellationToken);
@@ -216,6 +218,7 @@ public sealed class RebuildStep(
         {
             return rebuild.Finish(reason);
         }
+        request.Rebuild.Member = (await ownership.IdentifyAsync(key, cancellationToken)).ToIdentity();
         await attachment.LeaveOwnClusterAsync(clusterId, key, cancellationToken);
         return Follow(rebuild, await agents.RunAsync(key, request, cancellationToken), RebuildPhase.Attach);
     }

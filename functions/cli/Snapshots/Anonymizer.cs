@@ -102,6 +102,7 @@ internal static partial class Anonymizer
                 Snapshot = member.Snapshot with
                 {
                     InstanceAlias = Free(member.Snapshot.InstanceAlias),
+                    DataDirectory = Free(member.Snapshot.DataDirectory),
                     ClusterAlias = Alias(member.Snapshot.ClusterAlias),
                     ClusterDomain = Free(member.Snapshot.ClusterDomain),
                     // Group Replication's is a number that GTIDs begin with; Galera's is a name.

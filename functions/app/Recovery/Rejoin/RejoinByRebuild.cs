@@ -1,5 +1,6 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.State.Clusters;
@@ -16,6 +17,7 @@ public sealed class RejoinByRebuild(
     EngineRegistry engines,
     FleetStore store,
     RecoveryTimeline timeline,
+    DataOwnership ownership,
     LostTransactions lost
 )
 {
@@ -54,6 +56,7 @@ public sealed class RejoinByRebuild(
         {
             IsApproved = isApproved,
             StartedBehind = startedBehind,
+            Server = new(key, old, IsRunning: false),
         };
         var errant = ErrantOf(old, successor, demotion, startedBehind);
         var isBegun = demotion.IsBegun || (await timeline.BegunAsync(ticket, Stop, cancellationToken)).Contains(key);
@@ -139,6 +142,12 @@ public sealed class RejoinByRebuild(
                 }
             }
 
+            // An automatic rejoin leaves the check to the agent, because commits may be waiting for it.
+            if (isApproved)
+            {
+                await ownership.EnsureAsync(key, cancellationToken);
+                order = order with { Server = await ownership.IdentifyAsync(key, cancellationToken) };
+            }
             if (needsExport)
             {
                 var refusal = await lost.SaveAsync(ticket.ClusterId, key, order.Uid, replacement, cancellationToken);
