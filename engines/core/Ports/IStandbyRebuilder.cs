@@ -56,6 +56,6 @@ public interface IStandbyRebuilder
         CancellationToken cancellationToken
     );
 
-    /// <summary>Completes the settings of a source after a rebuilt former primary has begun to stream from it.</summary>
+    /// <summary>Completes the settings of a source and its standbys after a former primary has begun to stream from it.</summary>
     Task CompleteAsync(InstanceKey key, InstanceKey source, CancellationToken cancellationToken);
 }

@@ -49,9 +49,10 @@ internal sealed partial class OpenGaussSession
             return;
         }
 
-        // During a switchover the source is not a primary yet, and there are never two.
+        // An old primary whose agent answers is fenced or hands over its role, so a free standby needs no pin then.
         var isLocked = instance.ConnectionMode != ConnectionMode.ConnectionPolling;
-        if (!isLocked && (look.Follows(key, instance, source) || !await IsPrimaryAsync(source, cancellationToken)))
+        var mayReturn = look.Memory(key).Source is { } old && old != source && !look.Memory(old).AgentAnswers;
+        if (!isLocked && !mayReturn)
         {
             return;
         }
@@ -70,19 +71,6 @@ internal sealed partial class OpenGaussSession
         catch (InstanceOperationException exception) when (!isLocked && !exception.MayStillHappen)
         {
             // It can still find the source on its own.
-        }
-    }
-
-    private async Task<bool> IsPrimaryAsync(InstanceKey source, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await look.DescribeAsync(source, options.AnswerTimeout, cancellationToken)
-                is { Answers: true, Role: Role.Primary };
-        }
-        catch (InstanceUnreachableException)
-        {
-            return false;
         }
     }
 

@@ -115,6 +115,10 @@ internal sealed class OpenGaussSetBack(
     }
 
     /// <inheritdoc/>
+    public override Task CompleteAsync(InstanceKey key, InstanceKey source, CancellationToken cancellationToken) =>
+        _pins.ReleaseAsync(key, cancellationToken);
+
+    /// <inheritdoc/>
     /// <remarks>One that is fenced may run as a standby to see whether it follows; it is not one yet.</remarks>
     protected override bool IsStandby(Instance instance) => AgentStatus.IsStandby(instance) && !instance.Fenced;
 

@@ -50,6 +50,7 @@ public sealed class RejoinOldPrimary(
         if (old.Engine == DatabaseEngine.OpenGauss)
         {
             await UntilItFollowsAsync(old, cancellationToken);
+            await engines.For(old).SetBack!.CompleteAsync(old, input.Plan.Candidate!.Value, cancellationToken);
         }
         return await RejoinAsync(
             input.Ticket,
