@@ -1275,6 +1275,8 @@ export interface components {
             version?: string;
             /** @description Version comment. */
             versionComment?: string;
+            /** @description The data directory as the server reports it; empty if unknown. */
+            dataDirectory?: string;
             /**
              * Format: date-time
              * @description When the server process started, as exactly as the server tells it; null where only UptimeSeconds is known.
