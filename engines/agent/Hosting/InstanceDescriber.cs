@@ -12,6 +12,7 @@ internal sealed class InstanceDescriber(
     AgentOptions options,
     IDatabase database,
     IDataReplacement data,
+    IdentityCheck identity,
     OperationDesk desk,
     WriteLease lease,
     ServerProcess process,
@@ -41,6 +42,10 @@ internal sealed class InstanceDescriber(
         instance.Data = request.InspectData ? data.Inspect() : null;
         instance.Setup =
             request.InspectSetup && instance.Answers ? await database.InspectSetupAsync(cancellationToken) : null;
+        if (instance.Data is not null && request.Member is not null)
+        {
+            instance.Data.IdentityProblem = await identity.FindProblemAsync(request.Member, cancellationToken) ?? "";
+        }
         var state = desk.State;
         instance.Epoch = state.Epoch;
         instance.CanDemote = database.CanDemote;
