@@ -95,6 +95,8 @@ internal sealed class ShardWorker(
                 // A clock that was put back meanwhile must not make it wait for longer than a round.
                 if (next - time.GetUtcNow() is { Ticks: > 0 } wait)
                 {
+                    // Timers count whole milliseconds. One that is early would start the same second again.
+                    wait = TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds));
                     await Task.Delay(wait < Second ? wait : Second, time, _stop.Token)
                         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
