@@ -1,6 +1,7 @@
 using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Rebuilding;
 using Ham4Db.OpenGaussAgent.Registration;
 
@@ -20,6 +21,7 @@ internal static class AgentLogic
             .AddSingleton<ActionRunner>()
             .AddSingleton<RebuildJournal>()
             .AddSingleton<RebuildActions>()
+            .AddSingleton<IdentityCheck>()
             .AddSingleton<Contacts>()
             .AddSingleton(provider => provider.GetRequiredService<StateStore>().LoadLease())
             .AddSingleton<WriteLease>()

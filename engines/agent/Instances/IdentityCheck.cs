@@ -10,7 +10,13 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 /// Checks that Database:DataFolder belongs to the server that a manager means. Only what the server itself has reported
 /// counts for that. A port can be equal by accident, so it only ever counts against it.
 /// </summary>
-internal sealed class IdentityCheck(AgentOptions options, IDatabase database, IDataReplacement data, OperationDesk desk)
+internal sealed class IdentityCheck(
+    AgentOptions options,
+    IDatabase database,
+    IDataReplacement data,
+    OperationDesk desk,
+    ServerProcess server
+)
 {
     private string Folder => options.Database.DataFolder;
 
@@ -36,7 +42,7 @@ internal sealed class IdentityCheck(AgentOptions options, IDatabase database, ID
         // The original protocol never needed Database:Port to be set.
         var isPortMeant = member is not null;
         member ??= new();
-        var process = Postmaster.Read(options.Database).Process;
+        var process = server.Read().Process;
         var own = await database.IdentifyAsync(cancellationToken);
         var reason = ComparePath(member)
             ?? CompareProcess(member, own, process.Alive)

@@ -81,7 +81,7 @@ internal sealed class ConnectionPins(
     {
         var request = new ActRequest
         {
-            OperationId = $"release:{Guid.NewGuid():N}",
+            OperationId = $"release:{client.NewId()}",
             Epoch = node.Instance.Epoch,
             Action = AgentAction.SetConnectionMode,
             ConnectionMode = ConnectionMode.ConnectionPolling,

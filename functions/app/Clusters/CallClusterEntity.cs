@@ -48,7 +48,7 @@ public static class CallClusterEntity
         try
         {
             return await RunAsync<T>(store, client, clusterId, operation, input, cancellationToken)
-                .WaitAsync(Patience, cancellationToken);
+                .WaitAsync(Patience, store.Time, cancellationToken);
         }
         catch (TimeoutException exception)
         {

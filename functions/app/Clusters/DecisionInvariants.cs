@@ -19,12 +19,15 @@ internal static class DecisionInvariants
         Preserve(HoldsTheEpoch, "The running recovery has the cluster's epoch.");
         Preserve(DemotesEachOnce, "A server has at most one demotion.");
 
-        void Preserve(Func<ClusterState, bool> holds, string rule) => Invariant.Assert(holds(after) || !holds(before), rule);
+        void Preserve(Func<ClusterState, bool> holds, string rule) =>
+            Invariant.Assert(holds(after) || !holds(before), rule);
     }
 
-    private static bool RunsOneThing(ClusterState state) => state.ActiveRecovery is null || state.ActiveOperation is null;
+    private static bool RunsOneThing(ClusterState state) =>
+        state.ActiveRecovery is null || state.ActiveOperation is null;
 
-    private static bool HoldsTheEpoch(ClusterState state) => (state.ActiveRecovery?.Epoch ?? state.Epoch) == state.Epoch;
+    private static bool HoldsTheEpoch(ClusterState state) =>
+        (state.ActiveRecovery?.Epoch ?? state.Epoch) == state.Epoch;
 
     private static bool DemotesEachOnce(ClusterState state) =>
         state.Demoted.DistinctBy(demoted => demoted.Key).Count() == state.Demoted.Count;

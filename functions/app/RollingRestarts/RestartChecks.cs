@@ -3,7 +3,6 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
 using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
 

@@ -27,19 +27,12 @@ internal sealed record Router(
     public static bool AreConfigured(Ham4DbOptions options) =>
         options.HAProxyAdmins.Count + options.PgBouncerAdmins.Count + options.ProxySQLAdmins.Count > 0;
 
-    public static List<Router> All(Ham4DbOptions options) =>
-        [
-            .. options.HAProxyAdmins.Select(Of),
-            .. options.PgBouncerAdmins.Select(Of),
-            .. options.ProxySQLAdmins.Select(Of),
-        ];
-
-    private static Router Of(HAProxyAdmin admin) =>
+    public static Router Of(HAProxyAdmin admin) =>
         new($"HAProxy {admin.Address}", admin.WriterBackend, admin.Clusters, (members, stop) =>
             HAProxySession.OpenAsync(admin, members, stop)
         );
 
-    private static Router Of(PgBouncerAdmin admin) =>
+    public static Router Of(PgBouncerAdmin admin) =>
         new($"PgBouncer {admin.Address}", string.Join(',', admin.Databases), admin.Clusters, (_, stop) =>
             PgBouncerSession.OpenAsync(admin, stop)
         )
@@ -47,7 +40,7 @@ internal sealed record Router(
             Speaks = engine => engine != DatabaseEngine.MySql,
         };
 
-    private static Router Of(ProxySqlAdmin admin) =>
+    public static Router Of(ProxySqlAdmin admin) =>
         new(
             $"ProxySQL {admin.Address}",
             $"{admin.WriterHostgroup},{admin.ReaderHostgroup}",

@@ -5,5 +5,10 @@ namespace Ham4Db.Functions.Routing;
 /// <summary>The configured routers. The simulator replaces the connections to them.</summary>
 public class RouterList(Ham4DbOptions options)
 {
-    internal virtual List<Router> All() => Router.All(options);
+    internal virtual List<Router> All() =>
+        [
+            .. options.HAProxyAdmins.Select(Router.Of),
+            .. options.PgBouncerAdmins.Select(Router.Of),
+            .. options.ProxySQLAdmins.Select(Router.Of),
+        ];
 }

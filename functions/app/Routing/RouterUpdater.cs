@@ -15,6 +15,7 @@ public sealed class RouterUpdater(
     EngineRegistry engines,
     Ham4DbOptions options,
     TimeProvider time,
+    RouterList configured,
     ILogger<RouterUpdater> logger
 )
 {
@@ -32,8 +33,8 @@ public sealed class RouterUpdater(
     /// <param name="proven">A server that the caller has just promoted; null for none.</param>
     public Task UpdateAllAsync(ClusterRoute route, InstanceKey? proven) =>
         Task.WhenAll(
-            Router
-                .All(options)
+            configured
+                .All()
                 .Where(router => route.Find(router.Id) is not null)
                 .Select(router => Task.Run(() => UpdateAsync(router, route.ClusterId, isUrgent: true, proven)))
         );

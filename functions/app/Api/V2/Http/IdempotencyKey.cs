@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Ham4Db.Functions.Services;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
