@@ -8,6 +8,10 @@ if [ "${1:-}" = faults ]; then
   build tests/faults
   exec dotnet tests/faults/bin/Release/net10.0/Ham4Db.Faults.Tests.dll lab "${@:2}"
 fi
+if [ "${1:-}" = simulate ] || [ "${1:-}" = replay ]; then
+  build tests/simulation
+  exec dotnet tests/simulation/bin/Release/net10.0/Ham4Db.Simulator.Tests.dll "$@"
+fi
 [ "${1:-}" != web ] || functions/web/build.sh >&2
 build tests/bench
 exec dotnet tests/bench/bin/Release/net10.0/Ham4Db.Bench.dll "$@"

@@ -4,7 +4,7 @@
 # The last line is "N passed, N failed", with ", N skipped" behind it when something was; the exit code is 0 only if nothing failed.
 set -uo pipefail
 cd "$(dirname "$0")"
-all=(format model core runtime storage scaleout managers mysql agent opengauss postgresql app cli endtoend durability faults web infra packages)
+all=(format model core runtime storage scaleout managers mysql agent opengauss postgresql app cli endtoend durability faults simulation web infra packages)
 results=artifacts/tests
 limit=1800 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
@@ -12,7 +12,7 @@ few=3      # so many failed tests of a suite are run again
 alone=(faults)
 # Any other suite starts when a lane is free, in this order: those that mostly wait beside those that compute, the short ones last.
 # More lanes are slower: servers, managers and their watchers cost processor time for as long as they are up.
-three_at_a_time=(endtoend managers infra app mysql storage agent postgresql scaleout runtime opengauss packages)
+three_at_a_time=(endtoend managers infra simulation app mysql storage agent postgresql scaleout runtime opengauss packages)
 two_at_a_time=(durability web cli model format core)
 declare -A starts_after=(
   [opengauss]='endtoend'      # many database servers at once: beside each other they would not answer in time

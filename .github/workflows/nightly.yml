@@ -1,4 +1,4 @@
-# Runs the long test matrices, and the fault lab with new seeds.
+# Runs the long test matrices, and the simulator and the fault lab with new seeds.
 name: Nightly
 
 on:
@@ -29,6 +29,16 @@ jobs:
         with:
           name: tests
           path: artifacts/tests
+
+  simulation:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: ./bench.sh simulate --seed "$((GITHUB_RUN_NUMBER * 100000))" --rounds 100000
 
   lab:
     runs-on: ubuntu-24.04

@@ -1,0 +1,121 @@
+extern alias Agent;
+
+using System.Text;
+using Agent::Ham4Db.OpenGaussAgent.Actions;
+using Agent::Ham4Db.OpenGaussAgent.Configuration;
+using Agent::Ham4Db.OpenGaussAgent.Fencing;
+using Agent::Ham4Db.OpenGaussAgent.Hosting;
+using Agent::Ham4Db.OpenGaussAgent.Http;
+using Agent::Ham4Db.OpenGaussAgent.Instances;
+using Agent::Ham4Db.OpenGaussAgent.Protocol;
+using Agent::Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.Simulator.Managers;
+using Ham4Db.Simulator.Servers;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Ham4Db.Simulator.Agents;
+
+/// <summary>The real agent's lease, fencing and operations, beside a simulated server. Its state files are real.</summary>
+internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, server.Host, $"{server}'s agent")
+{
+    private const int Port = 15000;
+
+    private readonly DataCopy _copy = new();
+    private ServiceProcess? _service;
+
+    public override SimProcess? Listening => _service is { IsServing: true } ? Process : null;
+
+    public override void Stop() => _service?.StopApplication();
+
+    public void Serve(string method, byte[] body, Action<RpcMessage> answer)
+    {
+        var service = _service!.Services.GetRequiredService<InstanceAgentService>();
+        _service.Services.GetRequiredService<Contacts>().HeardServer();
+        World.Scheduler.Observe(RespondAsync());
+
+        async Task RespondAsync() => answer(await AgentService.CallAsync(service, method, body));
+    }
+
+    public void ReportSource(Action<ApiResponse> answer)
+    {
+        var report = _service!.Services.GetRequiredService<SourceReport>();
+        World.Scheduler.Observe(RespondAsync());
+
+        async Task RespondAsync() =>
+            answer(new(200, Encoding.UTF8.GetBytes(await report.ReadAsync(CancellationToken.None))));
+    }
+
+    protected override void Launch(SimProcess process)
+    {
+        var service = new ServiceProcess(World, process, services => Register(services, process));
+        _service = service;
+        process.Start(() => RunAsync(service));
+    }
+
+    private static async Task RunAsync(ServiceProcess service)
+    {
+        try
+        {
+            _ = service.Services.GetRequiredService<OperationDesk>();
+        }
+        catch (IOException)
+        {
+            service.Process.Kill();
+            return;
+        }
+
+        await service.StartAsync();
+    }
+
+    private void Register(IServiceCollection services, SimProcess process)
+    {
+        var options = Configure();
+        var database = SimDatabase.Beside(server, options, process);
+        services
+            .AddAgentLogic(options)
+            .AddSingleton(new AgentPorts { Grpc = Port, Http = Port + 1 })
+            .AddSingleton<StateStore>(new FillableStore(options.StateFolder, Host))
+            .AddSingleton<ServerProcess>(new SimServerProcess(options.Database, server))
+            .AddSingleton<HttpClients>(new AgentHttp(site, process))
+            .AddSingleton<IDatabase>(database)
+            .AddSingleton<IDataReplacement>(new SimReplacement(database, _copy))
+            .AddSingleton<InstanceAgentService>();
+    }
+
+    private AgentOptions Configure() =>
+        new()
+        {
+            NodeName = Host.Name,
+            AdvertisedAddress = Host.Address,
+            StateFolder = Path.Combine(site.Folder, Host.Name),
+            Server = new()
+            {
+                Addresses = [.. site.Managers.Select(manager => manager.Address)],
+                Interval = TimeSpan.FromSeconds(site.Setup.HeartbeatSeconds),
+            },
+            Database = new()
+            {
+                Engine = server switch
+                {
+                    BinlogServer => Engine.Mysql,
+                    PostgreSqlServer => Engine.Postgresql,
+                    _ => Engine.Opengauss,
+                },
+                Port = server.Port,
+                DataFolder = "/simulated/data",
+            },
+        };
+
+    private sealed class FillableStore(string folder, Host host) : StateStore(folder)
+    {
+        protected override void Replace(string path, byte[] content)
+        {
+            if (host.IsDiskFull)
+            {
+                throw new IOException("No space left on device");
+            }
+
+            base.Replace(path, content);
+        }
+    }
+}

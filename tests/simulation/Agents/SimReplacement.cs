@@ -1,0 +1,46 @@
+extern alias Agent;
+
+using Agent::Ham4Db.OpenGaussAgent.Instances;
+using Agent::Ham4Db.OpenGaussAgent.Protocol;
+using Agent::Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.Simulator.Servers;
+
+namespace Ham4Db.Simulator.Agents;
+
+/// <summary>The copy next to a server's data directory. It survives a restart of the agent.</summary>
+internal sealed class DataCopy
+{
+    public IReadOnlyList<Entry> Log { get; set; } = [];
+}
+
+/// <summary>The steps of a rebuild, on a simulated server.</summary>
+internal sealed class SimReplacement(SimDatabase database, DataCopy copy) : IDataReplacement
+{
+    public DataFacts Inspect() => new() { HoldsData = true, Bytes = 1 << 20 };
+
+    public async Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        // gs_ctl build copies and installs in one step.
+        if (database is not OpenGaussDatabase)
+        {
+            copy.Log = await database.CopyAsync(database.Server.World.Find(request.SourceHost), cancellationToken);
+        }
+    }
+
+    public ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken)
+    {
+        if (database.Server.Host.IsDiskFull)
+        {
+            throw new IOException("No space left on device");
+        }
+
+        // As with the real agent, an export of openGauss cannot be proven complete.
+        return new() { Complete = database is not OpenGaussDatabase };
+    }
+
+    public Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
+        database.InstallAsync(copy.Log, request, progress, cancellationToken);
+
+    public Task DiscardAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+}

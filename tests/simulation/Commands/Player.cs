@@ -1,0 +1,63 @@
+using System.Diagnostics;
+using System.Text.Json;
+using Ham4Db.Simulator.Judging;
+using Ham4Db.Simulator.Scenarios;
+
+namespace Ham4Db.Simulator.Commands;
+
+/// <summary>Plays rounds in a <see cref="Worker"/>, and replaces one that crashes or hangs.</summary>
+internal sealed class Player : IDisposable
+{
+    private static readonly TimeSpan RoundLimit = TimeSpan.FromMinutes(3);
+
+    private Process? _worker;
+
+    /// <summary>What its workers have used so far, including their startup.</summary>
+    public TimeSpan ProcessorTime { get; private set; }
+
+    public RoundResult Play(Scenario scenario, Detail detail = Detail.None) => Send(new(scenario, detail));
+
+    public RoundResult Send(WorkerRequest request)
+    {
+        var usedBefore = _worker?.TotalProcessorTime ?? TimeSpan.Zero;
+        var worker = _worker ??= StartWorker();
+        using var watchdog = new Timer(_ => worker.Kill(), state: null, RoundLimit, Timeout.InfiniteTimeSpan);
+        worker.StandardInput.WriteLine(JsonSerializer.Serialize(request, Scenario.Json));
+        if (worker.StandardOutput.ReadLine() is { } line)
+        {
+            ProcessorTime += worker.TotalProcessorTime - usedBefore;
+            return JsonSerializer.Deserialize<RoundResult>(line, Scenario.Json)!;
+        }
+
+        Dispose();
+        return RoundResult.Of(request.Scenario, [new(ViolationKind.Simulator, "The worker has crashed or hung.")]);
+    }
+
+    public void Dispose()
+    {
+        if (_worker is not { } worker)
+        {
+            return;
+        }
+
+        _worker = null;
+        worker.StandardInput.Close();
+        worker.WaitForExit();
+        Site.DeleteFolderOf(worker.Id);
+        worker.Dispose();
+    }
+
+    private static Process StartWorker()
+    {
+        var start = new ProcessStartInfo("dotnet", [typeof(Player).Assembly.Location, Worker.Command])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
+
+        // The product sizes its pools by the number of processors, which must not change a trace.
+        start.Environment["DOTNET_PROCESSOR_COUNT"] = "2";
+        return Process.Start(start)!;
+    }
+}

@@ -1,0 +1,92 @@
+using System.CommandLine;
+using Ham4Db.Simulator.Scenarios;
+
+namespace Ham4Db.Simulator.Commands;
+
+/// <summary>./bench.sh simulate</summary>
+internal sealed class SimulateCommand : Command
+{
+    private readonly Option<int> _seed = Number("--seed", "The first seed.", standard: 1, most: 1_000_000_000);
+    private readonly Option<int> _rounds = Number(
+        "--rounds",
+        "The number of rounds.",
+        standard: 1000,
+        most: 10_000_000
+    );
+    private readonly Option<int> _jobs = Number(
+        "--jobs",
+        "The number of processes.",
+        Environment.ProcessorCount,
+        most: 256
+    );
+    private readonly Option<SimEngine?> _engine = new("--engine") { Description = "Skips the seeds of other engines." };
+    private readonly Option<bool> _protected = new("--protected")
+    {
+        Description = "Skips the seeds of unprotected clusters.",
+    };
+    private readonly Option<bool> _first = new("--first") { Description = "Stops at the first violation." };
+
+    public SimulateCommand()
+        : base("simulate", "Plays the rounds that consecutive seeds draw. The exit code is 1 after any violation.")
+    {
+        Option[] options = [_seed, _rounds, _jobs, _engine, _protected, _first];
+        Array.ForEach(options, Options.Add);
+        SetAction(Run);
+    }
+
+    private static Option<int> Number(string name, string description, int standard, int most)
+    {
+        var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => standard };
+        option.Validators.Add(result =>
+        {
+            if (
+                result.Tokens is [var token]
+                && !(int.TryParse(token.Value, out var value) && value >= 1 && value <= most)
+            )
+            {
+                result.AddError($"{name} must be a number from 1 to {most}.");
+            }
+        });
+        return option;
+    }
+
+    private int Run(ParseResult arguments)
+    {
+        var engine = arguments.GetValue(_engine);
+        var scenarios = Enumerable
+            .Range(arguments.GetValue(_seed), int.MaxValue - arguments.GetValue(_seed))
+            .Select(ScenarioDrawer.Draw)
+            .Where(scenario => engine is null || scenario.Setup.Engine == engine)
+            .Where(scenario => !arguments.GetValue(_protected) || scenario.Setup.IsProtected)
+            .Take(arguments.GetValue(_rounds));
+        var campaign = new Campaign(arguments.GetValue(_jobs));
+        var results = campaign.Play(scenarios, Report);
+
+        var hours = campaign.ProcessorTime.TotalHours;
+        var simulatedHours = results.Sum(result => result.SimulatedSeconds) / 3600;
+        Console.WriteLine(Tally.Of(results));
+        Console.WriteLine(
+            $"{results.Count} rounds, {simulatedHours:0.0} simulated hours, {results.Count / hours:N0} rounds per core-hour."
+        );
+        if (results.Find(result => result.Violations.Count > 0) is not { } failed)
+        {
+            return 0;
+        }
+
+        Console.WriteLine($"To see what happened: ./bench.sh replay {failed.Seed}");
+        return 1;
+
+        void Report(RoundResult result)
+        {
+            if (result.Violations.Count > 0)
+            {
+                Console.WriteLine(result);
+            }
+
+            if (result.Violations.Count > 0 && arguments.GetValue(_first))
+            {
+                campaign.Stop();
+            }
+        }
+    }
+}

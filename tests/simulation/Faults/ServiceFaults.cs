@@ -1,0 +1,76 @@
+using Ham4Db.Simulator.Engines;
+using Ham4Db.Simulator.Scenarios;
+
+namespace Ham4Db.Simulator.Faults;
+
+/// <summary>The faults of Ham4Db's own parts: managers, their store, agents and the router.</summary>
+internal sealed class ServiceFaults(Site site, Backups backups)
+{
+    public Task RunAsync(Blow blow)
+    {
+        var manager = blow.Manager;
+        var agent = site.Agents.Find(one => one.Host == blow.Server.Host)!;
+        return blow.Kind switch
+        {
+            FaultKind.KillManager => KillAsync(blow, manager),
+            FaultKind.KillAgent => KillAsync(blow, agent),
+            FaultKind.StopStore => KillAsync(blow, site.Store!),
+            FaultKind.RestartRouter => KillAsync(blow, site.Router!),
+            FaultKind.RestartManager => KeepDownAsync(blow, $"an operator stops {manager}", manager, manager.Stop),
+            FaultKind.RestartAgent => KeepDownAsync(blow, $"an operator stops {agent}", agent, agent.Stop),
+            FaultKind.PauseManager => HangAsync(blow, manager),
+            FaultKind.HangAgent => HangAsync(blow, agent),
+            FaultKind.ManagerDiskFull => blow.DuringAsync(
+                $"the disk of {manager} is full",
+                () => manager.SetDiskFull(true),
+                () => manager.SetDiskFull(false)
+            ),
+            FaultKind.AgentDiskFull => blow.DuringAsync(
+                $"the disk of {agent} is full",
+                () => agent.Host.IsDiskFull = true,
+                () => agent.Host.IsDiskFull = false
+            ),
+            FaultKind.StepManagerClock => blow.StepClockAsync(manager.Host),
+            FaultKind.StallStore => blow.DuringAsync(
+                "writes to the store stall",
+                () => Backups.StoreOf(site).StalledUntil = site.World.Now + blow.Fault.Duration,
+                () => { }
+            ),
+            FaultKind.RestoreStore => RestoreStoreAsync(blow),
+            _ => throw new NotSimulatedException($"The fault {blow.Kind}"),
+        };
+    }
+
+    private static Task KillAsync(Blow blow, Daemon daemon) =>
+        KeepDownAsync(blow, $"kill -9 {daemon}", daemon, () => daemon.Process?.Kill());
+
+    private static Task KeepDownAsync(Blow blow, string what, Daemon daemon, Action stop)
+    {
+        daemon.StartBlockers++;
+        return blow.DuringAsync($"{what}; it stays down", stop, () => daemon.StartBlockers--);
+    }
+
+    private static Task HangAsync(Blow blow, Daemon daemon)
+    {
+        var process = daemon.Process;
+        return blow.DuringAsync(
+            $"{daemon} hangs",
+            () => process?.Stop(StopCauses.Hang),
+            () => process?.Continue(StopCauses.Hang)
+        );
+    }
+
+    // Managers that share a store keep running while it is restored. A single one is stopped for that.
+    private Task RestoreStoreAsync(Blow blow)
+    {
+        Daemon owner = site.Store is { } store ? store : blow.Manager;
+        return KeepDownAsync(blow, $"{owner} is restored from a backup", owner, Restore);
+
+        void Restore()
+        {
+            owner.Process?.Kill();
+            backups.Restore(Backups.StoreOf(site), blow.Fault);
+            (owner as Managers.Manager)?.DeleteRuntime();
+        }
+    }
+}

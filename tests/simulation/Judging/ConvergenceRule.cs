@@ -1,0 +1,153 @@
+using Ham4Db.Simulator.Scenarios;
+using Ham4Db.Simulator.Servers;
+
+namespace Ham4Db.Simulator.Judging;
+
+/// <summary>G5, G7 and G10: when the faults have ended, writes return and every member becomes a replica.</summary>
+internal sealed class ConvergenceRule(Truth truth, LossRule losses)
+{
+    public bool IsClusterWhole => IsPrimaryWriting && Members.All(member => Follows(member) && !IsBehind(member));
+
+    public bool IsRouteRight =>
+        truth.Site.Router is not { } router || (router.Writer == truth.Primary && !router.IsHeld);
+
+    private bool IsPrimaryWriting => truth.IsWriting && truth.Acknowledgments[^1].Server == truth.Primary;
+
+    private IEnumerable<Server> Members =>
+        truth.World.Servers.Except(truth.TakenOut).Where(server => server != truth.Primary);
+
+    public bool Agrees(Verdict verdict) =>
+        verdict.Primary == truth.Primary.Host.Address
+        && !verdict.IsRecovering
+        && (verdict.SaysAllIsWorking || (verdict.State == "degraded" && truth.TakenOut.Count > 0));
+
+    /// <param name="wholeFor">How long the cluster has been whole.</param>
+    public void Conclude(Testimony said, TimeSpan wholeFor)
+    {
+        var verdict = said.Verdicts.Count > 0 ? said.Verdicts[0] : null;
+        var explanation = $"The verdict is {verdict?.ToString() ?? "missing."}";
+        if (verdict is { IsRecovering: true })
+        {
+            truth.Report(ViolationKind.UnfinishedRecovery, "A recovery is still running.");
+        }
+
+        if (!truth.IsWriting)
+        {
+            if (MustWrite())
+            {
+                truth.Report(ViolationKind.NoWrites, $"Writes have not returned. {explanation}");
+            }
+
+            return;
+        }
+
+        foreach (var member in Members)
+        {
+            Judge(member, said, explanation);
+        }
+
+        if (IsPrimaryWriting && !IsRouteRight && truth.Now - truth.WritingSince > truth.Notice)
+        {
+            truth.Report(
+                ViolationKind.WrongRoute,
+                $"The router does not send writes to {truth.Primary}. {explanation}"
+            );
+        }
+
+        if (
+            wholeFor > truth.Notice
+            && said.Verdicts.FirstOrDefault(one => !one.IsRecovering && !Agrees(one)) is { } wrong
+        )
+        {
+            truth.Report(
+                ViolationKind.FalseAlert,
+                $"The cluster works with the primary {truth.Primary}, and the verdict is {wrong}"
+            );
+        }
+    }
+
+    private void Judge(Server member, Testimony said, string explanation)
+    {
+        var follows = Follows(member);
+        if (follows && HasSameRows(member))
+        {
+            return;
+        }
+
+        if (truth.Setup.IsProtected && !losses.AreRowsDestroyed && !follows)
+        {
+            truth.Report(ViolationKind.MemberLeftOut, $"{member} has not become a replica. {explanation}");
+        }
+        else if (
+            said.Verdicts.Count > 0
+            && !said.Verdicts.Any(verdict => verdict.Names(member) || verdict.State == "down")
+        )
+        {
+            var problem = follows ? "has other rows than" : "does not replicate from";
+            truth.Report(
+                ViolationKind.SilentDifference,
+                $"{member} {problem} {truth.Primary}, and nobody is told. {explanation}"
+            );
+        }
+    }
+
+    private bool MustWrite()
+    {
+        var setup = truth.Setup;
+        var hasAcknowledger = setup.Waiting != Waiting.Forever || Members.Any(Follows);
+        if (setup.IsProtected)
+        {
+            return !losses.AreRowsDestroyed && truth.TakenOut.Count == 0;
+        }
+
+        // The manual leaves every other case to an operator.
+        return setup
+                is {
+                    RequiresNoLoss: false,
+                    ReopensPrimary: true,
+                    RepeatsFailovers: true,
+                    SkipsSync: false,
+                    StartsWritable: false
+                }
+            && hasAcknowledger
+            && truth.TakenOut.Count == 0
+            && !truth.Happened(FaultKind.RestoreServer, FaultKind.RestoreStore, FaultKind.ForceFailover);
+    }
+
+    private bool Follows(Server member)
+    {
+        var server = member;
+        for (var hops = 0; hops < truth.World.Servers.Count && server != truth.Primary; hops++)
+        {
+            if (
+                server
+                    is not {
+                        IsResponsive: true,
+                        AcceptsWrites: false,
+                        Receiver.Link: { SourceProcess.IsDead: false } link
+                    }
+                || server is BinlogServer { IsApplying: false }
+            )
+            {
+                return false;
+            }
+
+            server = link.Source;
+        }
+
+        return server == truth.Primary;
+    }
+
+    // After a partition, a connection that has survived waits for TCP's next retransmission.
+    private bool IsBehind(Server member) =>
+        member.Receiver.Link is { IsBusy: true } link && truth.Now - link.SourceHeardAt > Truth.Gap;
+
+    // The newest rows may still be on their way.
+    private bool HasSameRows(Server member)
+    {
+        var expected = truth.Primary.AppliedRows.ToHashSet();
+        var held = member.AppliedRows.ToHashSet();
+        var newest = truth.Acknowledgments.LastOrDefault(commit => commit.At < truth.Now - Truth.Gap)?.Row ?? 0;
+        return held.IsSubsetOf(expected) && expected.All(row => row > newest || held.Contains(row));
+    }
+}

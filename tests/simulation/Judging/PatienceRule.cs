@@ -1,0 +1,73 @@
+using Ham4Db.Simulator.Scenarios;
+using Ham4Db.Simulator.Servers;
+
+namespace Ham4Db.Simulator.Judging;
+
+/// <summary>G3: a primary that has not crashed is replaced only after it has been unavailable for the tolerance.</summary>
+internal sealed class PatienceRule(Truth truth)
+{
+    // A manager counts silence from the last response, which can be this much earlier than the fault.
+    private static readonly TimeSpan SilenceError = TimeSpan.FromSeconds(1);
+
+    private Server? _primary;
+    private TimeSpan _reignedSince;
+    private TimeSpan _unavailable;
+    private TimeSpan _lookedAt;
+    private bool _wasUnavailable;
+
+    public void OnChange()
+    {
+        _unavailable += _wasUnavailable ? truth.Now - _lookedAt : TimeSpan.Zero;
+        _lookedAt = truth.Now;
+        var primary = truth.Primary;
+        if (primary != _primary)
+        {
+            Judge(primary);
+            _primary = primary;
+            _reignedSince = truth.Now;
+            _unavailable = TimeSpan.Zero;
+        }
+
+        _wasUnavailable =
+            !primary.IsResponsive || truth.Site.Managers.Exists(manager => IsCutOff(manager.Host, primary));
+    }
+
+    private bool IsCutOff(Host manager, Server primary) =>
+        !truth.World.Network.Connects(manager, primary.Host) || manager.IsUnreliable || primary.Host.IsUnreliable;
+
+    private void Judge(Server successor)
+    {
+        var isOrdered = truth.Happened(FaultKind.Switchover, FaultKind.RollingRestart, FaultKind.ForceFailover);
+        if (_primary is null || isOrdered || HasCrashed(_primary) || IsDocumentedLimit())
+        {
+            return;
+        }
+
+        if (_unavailable < truth.Setup.Tolerance - SilenceError)
+        {
+            truth.Report(
+                ViolationKind.NeedlessFailover,
+                $"{successor} replaced {_primary}, which had not crashed and was unavailable for only {_unavailable.TotalSeconds:0.0} s."
+            );
+        }
+    }
+
+    // Only a fault counts. A fence also kills the server, but not before the decision.
+    private bool HasCrashed(Server primary) =>
+        truth
+            .StrikesSince(_reignedSince)
+            .Any(strike =>
+                strike.Kind == FaultKind.PowerFailureEverywhere
+                || (
+                    strike.Server == primary
+                    && strike.Kind is FaultKind.KillServer or FaultKind.RestoreServer or FaultKind.PowerFailure
+                )
+                || (strike.Server == primary && strike.Kind == FaultKind.ServerDiskFull && primary is WalServer)
+            );
+
+    // A manager that has not seen the announcement of a shutdown takes it for a crash.
+    private bool IsDocumentedLimit() =>
+        !truth.Setup.IsProtected
+        && truth.Happened(FaultKind.RestartServer)
+        && (_reignedSince > TimeSpan.FromSeconds(1) || truth.Strikes.Count > 1);
+}

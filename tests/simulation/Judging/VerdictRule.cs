@@ -1,0 +1,98 @@
+using System.Text.Json;
+using Ham4Db.Simulator.Managers;
+using Ham4Db.Simulator.Scenarios;
+
+namespace Ham4Db.Simulator.Judging;
+
+/// <summary>G8: what the managers say matches what clients get.</summary>
+internal sealed class VerdictRule(Truth truth)
+{
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
+
+    /// <returns>The verdicts of the managers that respond.</returns>
+    public async Task<List<Verdict>> AskAsync()
+    {
+        var verdicts = await Task.WhenAll(truth.Site.Managers.Select(AskAsync));
+        return [.. verdicts.OfType<Verdict>()];
+    }
+
+    public async Task<Testimony> HearAsync()
+    {
+        var manager = truth.Site.Managers.Find(one => one.Listening is not null) ?? truth.Site.Managers[0];
+        var recoveries = Items(await manager.CallAsync("recoveries", body: null, RequestTimeout));
+        var detections = Items(await manager.CallAsync("detections", body: null, RequestTimeout));
+        return new(await AskAsync(), [.. recoveries.Select(RecoveryReport.Of)], [.. detections.Select(CodeOf)]);
+
+        static string CodeOf(JsonElement record) =>
+            (record.TryGetProperty("detection", out var detection) ? detection : record)
+                .GetProperty("code")
+                .GetString()!;
+    }
+
+    /// <summary>openGauss cannot be protected yet, and says so. Its rounds are judged by the promise all the same.</summary>
+    public bool IsProtectionRight(Verdict verdict) =>
+        verdict.Lacks.Count == 0 == (truth.Setup.IsProtected && truth.Setup.Engine != SimEngine.OpenGauss);
+
+    public void Conclude(Testimony said)
+    {
+        var isWatchedThroughout = truth.Strikes.TrueForAll(strike =>
+            strike.HitsAgent
+            || strike.HitsRouter
+            || strike.Kind is FaultKind.Switchover or FaultKind.KillManager or FaultKind.RestartManager
+        );
+        var failure = said.Detections.FirstOrDefault(code => code.StartsWith("dead", StringComparison.Ordinal));
+        if (isWatchedThroughout && failure is not null)
+        {
+            truth.Report(ViolationKind.FalseAlert, $"The alert {failure} was raised, although no server has failed.");
+        }
+
+        foreach (
+            var recovery in said.Recoveries.Where(one =>
+                one is { Kind: "deadPrimary" or "takeover", Result: "succeeded" }
+            )
+        )
+        {
+            CheckSuccess(recovery);
+        }
+    }
+
+    private static List<JsonElement> Items(ApiResponse? response) =>
+        response is { Status: 200 } ? [.. JsonElement.Parse(response.Body).EnumerateArray()] : [];
+
+    // G5: a successor that no fault has touched must have committed.
+    private void CheckSuccess(RecoveryReport recovery)
+    {
+        var successor = truth.World.Find(recovery.Successor);
+        var hasCommitted = truth.Acknowledgments.Exists(commit => commit.Server == successor);
+        if (successor is not null && !hasCommitted && truth.Strikes.Count(strike => strike.HitsCluster) <= 1)
+        {
+            truth.Report(
+                ViolationKind.FalseSuccess,
+                $"A recovery succeeded, but {successor} has never acknowledged a commit."
+            );
+        }
+    }
+
+    private async Task<Verdict?> AskAsync(Manager manager)
+    {
+        var asked = truth.Now;
+        var verdict = Verdict.Of(await manager.CallAsync("clusters", body: null, RequestTimeout));
+        if (verdict is { SaysAllIsWorking: true } && asked - truth.LastCommitAt > truth.Notice)
+        {
+            truth.Report(
+                ViolationKind.FalseHealth,
+                $"No commit has succeeded for {truth.Notice.TotalSeconds} s, and {manager} says {verdict}"
+            );
+        }
+
+        var since = asked - truth.Notice;
+        var isWorking =
+            truth.IsWriting && truth.WritingSince < since && truth.StrikesSince(since).All(strike => strike.HitsAgent);
+        if (verdict is { State: "down" } && isWorking)
+        {
+            truth.Report(ViolationKind.FalseAlert, $"Commits succeed, and {manager} says {verdict}");
+        }
+
+        return verdict;
+    }
+}

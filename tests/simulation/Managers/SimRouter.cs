@@ -1,0 +1,82 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Routing;
+using Ham4Db.Simulator.Servers;
+
+namespace Ham4Db.Simulator.Managers;
+
+/// <summary>An HAProxy whose writer backend lists every server. After a restart, all of them are disabled.</summary>
+internal sealed class SimRouter(World world) : Daemon(world, world.AddHost("haproxy"), "haproxy")
+{
+    public Server? Writer { get; private set; }
+
+    /// <summary>The writer is draining, so new connections wait.</summary>
+    public bool IsHeld { get; private set; }
+
+    public void Set(Server? writer, bool isHeld)
+    {
+        if ((writer, isHeld) != (Writer, IsHeld))
+        {
+            (Writer, IsHeld) = (writer, isHeld);
+            World.Tell($"haproxy {(isHeld ? "holds" : "sends")} writes to {writer?.ToString() ?? "no server"}");
+        }
+    }
+
+    protected override void Launch(SimProcess process) => Set(writer: null, isHeld: false);
+}
+
+/// <summary>Leads a manager's connections to the simulated router.</summary>
+internal sealed class SimRouterList(Ham4DbOptions options, World world, SimRouter router, SimProcess process)
+    : RouterList(options)
+{
+    internal override List<Router> All() =>
+        base.All().ConvertAll(configured => configured with { OpenAsync = OpenAsync });
+
+    private async Task<IRouterSession> OpenAsync(
+        IReadOnlyList<InstanceKey> members,
+        CancellationToken cancellationToken
+    )
+    {
+        var session = new Session(world, router, process);
+        await session.RunAsync(() => session.Writer = router.Writer, cancellationToken);
+        return session;
+    }
+
+    private sealed class Session(World world, SimRouter router, SimProcess process) : IRouterSession
+    {
+        public Server? Writer { get; set; }
+
+        public bool WritesTo(InstanceKey server) => Writer?.Host.Address == server.Host;
+
+        public bool Lacks(InstanceKey server) => false;
+
+        public Task HoldAsync(CancellationToken cancellationToken) =>
+            RunAsync(() => router.Set(router.Writer, isHeld: true), cancellationToken);
+
+        public Task PointAsync(RouteTarget target, CancellationToken cancellationToken) =>
+            RunAsync(() => router.Set(world.Find(target.Primary.Host), isHeld: false), cancellationToken);
+
+        public Task ReleaseAsync(CancellationToken cancellationToken) =>
+            RunAsync(() => router.Set(router.Writer, isHeld: false), cancellationToken);
+
+        public ValueTask DisposeAsync() => default;
+
+        // Every command has a connection of its own.
+        public async Task RunAsync(Action command, CancellationToken cancellationToken)
+        {
+            process.Connections.RemoveWhere(peer => peer.Host == router.Host);
+            var call = new Call<bool>(world.Network, process, router);
+            var reply = await call.SendAsync(Execute, Timeout.InfiniteTimeSpan, cancellationToken);
+            if (reply.Failure is { } failure)
+            {
+                throw new IOException($"The connection failed: {failure}.");
+            }
+
+            void Execute(Action<bool> answer)
+            {
+                command();
+                answer(true);
+            }
+        }
+    }
+}

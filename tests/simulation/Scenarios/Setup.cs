@@ -1,0 +1,126 @@
+namespace Ham4Db.Simulator.Scenarios;
+
+internal enum SimEngine
+{
+    MySql,
+    MariaDb,
+    PostgreSql,
+    OpenGauss,
+}
+
+/// <summary>Whether commits wait for a replica.</summary>
+internal enum Waiting
+{
+    Forever,
+
+    /// <summary>The semi-synchronous timeout is one second. Only MySQL and MariaDB have one.</summary>
+    Briefly,
+    Never,
+}
+
+/// <summary>A cluster and its managers. The defaults are a protected cluster.</summary>
+internal sealed record Setup(SimEngine Engine)
+{
+    /// <summary>The index of each server's source; the first server is the primary.</summary>
+    public IReadOnlyList<int> SourceOf { get; init; } = [-1, 0, 0];
+
+    /// <summary>Several managers share a store on a host of its own.</summary>
+    public int Managers { get; init; } = 1;
+
+    public bool HasAgents { get; init; } = true;
+
+    public bool HasRouter { get; init; }
+
+    public Waiting Waiting { get; init; }
+
+    public bool RequiresNoLoss { get; init; } = true;
+
+    /// <summary>The first primary's my.cnf lacks read_only.</summary>
+    public bool StartsWritable { get; init; }
+
+    /// <summary>A power failure loses the last second of the log.</summary>
+    public bool SkipsSync { get; init; }
+
+    /// <summary>PostgreSQL clients begin every transaction with READ WRITE, as some drivers do.</summary>
+    public bool ClientsAskForWrites { get; init; }
+
+    /// <summary>The last server is 20 ms away.</summary>
+    public bool HasDistantServer { get; init; }
+
+    /// <summary>The last server has the promotion rule prefer, so a candidate may have to catch up first.</summary>
+    public bool HasPreferredServer { get; init; }
+
+    /// <summary>After this silence a replica drops its connection.</summary>
+    public int ReceiverTimeoutSeconds { get; init; } = 4;
+
+    public int ToleranceSeconds { get; init; } = 10;
+
+    public int PollSeconds { get; init; } = 5;
+
+    /// <summary>The agents' Server:IntervalSeconds. A cluster needs two heartbeats to become protected.</summary>
+    public int HeartbeatSeconds { get; init; } = 10;
+
+    /// <summary>RecoveryPeriodBlockSeconds is 1 instead of its default.</summary>
+    public bool RepeatsFailovers { get; init; } = true;
+
+    /// <summary>RecoverNonWriteableMaster is on.</summary>
+    public bool ReopensPrimary { get; init; } = true;
+
+    /// <summary>AutoRebuildClusterFilters matches the cluster.</summary>
+    public bool RebuildsAutomatically { get; init; } = true;
+
+    public bool IsMySqlFamily => Engine is SimEngine.MySql or SimEngine.MariaDb;
+
+    /// <summary>Decided here from the definition, not by the product.</summary>
+    public bool IsProtected =>
+        SourceOf.Count(source => source == 0) >= 2
+        && HasAgents
+        && Waiting == Waiting.Forever
+        && RequiresNoLoss
+        && !StartsWritable
+        && !SkipsSync;
+
+    public TimeSpan Tolerance => TimeSpan.FromSeconds(ToleranceSeconds);
+
+    /// <summary>Whether it has the part that the fault hits.</summary>
+    public bool Allows(FaultKind kind) =>
+        kind switch
+        {
+            FaultKind.KillAgent or FaultKind.RestartAgent or FaultKind.HangAgent or FaultKind.AgentDiskFull =>
+                HasAgents,
+            FaultKind.Rebuild or FaultKind.RollingRestart => HasAgents,
+            FaultKind.RestartRouter or FaultKind.IsolateRouter => HasRouter,
+            FaultKind.StopStore => Managers > 1,
+            FaultKind.DetachReplica or FaultKind.StopReplica => Engine != SimEngine.OpenGauss,
+
+            // A forced failover overrides the safeguards that the promise rests on.
+            FaultKind.ForceFailover => !IsProtected,
+            _ => true,
+        };
+
+    public override string ToString()
+    {
+        string[] parts =
+        [
+            $"{SourceOf.Count} {Engine} servers{(SourceOf.Any(source => source > 0) ? " with a chain" : "")}",
+            Managers == 1 ? "1 manager" : $"{Managers} managers",
+            HasAgents ? "agents" : "no agents",
+            HasRouter ? "HAProxy" : "",
+            HasDistantServer ? $"db{SourceOf.Count} is distant" : "",
+            HasPreferredServer ? $"db{SourceOf.Count} is preferred" : "",
+            $"commits wait {Waiting.ToString().ToLowerInvariant()}",
+            RequiresNoLoss ? "DataLossPolicy require" : "DataLossPolicy prefer",
+            StartsWritable ? "db1 starts writable" : "",
+            SkipsSync ? "logs are not synced" : "",
+            ClientsAskForWrites ? "clients use BEGIN READ WRITE" : "",
+            $"tolerance {ToleranceSeconds} s",
+            $"polling {PollSeconds} s",
+            HasAgents ? $"heartbeat {HeartbeatSeconds} s" : "",
+            $"receiver timeout {ReceiverTimeoutSeconds} s",
+            RepeatsFailovers ? "" : "failovers need acknowledgment",
+            ReopensPrimary ? "" : "no RecoverNonWriteableMaster",
+            RebuildsAutomatically ? "" : "no automatic rebuilds",
+        ];
+        return $"{(IsProtected ? "Protected" : "Unprotected")}: {string.Join(", ", parts.Where(part => part.Length > 0))}";
+    }
+}

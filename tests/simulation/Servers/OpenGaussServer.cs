@@ -1,0 +1,116 @@
+using Ham4Db.Simulator.Scenarios;
+
+namespace Ham4Db.Simulator.Servers;
+
+/// <summary>
+/// openGauss 6. A standby tries every other member and takes the first primary that accepts it, unless disable_conn()
+/// limits it. Standbys copy their primary's settings. A promotion writes no record and repoints no standby.
+/// </summary>
+internal sealed class OpenGaussServer(World world, Host host, Setup setup) : WalServer(world, host, setup)
+{
+    private static readonly TimeSpan LockDelay = TimeSpan.FromSeconds(1);
+
+    private int _channel;
+    private Server? _tried;
+
+    public override int Port => 26000;
+
+    /// <summary>The mode of its next start. Without another order it is the role that it had last.</summary>
+    public bool StartsAsStandby { get; set; }
+
+    /// <summary>prohibit_connection, which survives a restart.</summary>
+    public bool IsLockedOut { get; private set; }
+
+    /// <summary>specify_connection, which survives a restart.</summary>
+    public Server? PinnedTo { get; private set; }
+
+    /// <summary>A primary has refused its WAL, which gs_ctl query shows as "WAL segment removed".</summary>
+    public bool NeedsBuild { get; private set; }
+
+    /// <summary>A standby refuses prohibit_connection while it streams or replays, and for a while after that.</summary>
+    public bool AcceptsLock => NeedsWal && !Receiver.IsConnected && Now - Receiver.HeardAt > LockDelay;
+
+    /// <summary>After a restart it reports no lock until it has reached a primary.</summary>
+    public bool ReportsLock { get; private set; }
+
+    public override Server? WantedSource => NeedsWal && !IsLockedOut ? _tried = PinnedTo ?? NextChannel() : null;
+
+    public override TimeSpan ConnectRetry => TimeSpan.FromMilliseconds(200);
+
+    public void SetConnectionMode(bool isLockedOut, Server? pinnedTo)
+    {
+        ReportsLock = true;
+        IsLockedOut = isLockedOut;
+        PinnedTo = pinnedTo;
+        if (isLockedOut || (pinnedTo is not null && Receiver.Link?.Source != pinnedTo))
+        {
+            Receiver.Reconnect();
+        }
+    }
+
+    /// <summary>The old primary's part of gs_ctl switchover.</summary>
+    public void Demote()
+    {
+        DisconnectClients();
+        WriteRecord();
+        IsStandby = true;
+        StartsAsStandby = true;
+        World.Tell($"{this} becomes a standby");
+    }
+
+    public override int? FindStreamStart(Server replica) => IsStandby ? null : base.FindStreamStart(replica);
+
+    public override void OnRefused()
+    {
+        if (_tried is OpenGaussServer { IsStandby: false } && !NeedsBuild)
+        {
+            NeedsBuild = true;
+            World.Tell($"  {this} cannot stream from {_tried}: its WAL has diverged");
+        }
+    }
+
+    public override void OnConnected(Link link) => NeedsBuild = false;
+
+    public override void Receive(Link link, IReadOnlyList<Entry> entries, int end)
+    {
+        var source = (OpenGaussServer)link.Source;
+        SetStandbyNames(source.StandbyNames);
+        SetDefaultReadOnly(source.IsDefaultReadOnly);
+        base.Receive(link, entries, end);
+    }
+
+    protected override void Configure(Server? source)
+    {
+        base.Configure(source);
+        StartsAsStandby = IsStandby;
+        SetStandbyNames(Setup.Waiting == Scenarios.Waiting.Never ? "" : "ANY 1 (*)");
+    }
+
+    protected override void OnStarting()
+    {
+        IsStandby = StartsAsStandby;
+        ReportsLock = false;
+        NeedsBuild = false;
+    }
+
+    protected override void OnTick()
+    {
+        base.OnTick();
+        ReportsLock |= World.Servers.Exists(other =>
+            other is WalServer { IsStandby: false, IsResponsive: true } && World.Network.Connects(Host, other.Host)
+        );
+    }
+
+    protected override void OnPromoted()
+    {
+        StartsAsStandby = false;
+        NeedsBuild = false;
+        WrittenTimeline = Log[^1].Origin + 1;
+    }
+
+    private Server NextChannel()
+    {
+        var others = World.Servers.FindAll(server => server != this);
+        return others[_channel++ % others.Count];
+    }
+}
