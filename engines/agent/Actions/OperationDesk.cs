@@ -18,6 +18,7 @@ internal sealed class OperationDesk
     private readonly StateStore _store;
     private readonly TimeProvider _time;
     private readonly Dictionary<string, TaskCompletionSource> _changes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, StoredOperation> _unsavedEnds = new(StringComparer.Ordinal);
     private StoredState _state;
     private Operation? _running;
     private string _runningRequest = "";
@@ -163,7 +164,7 @@ internal sealed class OperationDesk
             {
                 Save(_state with { Epoch = request.Epoch });
             }
-            _running = new Operation
+            var operation = new Operation
             {
                 OperationId = request.OperationId,
                 Action = request.Action,
@@ -173,8 +174,11 @@ internal sealed class OperationDesk
                 Epoch = request.Epoch,
                 Revision = (found?.Operation.Revision ?? 0) + 1,
             };
+
+            // If the write fails, nobody runs the operation, and it must not keep all others out.
+            _store.SaveOperation(request.OperationId, new(JsonFormatter.Default.Format(operation), digest, 0, 0));
+            _running = operation;
             _runningRequest = digest;
-            _store.SaveOperation(request.OperationId, new(JsonFormatter.Default.Format(_running), digest, 0, 0));
             return (null, null);
         }
     }
@@ -295,7 +299,7 @@ internal sealed class OperationDesk
             _running.Message = message;
             _running.EndedAtUnixMs = Now;
             Change();
-            _store.SaveOperation(id, new(JsonFormatter.Default.Format(_running), _runningRequest, 0, 0));
+            SaveEnd(id, new(JsonFormatter.Default.Format(_running), _runningRequest, 0, 0));
             _running = null;
             Ended++;
         }
@@ -358,9 +362,22 @@ internal sealed class OperationDesk
         {
             return (_running.Clone(), _runningRequest);
         }
-        return _store.LoadOperation(id) is { } stored
+        return (_unsavedEnds.GetValueOrDefault(id) ?? _store.LoadOperation(id)) is { } stored
             ? (Operation.Parser.ParseJson(stored.Operation), stored.Request)
             : null;
+    }
+
+    // An operation also ends on a full disk. The next agent finds it as interrupted, so it can be repeated.
+    private void SaveEnd(string id, StoredOperation ended)
+    {
+        try
+        {
+            _store.SaveOperation(id, ended);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _unsavedEnds[id] = ended;
+        }
     }
 
     private void Change()

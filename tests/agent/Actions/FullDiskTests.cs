@@ -1,0 +1,59 @@
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Protocol;
+
+namespace Ham4Db.OpenGaussAgent.Tests.Actions;
+
+public sealed class FullDiskTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+    private readonly FillableStore _store;
+    private readonly OperationDesk _desk;
+
+    public FullDiskTests()
+    {
+        _store = new FillableStore(_folder);
+        _desk = new OperationDesk(_store, TimeProvider.System);
+    }
+
+    [Fact]
+    public void An_operation_that_cannot_be_recorded_keeps_no_other_out()
+    {
+        _store.IsFull = true;
+        Assert.Throws<IOException>(() => _desk.Begin(Start("first")));
+
+        _store.IsFull = false;
+        Assert.Null(_desk.Get("first"));
+        Assert.Equal((null, null), _desk.Begin(Start("second")));
+    }
+
+    [Fact]
+    public void An_operation_ends_although_its_end_cannot_be_recorded()
+    {
+        _desk.Begin(Start("first"));
+        _store.IsFull = true;
+        _desk.End("first", OperationStatus.OperationSucceeded, "done");
+
+        _store.IsFull = false;
+        Assert.Equal(OperationStatus.OperationSucceeded, _desk.Get("first")!.Status);
+        Assert.Equal((null, null), _desk.Begin(Start("second")));
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    private static ActRequest Start(string id) => new() { OperationId = id, Action = Protocol.Action.Start };
+
+    private sealed class FillableStore(string folder) : StateStore(folder)
+    {
+        public bool IsFull { get; set; }
+
+        protected override void Replace(string path, byte[] content)
+        {
+            if (IsFull)
+            {
+                throw new IOException("No space left on device");
+            }
+
+            base.Replace(path, content);
+        }
+    }
+}
