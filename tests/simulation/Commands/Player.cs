@@ -8,7 +8,7 @@ namespace Ham4Db.Simulator.Commands;
 /// <summary>Plays rounds in a <see cref="Worker"/>, and replaces one that crashes or hangs.</summary>
 internal sealed class Player : IDisposable
 {
-    private static readonly TimeSpan RoundLimit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan RoundLimit = TimeSpan.FromMinutes(2);
 
     private Process? _worker;
 
@@ -58,6 +58,9 @@ internal sealed class Player : IDisposable
 
         // The product sizes its pools by the number of processors, which must not change a trace.
         start.Environment["DOTNET_PROCESSOR_COUNT"] = "2";
+
+        // W^X slows down the JIT compiler, which is most of the cost of the first hundred rounds.
+        start.Environment["DOTNET_EnableWriteXorExecute"] = "0";
         return Process.Start(start)!;
     }
 }

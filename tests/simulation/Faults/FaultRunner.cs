@@ -31,6 +31,8 @@ internal sealed class FaultRunner
         _operator = new OperatorActions(site);
         World.ServerChanged += OnServerChanged;
         World.StoreWriting += () => Count(FaultTrigger.StoreWrites);
+        World.WritesGranted += () => Count(FaultTrigger.MillisecondsAfterGrant);
+        World.ServerStarted += () => Count(FaultTrigger.MillisecondsAfterStart);
     }
 
     /// <summary>The replicas that an operator has taken out of replication.</summary>
@@ -74,14 +76,24 @@ internal sealed class FaultRunner
 
     private async Task TriggerAsync(Fault fault)
     {
-        if (fault.Trigger == FaultTrigger.Milliseconds)
+        if (fault.Trigger is FaultTrigger.ServerChanges or FaultTrigger.StoreWrites)
         {
-            await World.Scheduler.DelayAsync(TimeSpan.FromMilliseconds(fault.After));
+            await CountAsync(fault.Trigger, fault.After);
             return;
         }
 
+        if (fault.Trigger != FaultTrigger.Milliseconds)
+        {
+            await CountAsync(fault.Trigger, events: 1);
+        }
+
+        await World.Scheduler.DelayAsync(TimeSpan.FromMilliseconds(fault.After));
+    }
+
+    private async Task CountAsync(FaultTrigger trigger, int events)
+    {
         var reached = new TaskCompletionSource();
-        _countdown = (fault.Trigger, fault.After, reached);
+        _countdown = (trigger, events, reached);
         await Task.WhenAny(reached.Task, World.Scheduler.DelayAsync(_site.Setup.Tolerance + TriggerPatience));
         _countdown = null;
     }

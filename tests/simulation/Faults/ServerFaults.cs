@@ -30,6 +30,7 @@ internal sealed class ServerFaults(Site site, Backups backups)
             ),
             FaultKind.PauseHost => blow.DuringAsync($"the host of {server} pauses", host.Pause, host.Resume),
             FaultKind.PowerFailure => FailPowerAsync(blow, $"{server} loses power", [host]),
+            FaultKind.PowerFailureInRack => FailRackAsync(blow),
             FaultKind.PowerFailureEverywhere => FailPowerAsync(blow, "every host loses power", World.Hosts),
             FaultKind.RestoreServer => blow.DuringAsync(
                 $"{server} is killed and restored from a backup; it stays down",
@@ -92,6 +93,18 @@ internal sealed class ServerFaults(Site site, Backups backups)
         }
     }
 
+    // A neighbor loses power at the same moment, and returns first.
+    private Task FailRackAsync(Blow blow)
+    {
+        var others = World.Servers.FindAll(server => server != blow.Server);
+        var neighbor = others[blow.Fault.Variant % others.Count];
+        var brief = blow.Fault with { LastsMilliseconds = Math.Min(blow.Fault.LastsMilliseconds, 200) };
+        return Task.WhenAll(
+            FailPowerAsync(blow, $"{blow.Server} loses power", [blow.Server.Host]),
+            FailPowerAsync(blow with { Fault = brief, Server = neighbor }, $"{neighbor} loses power", [neighbor.Host])
+        );
+    }
+
     // MySQL and MariaDB wait for space. PostgreSQL and openGauss panic, and cannot start.
     private Task FillDiskAsync(Blow blow)
     {
@@ -127,7 +140,7 @@ internal sealed class ServerFaults(Site site, Backups backups)
         return blow.DuringAsync(
             $"{(servers.Count == 1 ? blow.Server : "every replica")} applies {lag.TotalSeconds} s late",
             () => servers.ForEach(server => server.ApplyLag = lag),
-            () => servers.ForEach(server => server.ApplyLag = TimeSpan.Zero)
+            () => servers.ForEach(server => server.ApplyLag = site.Setup.ApplyLag)
         );
     }
 }

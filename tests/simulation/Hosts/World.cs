@@ -22,6 +22,10 @@ internal sealed class World
     /// <summary>A manager is about to write to its store.</summary>
     public event Action? StoreWriting;
 
+    public event Action? WritesGranted;
+
+    public event Action? ServerStarted;
+
     public Scheduler Scheduler { get; }
 
     public Network Network { get; }
@@ -33,6 +37,9 @@ internal sealed class World
     public List<Server> Servers { get; } = [];
 
     public List<(TimeSpan At, string Text)> Transcript { get; } = [];
+
+    /// <summary>The rows that a replica has ever received.</summary>
+    public HashSet<long> ReplicatedRows { get; } = [];
 
     /// <summary>Something has happened that the judge has not looked at yet.</summary>
     public bool HasChanged { get; set; }
@@ -49,7 +56,17 @@ internal sealed class World
     public Server? Find(string address) => Servers.Find(server => server.Host.Address == address);
 
     /// <summary>Numbers the grants of writes.</summary>
-    public int NextReign() => ++_reigns;
+    public int NextReign()
+    {
+        WritesGranted?.Invoke();
+        return ++_reigns;
+    }
+
+    public void TellStart(Server server)
+    {
+        Tell($"{server} has started, {(server.AcceptsWrites ? "WRITABLE" : "read-only")}");
+        ServerStarted?.Invoke();
+    }
 
     public void Tell(string text)
     {

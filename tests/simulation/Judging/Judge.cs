@@ -8,7 +8,7 @@ namespace Ham4Db.Simulator.Judging;
 internal sealed class Judge : IDisposable
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan SettleLimit = TimeSpan.FromSeconds(40);
 
     /// <summary>How long a cluster may take to converge after the last fault, beyond the tolerance.</summary>

@@ -35,6 +35,14 @@ internal sealed class LossRule(Truth truth)
     public void OnAcknowledged(Acknowledgment commit)
     {
         var server = commit.Server;
+        if (truth.Setup.IsProtected && !IsReplicated(commit))
+        {
+            truth.Report(
+                ViolationKind.UnreplicatedCommit,
+                $"{server} acknowledged a commit that no replica has received."
+            );
+        }
+
         if (server == truth.Primary && _checked != (server.Process, server.Reign))
         {
             _checked = (server.Process, server.Reign);
@@ -61,6 +69,11 @@ internal sealed class LossRule(Truth truth)
 
     private static string Describe(List<Acknowledgment> missing, Server primary) =>
         $"{primary} lacks {missing.Count} acknowledged rows; {missing[0].Server} acknowledged the first at {missing[0].At.TotalSeconds:0.000}.";
+
+    // A rebuild copies rows without streaming them.
+    private bool IsReplicated(Acknowledgment commit) =>
+        truth.World.ReplicatedRows.Contains(commit.Row)
+        || truth.World.Servers.Exists(other => other != commit.Server && other.StoredRows.Contains(commit.Row));
 
     private bool IsShownAsDiverged(Acknowledgment commit, Testimony said) =>
         truth.World.Servers.Exists(holder =>

@@ -86,7 +86,7 @@ internal sealed class OutageRule(Truth truth)
         truth.Setup is { RequiresNoLoss: false, ReopensPrimary: true, SkipsSync: false }
         && (truth.Setup.SourceOf.Count > 2 || truth.Setup.Waiting != Waiting.Forever)
         && truth.Strikes.Count(strike => !strike.HitsRouter) == 1
-        && truth.Strikes[0].Server.Number == 1;
+        && truth.Strikes[0] is { Server.Number: 1, Kind: not FaultKind.PowerFailureInRack };
 
     private bool CouldRestoreWrites(Manager manager)
     {

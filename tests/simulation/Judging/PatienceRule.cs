@@ -57,7 +57,7 @@ internal sealed class PatienceRule(Truth truth)
         truth
             .StrikesSince(_reignedSince)
             .Any(strike =>
-                strike.Kind == FaultKind.PowerFailureEverywhere
+                strike.Kind is FaultKind.PowerFailureEverywhere or FaultKind.PowerFailureInRack
                 || (
                     strike.Server == primary
                     && strike.Kind is FaultKind.KillServer or FaultKind.RestoreServer or FaultKind.PowerFailure

@@ -5,6 +5,7 @@ internal enum ViolationKind
     TwoWriters,
     LostCommit,
     SilentLoss,
+    UnreplicatedCommit,
     NeedlessFailover,
     NeedlessOutage,
     FalseSuccess,
@@ -34,7 +35,7 @@ internal sealed record Violation(ViolationKind Kind, string Text)
         Kind switch
         {
             ViolationKind.TwoWriters => "G1",
-            ViolationKind.LostCommit or ViolationKind.SilentLoss => "G2",
+            ViolationKind.LostCommit or ViolationKind.SilentLoss or ViolationKind.UnreplicatedCommit => "G2",
             ViolationKind.NeedlessFailover => "G3",
             ViolationKind.NeedlessOutage => "G4",
             ViolationKind.FalseSuccess or ViolationKind.WrongRoute => "G5",

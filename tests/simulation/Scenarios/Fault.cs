@@ -9,6 +9,7 @@ internal enum FaultKind
     HangServer,
     PauseHost,
     PowerFailure,
+    PowerFailureInRack,
     PowerFailureEverywhere,
     RestoreServer,
     ServerDiskFull,
@@ -68,6 +69,12 @@ internal enum FaultTrigger
     Milliseconds,
     ServerChanges,
     StoreWrites,
+
+    /// <summary>The milliseconds after a server is next granted writes.</summary>
+    MillisecondsAfterGrant,
+
+    /// <summary>The milliseconds after a server has next started.</summary>
+    MillisecondsAfterStart,
 }
 
 /// <param name="After">The count of <paramref name="Trigger"/> since the previous fault began.</param>

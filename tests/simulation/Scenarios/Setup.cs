@@ -50,6 +50,9 @@ internal sealed record Setup(SimEngine Engine)
     /// <summary>The last server has the promotion rule prefer, so a candidate may have to catch up first.</summary>
     public bool HasPreferredServer { get; init; }
 
+    /// <summary>Replicas always apply 400 ms late, as under a heavy load.</summary>
+    public bool IsBusy { get; init; }
+
     /// <summary>After this silence a replica drops its connection.</summary>
     public int ReceiverTimeoutSeconds { get; init; } = 4;
 
@@ -80,6 +83,8 @@ internal sealed record Setup(SimEngine Engine)
         && !StartsWritable
         && !SkipsSync;
 
+    public TimeSpan ApplyLag => TimeSpan.FromMilliseconds(IsBusy ? 400 : 0);
+
     public TimeSpan Tolerance => TimeSpan.FromSeconds(ToleranceSeconds);
 
     /// <summary>Whether it has the part that the fault hits.</summary>
@@ -108,6 +113,7 @@ internal sealed record Setup(SimEngine Engine)
             HasRouter ? "HAProxy" : "",
             HasDistantServer ? $"db{SourceOf.Count} is distant" : "",
             HasPreferredServer ? $"db{SourceOf.Count} is preferred" : "",
+            IsBusy ? "replicas apply 0.4 s late" : "",
             $"commits wait {Waiting.ToString().ToLowerInvariant()}",
             RequiresNoLoss ? "DataLossPolicy require" : "DataLossPolicy prefer",
             StartsWritable ? "db1 starts writable" : "",

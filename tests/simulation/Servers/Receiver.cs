@@ -68,6 +68,7 @@ internal sealed class Receiver(Server server)
         }
 
         HeardAt = World.Now;
+        World.ReplicatedRows.UnionWith(entries.Select(entry => entry.Row));
         server.Receive(link, entries, end);
         return true;
     }

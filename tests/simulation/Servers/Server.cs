@@ -20,6 +20,7 @@ internal abstract class Server : IListener
         World = world;
         Host = host;
         Setup = setup;
+        ApplyLag = setup.ApplyLag;
         Number = world.Servers.Count + 1;
         Receiver = new Receiver(this);
         Senders = new Senders(this);
@@ -246,7 +247,7 @@ internal abstract class Server : IListener
 
         Phase = ServerPhase.Running;
         OnStarted();
-        World.Tell($"{this} has started, {(AcceptsWrites ? "WRITABLE" : "read-only")}");
+        World.TellStart(this);
     }
 
     private void BeginShutdown()

@@ -11,6 +11,7 @@ public sealed class JudgeTests(SharedPlayer shared) : IClassFixture<SharedPlayer
 
     [Theory]
     [InlineData(nameof(Sabotage.SecondWriter), nameof(ViolationKind.TwoWriters))]
+    [InlineData(nameof(Sabotage.SecondWriter), nameof(ViolationKind.UnreplicatedCommit))]
     [InlineData(nameof(Sabotage.DeleteRowEverywhere), nameof(ViolationKind.LostCommit))]
     [InlineData(nameof(Sabotage.DeleteRowEverywhere), nameof(ViolationKind.SilentLoss))]
     [InlineData(nameof(Sabotage.DeleteRowOnReplica), nameof(ViolationKind.SilentDifference))]

@@ -1,0 +1,105 @@
+namespace Ham4Db.Simulator.Scenarios;
+
+/// <summary>An opening of a round, with the setup that it needs.</summary>
+internal sealed record Plot(Setup Setup, IReadOnlyList<Fault> Faults);
+
+/// <summary>Draws faults that are timed for each other. Independent ones almost never reach an undo or a last copy.</summary>
+internal sealed class PlotDrawer(Dice dice, Setup setup)
+{
+    private Setup Patient => setup with { ToleranceSeconds = 10 };
+
+    public Plot Draw() =>
+        dice.Of<Func<Plot>>(
+            (2, Flap),
+            (2, CrashAndFailingCandidate),
+            (3, PartitionAndFailingCandidate),
+            (2, LastCopy),
+            (2, InterruptedSwitchover),
+            (1, RestartBehindPartition)
+        )();
+
+    // It outlasts connections and the write lease, but not the tolerance.
+    private Plot Flap()
+    {
+        var kind = dice.OneOf(
+            FaultKind.DropIncoming,
+            FaultKind.DropOutgoing,
+            FaultKind.IsolateServer,
+            FaultKind.PauseHost
+        );
+        return new(Patient, [OnPrimary(kind, after: dice.Below(2000), lasts: dice.Between(3000, 9000))]);
+    }
+
+    // The primary is back before the failover gives up.
+    private Plot CrashAndFailingCandidate()
+    {
+        var crash = OnPrimary(
+            dice.OneOf(FaultKind.KillServer, FaultKind.RestoreServer),
+            after: dice.Between(1000, 4000),
+            lasts: dice.Below(400)
+        );
+        return new(setup, [crash, OnCandidate(afterChanges: dice.Between(1, 5))]);
+    }
+
+    // The primary has lost its write lease by then.
+    private Plot PartitionAndFailingCandidate()
+    {
+        var partition = OnPrimary(
+            FaultKind.IsolateServer,
+            after: dice.Below(2000),
+            lasts: dice.Between(10_000, 16_000)
+        );
+        return new(setup with { ToleranceSeconds = 2 }, [partition, OnCandidate(afterChanges: dice.Between(6, 10))]);
+    }
+
+    // Only one replica receives the last commits, and may crash before it has applied them.
+    private Plot LastCopy()
+    {
+        var cut = OnPrimary(FaultKind.IsolateFromOneServer, after: dice.Below(1000), lasts: dice.Between(3000, 6000));
+        var kind = dice.Of((2, FaultKind.PowerFailureInRack), (1, FaultKind.KillServer));
+        var crash = OnPrimary(kind, after: dice.Between(500, 2000), lasts: dice.Between(3000, 15_000));
+        return new(setup with { IsBusy = true }, [cut, crash]);
+    }
+
+    // The interruption is longer than the budget of a switchover.
+    private Plot InterruptedSwitchover()
+    {
+        var kind = dice.OneOf(
+            FaultKind.StallStore,
+            FaultKind.ManagerDiskFull,
+            FaultKind.KillManager,
+            FaultKind.PauseManager,
+            FaultKind.IsolateManager
+        );
+        var interruption = OnPrimary(kind, after: dice.Between(1, 10), lasts: dice.Between(7000, 12_000)) with
+        {
+            Trigger = FaultTrigger.ServerChanges,
+        };
+        return new(setup, [OnPrimary(FaultKind.Switchover, after: dice.Below(2000), lasts: 0), interruption]);
+    }
+
+    private Plot RestartBehindPartition()
+    {
+        var partition = OnPrimary(FaultKind.IsolateServer, after: dice.Below(2000), lasts: dice.Between(6000, 13_000));
+        return new(
+            Patient,
+            [partition, OnPrimary(FaultKind.KillServer, after: dice.Between(1000, 7000), lasts: dice.Below(400))]
+        );
+    }
+
+    private Fault OnPrimary(FaultKind kind, int after, int lasts) =>
+        new(kind, FaultTarget.Primary, FaultTrigger.Milliseconds, after, lasts) { Variant = dice.Below(60) };
+
+    // A session waits 10 s for a silent server.
+    private Fault OnCandidate(int afterChanges)
+    {
+        var kind = dice.Of((2, FaultKind.HangServer), (1, FaultKind.KillServer));
+        return new(
+            kind,
+            FaultTarget.LastChanged,
+            FaultTrigger.ServerChanges,
+            afterChanges,
+            dice.Between(11_000, 20_000)
+        );
+    }
+}
