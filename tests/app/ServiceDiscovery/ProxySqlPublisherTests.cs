@@ -99,9 +99,7 @@ public sealed class ProxySqlPublisherTests
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
         await UntilAsync(() => proxy.Runtime == "10:127.0.0.1 20:127.0.0.2 20:127.0.0.3*7-off");
 
-        await using var session = await Router
-            .All(host.Service<Ham4DbOptions>())[0]
-            .OpenAsync([], ApiHost.Cancellation);
+        await using var session = await host.Service<RouterList>().All()[0].OpenAsync([], ApiHost.Cancellation);
         await session.HoldAsync(ApiHost.Cancellation);
         var id = (await host.Store.Routes.ListAsync(ApiHost.Cancellation))[0].ClusterId;
         await host.Store.Routes.UpdateAsync(

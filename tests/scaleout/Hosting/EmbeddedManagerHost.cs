@@ -2,7 +2,6 @@ using System.Text.Json;
 using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Managers;
 using Microsoft.Extensions.Hosting;
 
 namespace Ham4Db.ScaleOut.Tests.Hosting;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Managers.Leases;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Runtime.Worker.Builder;

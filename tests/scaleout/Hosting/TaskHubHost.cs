@@ -7,7 +7,6 @@ using DurableTask.Core.Middleware;
 using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Retention;
 using Ham4Db.Runtime.Durable;
