@@ -42,7 +42,7 @@ internal sealed class FleetLoader(FleetStore fleet, IChangeFeed feed)
         var position = await feed.GetPositionAsync(cancellationToken);
         var directory = await fleet.Directory.GetAsync(cancellationToken);
         var records = (await fleet.Clusters.ListAsync(cancellationToken)).ToDictionary(record => record.ClusterId);
-        var clusters = ImmutableDictionary.CreateBuilder<string, ClusterRows>();
+        var clusters = ImmutableDictionary.CreateBuilder<string, ClusterRows>(StableHash.Comparer);
         foreach (var id in directory.Select(entry => entry.ClusterId).Union(records.Keys))
         {
             clusters[id] = new ClusterRows(

@@ -23,7 +23,7 @@ public sealed class FleetDirectory : IEnumerable<DirectoryEntry>
             ImmutableSortedDictionary.Create<string, DirectoryEntry>(StringComparer.Ordinal),
             ImmutableDictionary<InstanceKey, DirectoryEntry>.Empty,
             ImmutableDictionary.Create<string, ImmutableList<DirectoryEntry>>(StringComparer.OrdinalIgnoreCase),
-            ImmutableDictionary.Create<string, ImmutableList<DirectoryEntry>>(StringComparer.Ordinal)
+            ImmutableDictionary.Create<string, ImmutableList<DirectoryEntry>>(StableHash.Comparer)
         );
 
     /// <summary>The addresses by cluster; those of a cluster that did not change are the same list as before.</summary>

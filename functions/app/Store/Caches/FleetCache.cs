@@ -16,7 +16,7 @@ public sealed record FleetCache(FleetDirectory Directory, ImmutableDictionary<st
 
     /// <summary>Nothing.</summary>
     public static FleetCache Empty { get; } =
-        new(FleetDirectory.Empty, ImmutableDictionary.Create<string, ClusterState>(StringComparer.Ordinal));
+        new(FleetDirectory.Empty, ImmutableDictionary.Create<string, ClusterState>(StableHash.Comparer));
 
     /// <summary>Decisions about a cluster.</summary>
     public ClusterState StateOf(string clusterId) => States.GetValueOrDefault(clusterId, Undecided);
