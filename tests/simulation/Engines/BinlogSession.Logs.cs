@@ -71,7 +71,9 @@ internal sealed partial class BinlogSession
         CancellationToken cancellationToken
     ) => throw NotSimulated();
 
-    public Task SetGtidPositioningAsync(bool enabled, CancellationToken cancellationToken) => throw NotSimulated();
+    /// <remarks>A failover does this so that MariaDB keeps its relay log. The simulated server cannot, and refuses.</remarks>
+    public Task SetGtidPositioningAsync(bool enabled, CancellationToken cancellationToken) =>
+        throw Refusal("it replicates only by GTID");
 
     public Task<string?> FindFailedTransactionAsync(CancellationToken cancellationToken) => throw NotSimulated();
 

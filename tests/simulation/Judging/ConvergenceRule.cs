@@ -6,7 +6,7 @@ namespace Ham4Db.Simulator.Judging;
 /// <summary>G5, G7 and G10: when the faults have ended, writes return and every member becomes a replica.</summary>
 internal sealed class ConvergenceRule(Truth truth, LossRule losses)
 {
-    public bool IsClusterWhole => IsPrimaryWriting && Members.All(member => Follows(member) && !IsBehind(member));
+    public bool IsClusterWhole => IsPrimaryWriting && Members.All(member => Follows(member) && HasSameRows(member));
 
     public bool IsRouteRight =>
         truth.Site.Router is not { } router || (router.Writer == truth.Primary && !router.IsHeld);
@@ -137,10 +137,6 @@ internal sealed class ConvergenceRule(Truth truth, LossRule losses)
 
         return server == truth.Primary;
     }
-
-    // After a partition, a connection that has survived waits for TCP's next retransmission.
-    private bool IsBehind(Server member) =>
-        member.Receiver.Link is { IsBusy: true } link && truth.Now - link.SourceHeardAt > Truth.Gap;
 
     // The newest rows may still be on their way.
     private bool HasSameRows(Server member)
