@@ -38,7 +38,8 @@ public sealed class OpenGaussLiveTests(Chromium chromium)
         await Assertions
             .Expect(page.Locator($"[data-step=promote][data-state=done]"))
             .ToContainTextAsync(fleet.Key(1).ToString(), new() { Timeout = 300_000 });
-        await Assertions.Expect(visit.Text("succeeded", exact: true)).ToBeVisibleAsync(Patiently);
+        // A cascade standby acknowledges nothing, so commits wait until the old primary is a standby.
+        await Assertions.Expect(visit.Text("degraded", exact: true)).ToBeVisibleAsync(Patiently);
         // Nobody speaks for its host: it cannot be brought back before its agent is there again.
         await Assertions.Expect(page.Locator("[data-step=rejoin-old-primary][data-state=done]")).ToHaveCountAsync(0);
         await fleet.Agents[0].StartAsync();
