@@ -7,7 +7,22 @@ namespace Ham4Db.Simulator.Tests;
 public sealed class FixedSeeds
 {
     private const int Count = 500;
+    private const int SearchedForRareFaults = 10_000;
 
-    internal List<RoundResult> Results { get; } =
-        new Campaign(jobs: 1).Play(Enumerable.Range(1, Count).Select(ScenarioDrawer.Draw));
+    internal List<RoundResult> Results { get; } = new Campaign(jobs: 1).Play(Draw());
+
+    // A fault that the first seeds do not draw is played with the first seed that does.
+    private static IEnumerable<Scenario> Draw()
+    {
+        HashSet<FaultKind> drawn = [];
+        foreach (var scenario in Enumerable.Range(1, SearchedForRareFaults).Select(ScenarioDrawer.Draw))
+        {
+            var known = drawn.Count;
+            drawn.UnionWith(scenario.Faults.Select(fault => fault.Kind));
+            if (scenario.Seed <= Count || drawn.Count > known)
+            {
+                yield return scenario;
+            }
+        }
+    }
 }
