@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Ham4Db.Storage.Tests.Sql;
 using Ham4Db.Topologies;
@@ -184,13 +185,16 @@ internal sealed class House : IAsyncDisposable
     /// <summary>The manager that probes the cluster.</summary>
     public async Task<ManagerProcess> FindProberAsync()
     {
+        var started = Stopwatch.GetTimestamp();
         ManagerProcess? found = null;
         await UntilAsync("somebody probes the cluster", async () =>
         {
+            // An older heartbeat may name a manager that has handed the cluster to another since.
+            var waited = Stopwatch.GetElapsedTime(started).TotalSeconds;
             var status = (await AnyAsync("api/v2/work"))?.GetProperty("probers");
             var name =
-                status is { } probers && probers.GetArrayLength() == 1
-                    ? probers[0].GetProperty("process").GetString()
+                status?.EnumerateArray().ToList() is [var prober] && IsNewer(prober, waited)
+                    ? prober.GetProperty("process").GetString()
                     : null;
             foreach (var manager in Managers.Where(manager => manager.IsRunning))
             {
@@ -203,6 +207,11 @@ internal sealed class House : IAsyncDisposable
             return found is not null;
         });
         return found!;
+
+        static bool IsNewer(JsonElement prober, double seconds) =>
+            prober.TryGetProperty("oldestSeconds", out var age)
+            && age.ValueKind == JsonValueKind.Number
+            && age.GetDouble() < seconds;
     }
 
     /// <summary>What the first manager that answers says.</summary>
